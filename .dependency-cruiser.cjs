@@ -1,19 +1,18 @@
 /**
  * The import rules of the design, one way only:
  *   cli, vitest → search, report, reporters → claims → checkers → text → history
- *   search → system → nemesis, workloads → simulation → history
- *   service, program → search
- *   cli, vitest → live-search → live → service
+ *   search → service, program, live → system → nemesis, workloads → simulation → history
+ *   cli → stores → system
  *   models → the public entries
  *
  * Each folder lists what it may import; everything else inside src is refused.
  */
-/** Small helpers that know nothing of the domain; they import nothing of ours. */
-const helpers = [
-  '^src/(binary-search|unknown-name-error|group-by|write-atomically|package-files|temporary-folder|units)\\.ts$',
-];
+/** Small helpers that know nothing of the domain; they import nothing else of ours. */
+const helpers = '^src/support/';
 /** The public entries that systems use. They gather exports of several folders. */
-const entries = '^src/(checkers|simulation|models/parts)/index\\.ts$';
+const entries = '^src/(checkers|simulation|search|models/parts)/index\\.ts$';
+/** What a test is made of. */
+const belowRunners = ['system', 'claims', 'checkers', 'nemesis', 'workloads', 'simulation', 'text', 'history'];
 const layers = {
   history: [],
   text: ['history'],
@@ -24,41 +23,21 @@ const layers = {
   system: ['claims', 'checkers', 'text', 'nemesis', 'workloads', 'simulation', 'history'],
   claims: ['checkers', 'text', 'history'],
   report: ['claims', 'checkers', 'text', 'history'],
-  live: ['service', 'search', 'claims', 'checkers', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
-  'live-search': [
-    'live',
-    'service',
-    'search',
-    'report',
-    'reporters',
-    'claims',
-    'checkers',
-    'nemesis',
-    'text',
-    'history',
-  ],
-  program: ['search', 'claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
-  service: ['search', 'claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
-  search: ['claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
-  reporters: [
-    'search',
-    'report',
-    'claims',
-    'checkers',
-    'system',
-    'nemesis',
-    'workloads',
-    'simulation',
-    'text',
-    'history',
-  ],
+  // The runners and the stores know neither each other nor what is above the interface `Runner`.
+  service: belowRunners,
+  program: belowRunners,
+  live: belowRunners,
+  stores: belowRunners,
+  search: belowRunners,
+  reporters: ['search', 'report', ...belowRunners],
 };
 
 /** Single files that a folder may import beyond its layers. */
 const exceptions = {
   // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
   nemesis: ['^src/claims/vocabulary\\.ts$'],
-  service: ['^src/live/(client-errors|fault-kinds|live-role|machine|postgres-programs|preload|processes)\\.ts$'],
+  // The catalog chooses the runner of each test.
+  search: ['^src/(service/harness/service|program/program|live/live)-system\\.ts$'],
   // A report names every preset, and describes faults in their own words.
   report: ['^src/nemesis/preset\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
 };
@@ -78,7 +57,7 @@ const layerRules = Object.entries(layers).map(([folder, allowed]) => ({
       ...allowed.map((name) => `^src/${name}/`),
       ...(typesOnly[folder] ?? []).map((name) => `^src/${name}/`),
       ...(exceptions[folder] ?? []),
-      ...helpers,
+      helpers,
     ],
   },
 }));
@@ -104,7 +83,7 @@ module.exports = {
       comment: 'What is open to all imports nothing of ours.',
       severity: 'error',
       from: { path: helpers },
-      to: { path: '^src/' },
+      to: { path: '^src/', pathNot: helpers },
     },
     {
       name: 'core-imports-no-system',

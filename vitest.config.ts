@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defaultExclude, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
-import { entryFile, publicEntries } from './src/package-files.ts';
+import { entryFile, publicEntries } from './src/support/package-files.ts';
 
 /** A suffix assigns a file to a tier, whatever its folder. CONTRIBUTING.md describes the tiers. */
 const SIM = 'test/**/*.sim.test.ts';

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { packageFile } from '../src/package-files.ts';
+import { packageFile } from '../src/support/package-files.ts';
 import { median } from './measure.ts';
 import { millisByPart, PART_NAMES } from './profile.ts';
 

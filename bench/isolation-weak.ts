@@ -4,14 +4,14 @@
 // If only one row is selected, the peak resident memory is that row's.
 import {
   checkExternalConsistency,
-  externalConsistencyBuilder,
+  checkTimestamps,
   quickVerdict,
-} from '../src/checkers/external-consistency/check-external-consistency.ts';
-import type { TimestampedColumns } from '../src/checkers/external-consistency/plain-order.ts';
+} from '../src/checkers/timestamps/check-timestamps.ts';
+import { TimestampedBuilder, type TimestampedColumns } from '../src/checkers/timestamps/plain-order.ts';
 import { checkIsolation, checkTransactions } from '../src/checkers/isolation/check-isolation.ts';
 import type { Transactions } from '../src/checkers/isolation/transactions.ts';
 import { TransactionsBuilder } from '../src/checkers/isolation/read-transactions.ts';
-import { checkTimestamps } from '../src/checkers/timestamps/check-timestamps.ts';
+import { externalLevel } from '../src/checkers/timestamps/level.ts';
 import type { Verdict } from '../src/checkers/verdict.ts';
 import { History } from '../src/history/history.ts';
 import type { Operation } from '../src/history/operation.generated.ts';
@@ -115,7 +115,7 @@ function timestampedHistory(): History {
 
 /** As `capcheck check` reads them, without keeping the operations. */
 function timestampedColumns(): TimestampedColumns {
-  const builder = externalConsistencyBuilder();
+  const builder = new TimestampedBuilder(externalLevel());
   runTimestamped(1_000_000, 100, (operation) => builder.push(operation));
   return builder.finish();
 }
@@ -171,5 +171,5 @@ measure(
 measure(
   '1,000,000 timestamped transactions, external consistency, from the columns of a file',
   timestampedColumns,
-  (columns) => quickVerdict(columns),
+  (columns) => quickVerdict(columns, externalLevel()),
 );

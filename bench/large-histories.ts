@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { packageFile } from '../src/package-files.ts';
+import { packageFile } from '../src/support/package-files.ts';
 import { type CommandUsage, measureScript } from './command-usage.ts';
 import { registerCases, textCases } from './timeout-cases.ts';
 

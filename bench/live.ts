@@ -1,28 +1,24 @@
 // Measures how many operations per second can be recorded from a real store and checked, and the recorder's overhead.
 // Requires the store's servers.
 // Run: npm run bench -- live [store] [clients] [seconds]
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { checkLiveRun } from '../src/live-search/check-run.ts';
-import { openTest } from '../src/live-search/open-test.ts';
-import { planLive } from '../src/live/plan-live.ts';
+import { liveSystem } from '../src/live/live-system.ts';
 import { recorder } from '../src/live/recorder.ts';
-import { runLive } from '../src/live/run-live.ts';
+import { checkRun } from '../src/search/check-run.ts';
+import { drawPlan } from '../src/search/draw-plan.ts';
+import { execute } from '../src/search/run-plan.ts';
+import { storeFile } from '../src/stores/catalogue.ts';
+import { loadTest } from '../src/system/load-test.ts';
 import { cpuSeconds, median } from './measure.ts';
 
 const RECORDED = 200_000;
 
 const [name = 'redis', clients = '50', seconds = '10'] = process.argv.slice(2);
-const store = await openTest(name, undefined);
-const test = { ...store, clients: Number(clients), live: { ...store.live, paceMillis: 0 } };
-const plan = planLive(test, { seed: 1, durationMillis: Number(seconds) * 1000, faults: [] });
-const directory = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));
-const run = await runLive(test, plan, { directory });
-rmSync(directory, { recursive: true });
-if (run.ending.type !== 'completed') throw new Error(`the run did not complete: ${JSON.stringify(run.ending)}`);
+const overrides = { clients, paceMillis: 0, timeLimitMillis: Number(seconds) * 1000 };
+const system = liveSystem(await loadTest({ file: storeFile(name), exportName: 'default', overrides }));
+const run = await execute(system, drawPlan(system, { seed: 1, preset: 'none' }));
+if (run.ending !== undefined) throw new Error(`the run did not complete: ${JSON.stringify(run.ending)}`);
 const calls = run.history.invocations.length;
-const checked = cpuSeconds(() => checkLiveRun(test, plan, run));
+const checked = cpuSeconds(() => checkRun(system, run));
 console.log(`${name}: ${calls} operations in ${seconds} s, ${(calls / Number(seconds)).toFixed(0)} per second`);
 console.log(`checking: ${checked.seconds.toFixed(1)} CPU seconds`);
 console.log(`recorder(): ${(await recorderMicros()).toFixed(1)} µs per call`);

@@ -9,7 +9,7 @@ import { casePage } from '../src/report/page-html.ts';
 import type { FailureCase } from '../src/report/report-view.ts';
 import type { TracedRun } from '../src/simulation/trace.ts';
 import type { Topology } from '../src/simulation/topology.ts';
-import { drawPlan, runPlan, SYSTEMS } from '../test/helpers/bundled.ts';
+import { drawPlan, simulatePlan, SYSTEMS } from '../test/helpers/bundled.ts';
 
 // Measures the time to generate and open the page of a large run, and to draw a frame while panning and zooming. Times
 // are CPU times of this process, and of the page's main thread as reported by Chromium. One history names its clients,
@@ -27,7 +27,7 @@ const VIEWPORT = { width: 1440, height: 900 };
 function largeCase(hasTopology: boolean): FailureCase {
   const request = { system: SYSTEMS[0]?.name ?? '', variant: null, preset: 'everything', pastContract: null } as const;
   const plan = drawPlan({ ...request, seed: 1, operations: 50 });
-  const { run, result } = runPlan(plan, { trace: true });
+  const { run, result } = simulatePlan(plan, { trace: true });
   const lines: Operation[] = [];
   const processes = Array.from({ length: CLIENTS }, (_, i) => i);
   let nanos = 0;
@@ -52,7 +52,7 @@ function largeCase(hasTopology: boolean): FailureCase {
     .concat(hasTopology ? [topologyLine(run.history)] : []);
   const all = [...lines, ...faults].toSorted((a, b) => a.time - b.time);
   const history = new History(all.map((line, index) => ({ ...line, index })));
-  return { caseFile: 'large.case.json', result, run: { history, plan: run.plan, trace: messagesOf(history) } };
+  return { caseFile: 'large.case.json', result, run: { ...run, history, trace: messagesOf(history) } };
 }
 
 /** The topology of a small run, with more clients. */

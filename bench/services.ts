@@ -5,7 +5,7 @@ import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type * as Capcheck from '../src/index.ts';
+import type * as Capcheck from '../src/search/index.ts';
 import { cpuSeconds } from './measure.ts';
 
 const [folder, count = '20'] = process.argv.slice(2);
@@ -14,11 +14,13 @@ process.env['PROTOTYPE'] = resolve(folder);
 const seeds = Array.from({ length: Number(count) }, (_, i) => i + 1);
 
 // The thread that runs services is a file of the build.
-const { drawPlan, loadCatalog, runPlan } = (await import(pathToFileURL('dist/index.js').href)) as typeof Capcheck;
+const { drawPlan, loadCatalog, simulatePlan } = (await import(
+  pathToFileURL('dist/search/index.js').href
+)) as typeof Capcheck;
 const system = (await loadCatalog(['bench/services/three-shops.ts'])).systems[0]!;
 // At the same time, so that other load on the machine slows both alike.
 const prototype = promisify(execFile)(process.execPath, ['scenarios.mjs', 'lock', count], { cwd: folder });
-const runAll = () => seeds.map((seed) => runPlan(system, drawPlan(system, { ...system.defaults, seed })).result);
+const runAll = () => seeds.map((seed) => simulatePlan(system, drawPlan(system, { ...system.defaults, seed })).result);
 runAll();
 const { seconds, result: results } = cpuSeconds(runAll);
 const ours = seeds.length / seconds;

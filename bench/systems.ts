@@ -2,12 +2,12 @@
 // seconds (the median of five rounds after a warm-up) and the ratio of checking to simulation time.
 // Run: npm run bench -- systems [SYSTEM …]
 import { checkClaim } from '../src/claims/check-claim.ts';
-import type { Settings, System } from '../src/system/system.ts';
 import { drawPlan } from '../src/search/draw-plan.ts';
-import type { Plan } from '../src/search/plan.ts';
-import { simulate } from '../src/search/simulate.ts';
-import { cpuSeconds, median } from './measure.ts';
+import { simulate } from '../src/search/run-plan.ts';
+import type { Plan, Settings } from '../src/system/plan.ts';
+import type { System } from '../src/system/system.ts';
 import { systemNamed, SYSTEMS } from '../test/helpers/bundled.ts';
+import { cpuSeconds, median } from './measure.ts';
 
 /** Some operations do not start before the quiet period. */
 const OPERATIONS = 12_000;

@@ -1,6 +1,5 @@
-// A register on three servers (Attiya, Bar-Noy and Dolev, 1995). Run it: npx capcheck run --module quorum-register.ts
-import { LINEARIZABLE_REGISTERS } from 'capcheck/checkers';
-import { defineSystem, type Host, type Message, type Request, type Task } from 'capcheck/simulation';
+// A register on three servers (Attiya, Bar-Noy and Dolev, 1995). Run it: npx capcheck run quorum-register.ts
+import { defineSystem, type Host, linearizableRegisters, type Message, type Request, type Task } from 'capcheck';
 
 type Version = { readonly time: number; readonly value: unknown };
 type Protocol = Message<'get', Version> | (Message<'put', Version> & { readonly version: Version });
@@ -17,7 +16,7 @@ const register = defineSystem({
   name: 'quorum-register',
   claim: {
     cap: 'CP',
-    guarantees: [LINEARIZABLE_REGISTERS],
+    guarantees: [linearizableRegisters()],
     operations: { read: { access: 'read' }, write: { access: 'write' } },
   },
   mechanisms: { readsWriteBack: true },

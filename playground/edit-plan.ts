@@ -4,11 +4,11 @@ import type { Fault } from '../src/nemesis/faults/catalogue.ts';
 import { partitionOff } from '../src/nemesis/follow-script.ts';
 import { keepWithinFaultModel } from '../src/nemesis/within-contract.ts';
 import { drawPlan } from '../src/search/draw-plan.ts';
-import { type Plan, requestOf } from '../src/search/plan.ts';
+import { type Plan, requestOf } from '../src/system/plan.ts';
 import { findNamed, supportedPresets } from '../src/system/look-up.ts';
 import type { System } from '../src/system/system.ts';
 import { durationText } from '../src/text/plain-text.ts';
-import { MICROS_PER_MILLI } from '../src/units.ts';
+import { MICROS_PER_MILLI } from '../src/support/units.ts';
 import type { AddedPartition, RunRequest } from './link.ts';
 
 /**

@@ -2,7 +2,7 @@
 import { parseCount, parseName, parseSeed, UsageError } from '../src/cli/arguments.ts';
 import { show } from '../src/history/history-error.ts';
 import type { Targets } from '../src/nemesis/targets.ts';
-import { DEFAULT_OPERATIONS, type PlanRequest } from '../src/search/plan.ts';
+import { DEFAULT_OPERATIONS, type PlanRequest } from '../src/system/plan.ts';
 
 /** A partition between some servers and all others. Times are milliseconds from the start of the run. */
 export interface AddedPartition {

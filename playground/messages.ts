@@ -1,6 +1,6 @@
 // The messages between the page and its worker. All are plain data.
 import type { VerdictKind } from '../src/checkers/verdict.ts';
-import type { CheckOptions } from '../src/cli/check-types.ts';
+import type { CheckOptions } from '../src/cli/check/check-options.ts';
 import type { Variant } from '../src/system/system.ts';
 import type { RunRequest } from './link.ts';
 

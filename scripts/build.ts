@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
-import { STORE_NAMES, storeEntry } from '../src/live/stores/catalogue.ts';
-import { packageFile, PROGRAMS, publicEntries } from '../src/package-files.ts';
+import { STORE_NAMES, storeEntry } from '../src/stores/catalogue.ts';
+import { packageFile, PROGRAMS, publicEntries } from '../src/support/package-files.ts';
 import { bundleClient } from './bundle-client.ts';
 import { TSC } from './compilers.ts';
 
@@ -40,6 +40,7 @@ async function bundle(): Promise<void> {
     bundle: true,
     // The command and the library share their modules, since a system of `--module` uses both.
     splitting: true,
+    chunkNames: 'chunks/[name]-[hash]',
     format: 'esm',
     platform: 'node',
     target: 'node20',

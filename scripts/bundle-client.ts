@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { packageFile } from '../src/package-files.ts';
+import { packageFile } from '../src/support/package-files.ts';
 
 /** Bundles the script that report pages embed. */
 export async function bundleClient(): Promise<void> {

@@ -4,13 +4,13 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { packageFile } from '../src/package-files.ts';
+import { packageFile } from '../src/support/package-files.ts';
 import { type CaseFile, writeCase } from '../src/search/case-file.ts';
 import { findAnomaly } from '../src/search/shrink/signature.ts';
-import { UnknownNameError } from '../src/unknown-name-error.ts';
+import { UnknownNameError } from '../src/support/unknown-name-error.ts';
 import { findIncidentCase, INCIDENTS } from './cases/incidents.ts';
 import { findVariantCase, hasSpareParts } from './cases/variants.ts';
-import { ALL_SYSTEMS, readCase, runPlan, SYSTEMS } from '../test/helpers/bundled.ts';
+import { ALL_SYSTEMS, readCase, simulatePlan, SYSTEMS } from '../test/helpers/bundled.ts';
 
 interface Subject {
   /** Path below histories/, without `.case.json`. */
@@ -46,21 +46,21 @@ const DIGESTS = packageFile('histories/digests.json');
 const digests = new Map(Object.entries(JSON.parse(readFileSync(DIGESTS, 'utf8')) as Record<string, string>));
 
 /** The stored case, if it can stay. */
-function validCase(name: string): CaseFile | undefined {
+async function validCase(name: string): Promise<CaseFile | undefined> {
   if (!existsSync(pathOf(name))) return undefined;
   const stored = readCase(pathOf(name));
   const { plan, expected, shrunk } = stored;
-  const checked = runPlan(plan);
+  const checked = simulatePlan(plan);
   if (expected === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
-  if (runPlan({ ...plan, variant: null }).result.claimResult.verdict === 'violated') return undefined;
+  if (simulatePlan({ ...plan, variant: null }).result.claimResult.verdict === 'violated') return undefined;
   const mayHaveSpareParts = shrunk?.end === 'minimal' && checked.run.digest !== digests.get(name);
-  return mayHaveSpareParts && hasSpareParts(checked, expected) ? undefined : stored;
+  return mayHaveSpareParts && (await hasSpareParts(checked, expected)) ? undefined : stored;
 }
 
 /** A plan no longer runs if its system has other settings or operations by now. */
-function unlessOutdated(name: string): CaseFile | undefined {
+async function unlessOutdated(name: string): Promise<CaseFile | undefined> {
   try {
-    return validCase(name);
+    return await validCase(name);
   } catch (error) {
     console.log(`${name}: the old plan does not run: ${String(error).split('\n')[0]}`);
     return undefined;
@@ -70,7 +70,7 @@ function unlessOutdated(name: string): CaseFile | undefined {
 function record(name: string, content: CaseFile): void {
   mkdirSync(dirname(pathOf(name)), { recursive: true });
   writeCase(pathOf(name), content);
-  const { digest } = runPlan(content.plan).run;
+  const { digest } = simulatePlan(content.plan).run;
   if (digest !== digests.get(name)) console.log(`${name}: new digest`);
   digests.set(name, digest);
 }
@@ -81,12 +81,12 @@ function fail(message: string): void {
 }
 
 async function update({ name, fixed, find }: Subject, isRestarted: boolean): Promise<void> {
-  const kept = isRestarted ? undefined : unlessOutdated(name);
+  const kept = isRestarted ? undefined : await unlessOutdated(name);
   const content = kept ?? (await find());
   if (content === undefined) return fail(`${name}: no seed shows the bug`);
   if (kept === undefined) console.log(`${name}: new plan from seed ${content.plan.seed}`);
   const plan = { ...content.plan, variant: null };
-  if (runPlan(plan).result.claimResult.verdict === 'violated')
+  if (simulatePlan(plan).result.claimResult.verdict === 'violated')
     return fail(`${name}: the correct system also fails this plan (seed ${plan.seed}); the case was not recorded`);
   record(name, content);
   if (fixed !== undefined) record(fixed, { format: content.format, plan });

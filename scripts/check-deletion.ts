@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFile } from '../src/package-files.ts';
+import { packageFile } from '../src/support/package-files.ts';
 import { Project } from './check-package/project.ts';
 import { TSC } from './compilers.ts';
 
@@ -59,7 +59,7 @@ try {
   capcheck(run, 0, /holds/);
   capcheck(`${run} --variant no-write-back`, 1, /stale-read/);
   // The test expects lost writes, which need faults. Without them it holds, and a missed expectation exits with 2.
-  capcheck('live redis --faults none --time 3s', 2, /expects "violated", but the verdict is "holds"/);
+  capcheck('live redis --faults none --time-limit 3s', 2, /expects "violated", but the verdict is "holds"/);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

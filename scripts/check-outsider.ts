@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inflateRawSync } from 'node:zlib';
-import { packageFile, readManifest } from '../src/package-files.ts';
+import { packageFile, readManifest } from '../src/support/package-files.ts';
 import { Project } from './check-package/project.ts';
 import { TSC } from './compilers.ts';
 
@@ -24,7 +24,7 @@ import { STRIPE } from './stripe/stripe.ts';
 export const systems = [STRIPE, KAFKA];
 `,
   'extended.ts': `
-import { defineSystem } from 'capcheck/simulation';
+import { defineSystem } from 'capcheck/unstable/simulation';
 import { KAFKA } from './kafka/kafka.ts';
 export const systems = [
   defineSystem({

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFile, readManifest } from '../src/package-files.ts';
+import { packageFile, readManifest } from '../src/support/package-files.ts';
 import { Project } from './check-package/project.ts';
 import {
   useCommand,
@@ -15,6 +15,7 @@ import {
   useLibrary,
   useMatchers,
   useQueue,
+  useRunner,
   useService,
 } from './check-package/uses.ts';
 
@@ -43,7 +44,7 @@ const SETUPS: readonly Setup[] = [
   {
     peers: {},
     onNode24: ['pnpm'],
-    npm: [useLibrary, useCommand],
+    npm: [useLibrary, useCommand, useRunner],
     pnpm: [useLibrary, useCommand, useService, useDeterminism],
   },
   {

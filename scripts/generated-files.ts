@@ -2,7 +2,7 @@ import { compileFromFile } from 'json-schema-to-typescript';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { groupBy } from '../src/group-by.ts';
+import { groupBy } from '../src/support/group-by.ts';
 import type { FaultFields } from '../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../src/nemesis/faults/catalogue.ts';
 import { SCOPES } from '../src/nemesis/targets.ts';

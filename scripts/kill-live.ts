@@ -27,7 +27,7 @@ chmodSync(cwd, 0o755);
 try {
   let left = 0;
   for (let i = 1; i <= kills; i++) {
-    const args = [...random.pick(TESTS), '--time', '7s'];
+    const args = [...random.pick(TESTS), '--time-limit', '7s'];
     const moment = { stage: random.pick(STAGES), millis: random.below(MAX_MILLIS) };
     const { processes, namespaces, remains } = await killLive(args, cwd, moment);
     const when = `${moment.millis} ms after "${moment.stage}"`;

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { EVCACHE } from '../src/models/evcache/evcache.ts';
 import type { System } from '../src/system/system.ts';
 import { codeVersion } from '../src/search/code-version.ts';
-import type { PlanRequest } from '../src/search/plan.ts';
+import type { PlanRequest } from '../src/system/plan.ts';
 import { type Mutant, injectMutants, sampleOf } from './inject-mutants.ts';
 import { filesOf } from './system-files.ts';
 import { CACHE, MAX_SECONDS, tryMutant } from './try-mutant.ts';

@@ -5,8 +5,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 
-/** At the top level, like `dist`, so that src/package-files.ts finds the package. */
-const OUTPUT = '.bundled';
+/** Two levels deep, like the chunks of `dist`, so that src/support/package-files.ts finds the package. */
+const OUTPUT = '.bundled/chunks';
 
 const [script, folder = '', name, ...args] = process.argv.slice(2);
 

@@ -1,8 +1,8 @@
 // Runs requests in order until one fails, and prints an `Outcome` for each. `mutants.ts` starts this in a separate
 // process, since a mutant may never terminate.
-import type { PlanRequest } from '../src/search/plan.ts';
-import { SimulationError } from '../src/search/simulate.ts';
-import { drawPlan, runPlan } from '../test/helpers/bundled.ts';
+import type { PlanRequest } from '../src/system/plan.ts';
+import { SimulationError } from '../src/system/run-phases.ts';
+import { drawPlan, simulatePlan } from '../test/helpers/bundled.ts';
 
 /** The result of a run: its digest, and the violated guarantee or the error that ended it. */
 export interface Outcome {
@@ -15,7 +15,7 @@ export interface Outcome {
 function run(request: PlanRequest): Outcome {
   const plan = drawPlan(request);
   try {
-    const { digest, claimResult } = runPlan(plan).result;
+    const { digest, claimResult } = simulatePlan(plan).result;
     const violated = claimResult.guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
     const blackBox = violated.find(({ evidence }) => evidence === 'black-box')?.name;
     return { digest, broken: violated[0]?.name ?? null, ...(blackBox !== undefined && { blackBox }) };

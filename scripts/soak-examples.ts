@@ -4,7 +4,7 @@
 // Run: npm run soak -- examples [seeds of each fixed version] [names]
 import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
-import type * as Capcheck from '../src/index.ts';
+import type * as Capcheck from '../src/search/index.ts';
 
 const [seeds = '1000', ...given] = process.argv.slice(2);
 const names = given.length > 0 ? given : ['payments', 'lock', 'jobs', 'cache'];
@@ -15,11 +15,11 @@ const MIN_TESTED = 0.95;
 const MAX_GROWTH = 1.25;
 
 // The thread that runs services is a file of the build.
-const capcheck = (await import(pathToFileURL('dist/index.js').href)) as typeof Capcheck;
+const capcheck = (await import(pathToFileURL('dist/search/index.js').href)) as typeof Capcheck;
 
 async function load(file: string) {
   const system = (await capcheck.loadCatalog([file])).systems[0]!;
-  const run = (seed: number) => capcheck.runPlan(system, capcheck.drawPlan(system, { ...system.defaults, seed }));
+  const run = (seed: number) => capcheck.simulatePlan(system, capcheck.drawPlan(system, { ...system.defaults, seed }));
   return { system, run };
 }
 

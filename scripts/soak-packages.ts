@@ -10,11 +10,11 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { Fault } from '../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../src/nemesis/nemesis.ts';
-import { packageFile } from '../src/package-files.ts';
-import type { NodeDefinition, PreparedNode } from '../src/service/node-definition.ts';
-import { node } from '../src/service/node.ts';
-import { postgres } from '../src/service/stores/postgres.ts';
-import { redis } from '../src/service/stores/redis.ts';
+import { packageFile } from '../src/support/package-files.ts';
+import type { NodeDefinition, PreparedNode } from '../src/system/node-definition.ts';
+import { node } from '../src/system/nodes/node.ts';
+import { postgres } from '../src/stores/postgres/postgres.ts';
+import { redis } from '../src/stores/redis/redis.ts';
 import type { Simulation } from '../src/simulation/simulation.ts';
 import { Random } from '../src/workloads/random.ts';
 import { runHosts } from '../test/helpers/service-run.ts';
@@ -89,7 +89,8 @@ function install(): void {
 async function withHosts<T>(nodes: Nodes, use: (hosts: Hosts) => Promise<T>): Promise<T> {
   const hosts: Record<string, PreparedNode> = {};
   try {
-    for (const [role, definition] of Object.entries(nodes)) hosts[role] = await definition.prepare({ role, directory });
+    for (const [role, definition] of Object.entries(nodes))
+      hosts[role] = await definition.prepare!({ role, directory });
     return await use(hosts);
   } finally {
     for (const host of Object.values(hosts)) host.close?.();

@@ -6,7 +6,7 @@ const BESIDE_THE_SYSTEM =
   /(?:claim|config|invariants|system|variants|workload|small-scope|\/(?:checks|incidents)\/.*)\.ts$/;
 
 /**
- * The files of src/models that implement a bundled system, relative to the project and sorted. Of `capcheck/parts`,
+ * The files of src/models that implement a bundled system, relative to the project and sorted. Of `capcheck/unstable/parts`,
  * these are only the parts that the system uses, as found by tree shaking.
  */
 export async function filesOf(system: string): Promise<readonly string[]> {

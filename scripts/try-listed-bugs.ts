@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
-import type { PlanRequest } from '../src/search/plan.ts';
+import type { PlanRequest } from '../src/system/plan.ts';
 import { LISTED_BUGS, type ListedBug, mutantOf, titleOf } from './listed-bugs.ts';
 import { type Hit, rowOf, TABLE_HEAD, tallyOf, type Trial } from './listed-bugs/table.ts';
 import { tryMutant } from './try-mutant.ts';

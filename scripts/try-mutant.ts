@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { build } from 'esbuild';
-import type { PlanRequest } from '../src/search/plan.ts';
+import type { PlanRequest } from '../src/system/plan.ts';
 import type { Outcome } from './run-mutant.ts';
 import { applyMutant, type Mutant } from './inject-mutants.ts';
 

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { Application, type TypeDocOptions } from 'typedoc';
 import type { PluginOptions } from 'typedoc-plugin-markdown';
-import { publicEntries } from '../src/package-files.ts';
+import { publicEntries } from '../src/support/package-files.ts';
 import { ROOT } from './stage.ts';
 
 /** Writes one page for each entry point of the package, from its types and docstrings. */
 export async function writeApiReference(out: string): Promise<void> {
-  // TypeDoc documents a symbol in the first entry point that exports it, and the main one re-exports others.
+  // TypeDoc documents a symbol in the first entry point that exports it, so the stable one comes first.
   const entries = Object.entries(publicEntries()).toSorted(
-    ([a], [b]) => Number(a === 'capcheck') - Number(b === 'capcheck'),
+    ([a], [b]) => Number(b === 'capcheck') - Number(a === 'capcheck'),
   );
   const options: TypeDocOptions & PluginOptions = {
     name: 'API',

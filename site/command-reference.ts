@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Command, Option } from 'commander';
 import { buildProgram } from '../src/cli/program.ts';
 import { processTerminal } from '../src/cli/terminal.ts';
-import { entryFile } from '../src/package-files.ts';
+import { entryFile } from '../src/support/package-files.ts';
 import { escaped, table } from './markdown.ts';
 
 /** The help of every command as one Markdown page. */

@@ -1,33 +1,88 @@
-// The main entry: histories, search and reports, and all of `capcheck/checkers` and `capcheck/simulation`. It loads no system.
-export * from './checkers/index.ts';
-export * from './simulation/index.ts';
+// The entry `capcheck`: the stable API. docs/reference/api.md lists it. It loads no runner, no search and no system.
+
+// Tests and their nodes
+export { runTest, type TestOptions, type TestResult } from './cli/run-test.ts';
+export { Refused } from './system/client-errors.ts';
+export { type DefinedTest, defineTest } from './system/define-test.ts';
+export { del, get, HttpError, post, put, type RequestOptions } from './system/http.ts';
+export type { HostContext, LiveHost, Requirement, RoleContext, StartContext } from './system/live-role.ts';
+export type { NodeDefinition } from './system/node-definition.ts';
+export { command, type CommandOptions } from './system/nodes/command.ts';
+export { node, type NodeOptions } from './system/nodes/node.ts';
+export { program, type ProgramNodeOptions } from './system/nodes/program.ts';
+export type { ClientContext, OperationMessages, TestDefinition } from './system/test-definition.ts';
+
+// Stores
+export { etcd } from './stores/etcd/etcd.ts';
+export { galera } from './stores/galera/galera.ts';
+export { kafkaCluster } from './stores/kafka/kafka.ts';
+export type { StoreOptions } from './stores/live-store.ts';
+export { mariadb } from './stores/mariadb/mariadb.ts';
+export { mongodb } from './stores/mongodb/mongodb.ts';
+export { nats } from './stores/nats/nats.ts';
+export { postgres, type PostgresOptions } from './stores/postgres/postgres.ts';
+export { redisCluster } from './stores/redis-cluster/redis-cluster.ts';
+export { redis, type RedisOptions, redisReplica } from './stores/redis/redis.ts';
+export { zookeeper } from './stores/zookeeper/zookeeper.ts';
+
+// Models and runners
+export type { Fault, FaultKind } from './nemesis/faults/catalogue.ts';
+export type { CustomFaultDefinition } from './nemesis/faults/custom.ts';
+export type { Host } from './simulation/host.ts';
+export type { Message, Request } from './simulation/request.ts';
+export type { Task } from './simulation/task.ts';
+export { buildTopology, serverRow } from './simulation/topology.ts';
+export { defineSystem } from './system/define-system.ts';
+export type { DefinedSystem, PresetDefinition, SystemDefinition } from './system/definition.ts';
+export type { Plan } from './system/plan.ts';
+export type { Run, RunOutput } from './system/run.ts';
+export type { RunContext, Runner, System } from './system/system.ts';
+export { phasesOf } from './workloads/client-program.ts';
+
+// Workloads
+export { bank } from './workloads/catalogue/anomalies.ts';
+export { workloadNamed, type WorkloadOptions } from './workloads/catalogue/catalogue.ts';
+export { convergent } from './workloads/catalogue/convergent.ts';
+export { healthCheck } from './workloads/catalogue/health-check.ts';
+export { kafka, queue, stream } from './workloads/catalogue/messaging.ts';
+export { counter, lock, set, uniqueIds } from './workloads/catalogue/objects.ts';
+export { type Charge, payments } from './workloads/catalogue/payments.ts';
+export { casRegister, register, sessions, staleness } from './workloads/catalogue/registers.ts';
+export { keyValue, listAppend, rwRegister } from './workloads/catalogue/transactions.ts';
+export type { Completion, PlannedOperation } from './workloads/planned-operation.ts';
+export type { OperationGenerator, Workload } from './workloads/workload.ts';
+
+// Guarantees, and what a guarantee of your own needs
+export { entry, ignoringMisses } from './checkers/accesses.ts';
+export { convergence } from './checkers/convergence/convergence.ts';
+export { exactlyOnce } from './checkers/exactly-once/exactly-once.ts';
+export { idempotentReplies } from './checkers/exactly-once/idempotent-replies.ts';
+export type { Guarantee } from './checkers/guarantee.ts';
+export { strictSerializability } from './checkers/isolation/strict-serializability.ts';
+export { linearizable } from './checkers/linearizability/linearizable.ts';
+export { linearizableRegisters } from './checkers/linearizability/linearizable-registers.ts';
+export type { Spec } from './checkers/linearizability/spec.ts';
+export { operationsSucceed } from './checkers/progress/check-progress.ts';
+export { timelyRecovery } from './checkers/recovery/timely-recovery.ts';
+export { boundedStaleness } from './checkers/staleness/check-staleness.ts';
+export { visibility } from './checkers/staleness/stale-reads.ts';
+export { externalConsistency } from './checkers/timestamps/external-consistency.ts';
+export { type Anomaly, type Verdict, type VerdictKind, verdictOf } from './checkers/verdict.ts';
+export { cite, sentence } from './text/sentence.ts';
+
+// Histories, and checks of them
+export { checkConvergence } from './checkers/convergence/convergence.ts';
+export { checkIsolation, type IsolationOptions } from './checkers/isolation/check-isolation.ts';
+export { checkLinearizability, type LinearizabilityOptions } from './checkers/linearizability/check-linearizability.ts';
+export { createMonitor } from './checkers/online/create-monitor.ts';
+export type { Monitor } from './checkers/online/monitor.ts';
+export { measureProgress } from './checkers/progress/measure-progress.ts';
+export { checkStaleness } from './checkers/staleness/check-staleness.ts';
+export { checkExternalConsistency } from './checkers/timestamps/check-timestamps.ts';
+export { assertHolds, ViolationError } from './claims/assert-holds.ts';
+export { HistoryError } from './history/history-error.ts';
+export type { History, Invocation } from './history/history.ts';
+export type { Operation } from './history/operation.generated.ts';
 export { historyFrom, type OperationRecord, readHistory } from './history/read.ts';
-export { writeEdnHistory, writeHistory } from './history/write.ts';
-export { Refused } from './live/client-errors.ts';
-export { recorder } from './live/recorder.ts';
-export type { RecordedClient, RecordedCall, Recorded, Recorder } from './live/recorder.ts';
-export type { LiveKind } from './live/fault-kinds.ts';
-export type { Ending } from './live/live-run.ts';
-export type { ErrorCount } from './live-search/client-error-counts.ts';
-export type { FaultEffect } from './live-search/fault-effects.ts';
-export type { LiveResult, LiveRunResult } from './live-search/live-result.ts';
-export { type LiveOptions, runLiveTest } from './live-search/run-live-test.ts';
-export type { FailureCase } from './report/report-view.ts';
-export { writeCasePage, writeHistoryPage, writeReport } from './report/write-report.ts';
-export { runCampaign, type RunOptions } from './search/campaign/run-campaign.ts';
-export { CaseError, type CaseFile, caseOf, readCase, writeCase } from './search/case-file.ts';
-export { type Catalog, loadCatalog } from './search/catalog.ts';
-export { type DrawOptions, drawPlan } from './search/draw-plan.ts';
-export { type Engine, inPlaceEngine, threadEngine } from './search/engine/engine.ts';
-export { type ExplainOptions, explainPlan } from './search/explain/explain-plan.ts';
-export type { Explanation } from './search/explain/explanation.ts';
-export type { PartialRequest, Plan, PlanRequest } from './search/plan.ts';
-export type { RunOutcome } from './search/run-batch.ts';
-export { type CheckedRun, runPlan } from './search/run-plan.ts';
-export type { RunResult } from './search/run-result.ts';
-export { type Prober, threadProber } from './search/shrink/prober.ts';
-export { type ShrinkOptions, shrinkPlan, type Shrunk } from './search/shrink/shrink-plan.ts';
-export { shrunkFrom, type ShrunkFrom } from './search/shrink/shrunk-from.ts';
-export { type Signature, signatureOf } from './search/shrink/signature.ts';
-export { type Run, simulate, type SimulateOptions, SimulationError } from './search/simulate.ts';
-export { systemNamed, variantNamed } from './system/look-up.ts';
+export { writeHistory } from './history/write.ts';
+export { type Recorded, type RecordedCall, type RecordedClient, type Recorder, recorder } from './live/recorder.ts';

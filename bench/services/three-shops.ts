@@ -1,5 +1,5 @@
 // The test of bench/services.ts: three shops with a Redis lock, and 30 requests (15 under faults, 15 final).
-import { defineTest, healthCheck, node, post, redis } from 'capcheck/service';
+import { defineTest, healthCheck, node, post, redis } from 'capcheck';
 
 // Client processes load this file too, with an empty environment. They do not use the nodes.
 const shop = `${process.env['PROTOTYPE']}/subjects/shop.mjs`;

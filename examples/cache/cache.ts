@@ -1,7 +1,19 @@
 // Finds a cache that serves deleted data: a reader fetches a row, the post is deleted, and the reader caches the row.
 //   npx capcheck run examples/cache/cache.ts
-import { boundedStaleness, entry, ignoringMisses } from 'capcheck/checkers';
-import { defineTest, del, get, HttpError, node, postgres, put, redis, type Workload } from 'capcheck/service';
+import {
+  boundedStaleness,
+  defineTest,
+  del,
+  entry,
+  get,
+  HttpError,
+  ignoringMisses,
+  node,
+  postgres,
+  put,
+  redis,
+  type Workload,
+} from 'capcheck';
 
 interface Post {
   readonly id: string;

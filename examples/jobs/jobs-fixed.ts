@@ -1,4 +1,4 @@
-import { defineTest, node } from 'capcheck/service';
+import { defineTest, node } from 'capcheck';
 import buggy, { env } from './jobs.ts';
 
 export default defineTest({

@@ -1,7 +1,6 @@
 // Finds a job that is applied twice: BullMQ runs a job again if its worker does not complete it in time.
 //   npx capcheck run examples/jobs/jobs.ts
-import { exactlyOnce } from 'capcheck/checkers';
-import { defineTest, get, node, post, redis, type Workload } from 'capcheck/service';
+import { defineTest, exactlyOnce, get, node, post, redis, type Workload } from 'capcheck';
 
 /** Every acknowledged deposit is in the final ledger exactly once. */
 const deposits: Workload<{ deposit(id: number): unknown; readLedger(): number[] }> = {

@@ -1,4 +1,4 @@
-import { defineTest, node, redis } from 'capcheck/service';
+import { defineTest, node, redis } from 'capcheck';
 import buggy, { env } from './lock.ts';
 
 export default defineTest({

@@ -1,7 +1,7 @@
 // Finds a lock with two holders. redlock does not abort the signal of a holder that is paused or cut off from Redis, so
 // that holder writes after its lock has expired, and two invoices get the same number.
 //   npx capcheck run examples/lock/lock.ts
-import { defineTest, node, post, redis, uniqueIds } from 'capcheck/service';
+import { defineTest, node, post, redis, uniqueIds } from 'capcheck';
 
 export const env = { REDIS_URL: 'redis://redis' };
 

@@ -1,4 +1,4 @@
-import { defineTest, node, postgres } from 'capcheck/service';
+import { defineTest, node, postgres } from 'capcheck';
 import buggy, { env } from './payments.ts';
 
 export default defineTest({

@@ -1,6 +1,6 @@
 // Finds a double charge: two requests with one key both look for an earlier charge before either inserts one.
 //   npx capcheck run examples/payments/payments.ts
-import { defineTest, get, node, payments, post, postgres } from 'capcheck/service';
+import { defineTest, get, node, payments, post, postgres } from 'capcheck';
 
 export const env = { DATABASE_URL: 'postgres://postgres@db/shop' };
 

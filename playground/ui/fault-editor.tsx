@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../src/units.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../src/support/units.ts';
 import { type AddedPartition, isEdited, type RunRequest } from '../link.ts';
 import type { FaultRow, RunFacts } from '../messages.ts';
 import { NumberField, numberIn } from './fields.tsx';

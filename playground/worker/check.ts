@@ -1,14 +1,15 @@
 import { measureProgress } from '../../src/checkers/progress/measure-progress.ts';
 import { overallVerdict } from '../../src/checkers/verdict.ts';
+import { checkGuarantees } from '../../src/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/claims/labels.ts';
-import { chooseCheck } from '../../src/cli/choose-check.ts';
+import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import { HistoryError, locate } from '../../src/history/history-error.ts';
 import { History } from '../../src/history/history.ts';
 import { openChunks, visitOperations } from '../../src/history/input.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { historyContent } from '../../src/report/case/case-page.tsx';
 import type { System } from '../../src/system/system.ts';
-import { commandLine, countOf, shellWord } from '../../src/text/plain-text.ts';
+import { commandLine, countOf, flagOf, shellWord } from '../../src/text/plain-text.ts';
 import type { HistoryOptions, JobProgress, Outcome } from '../messages.ts';
 import { htmlOf } from './page.ts';
 
@@ -24,7 +25,8 @@ export async function checkFile(
   report: (progress: JobProgress) => void,
 ): Promise<Outcome> {
   const notes: string[] = [];
-  const check = await chooseCheck(options, () => Promise.resolve({ systems, defaults: [], modules: [] }), {
+  const catalog = { systems, defaults: [], variants: new Map(), modules: [] };
+  const check = await chooseCheck(options, () => Promise.resolve(catalog), {
     onAssumedTimeUnit({ unit, isConventional }) {
       if (!isConventional || options.maxStaleness !== undefined) notes.push(`Assumed that times are in ${unit}.`);
     },
@@ -38,10 +40,10 @@ export async function checkFile(
     });
     const history = new History(operations, { approximateTime: true, hasRealTime });
     report({ text: `Checking ${countOf(history.invocations.length, 'operation')}` });
-    const guarantees = labelFindings(check.evaluate(history), labelSource(history));
+    const guarantees = labelFindings(checkGuarantees(history, check.claim), labelSource(history));
     const verdict = overallVerdict(guarantees.map((one) => one.verdict.verdict));
     report({ text: `Verdict: ${verdict}. Drawing the page` });
-    const { spec, claim, rejections = [] } = check;
+    const { spec, claim, rejections } = check;
     const command = commandLine(['check', shellWord(file.name), ...flagsOf(options)]);
     const progress = measureProgress(history, { operations: claim.operations, expectedErrors: rejections });
     const checked = { name: file.name, history, guarantees, claim, progress, command, ...(spec && { spec }) };
@@ -80,9 +82,9 @@ async function* chunksOf(file: File, report: (progress: JobProgress) => void): A
 }
 
 function flagsOf(options: HistoryOptions): readonly string[] {
-  return Object.entries(options).map(([name, value]) => {
-    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    if (value === true) return flag;
+  return Object.entries(options).flatMap(([name, value]) => {
+    const flag = flagOf(name);
+    if (typeof value === 'boolean') return value ? flag : [];
     // `shellWord` would take a negative number for a path.
     return /^-[\d.]+$/.test(value) ? `${flag}=${value}` : `${flag} ${shellWord(value)}`;
   });

@@ -2,9 +2,8 @@
 import { systems } from 'capcheck/systems';
 import { isolationLevels } from '../../src/checkers/isolation/level.ts';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
-import { workloadFlags } from '../../src/cli/workload-check.ts';
-import { DEFAULT_OPERATIONS } from '../../src/search/plan.ts';
 import { supportedPresets, systemNamed } from '../../src/system/look-up.ts';
+import { DEFAULT_OPERATIONS } from '../../src/system/plan.ts';
 import type { System } from '../../src/system/system.ts';
 import { CATALOGUE } from '../../src/workloads/catalogue/catalogue.ts';
 import type { Described, Job, JobProgress, Outcome, SystemChoice, WorkerMessage } from '../messages.ts';
@@ -53,9 +52,9 @@ send({
     systems: systems.map(choiceOf),
     specs: specNames,
     levels: isolationLevels,
-    workloads: CATALOGUE.filter(({ transactions }) => transactions === undefined).map((entry) => ({
-      name: entry.name,
-      options: workloadFlags(entry).filter((flag) => flag !== 'independent' || entry.pairs !== 'always'),
+    workloads: CATALOGUE.map(({ name, options, hasKeys }) => ({
+      name,
+      options: hasKeys === true ? [...options, 'independent'] : options,
     })),
   },
 });

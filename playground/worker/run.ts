@@ -7,7 +7,7 @@ import { caseText } from '../../src/report/exports.ts';
 import { faultGroupOf } from '../../src/report/faults.ts';
 import { type FailureCase, isViolated } from '../../src/report/report-view.ts';
 import { caseName, replayCommand } from '../../src/reporters/text/reproduce.ts';
-import { runPlan } from '../../src/search/run-plan.ts';
+import { simulatePlan } from '../../src/search/run-plan.ts';
 import type { System } from '../../src/system/system.ts';
 import { caseCommand, countOf } from '../../src/text/plain-text.ts';
 import { planOf } from '../edit-plan.ts';
@@ -22,7 +22,7 @@ type Report = (progress: JobProgress) => void;
 export async function runOnce(system: System, request: RunRequest, report: Report): Promise<Outcome> {
   report({ text: `Running seed ${request.seed}` });
   const { drawn, plan } = planOf(system, request);
-  const { run, result } = runPlan(system, plan, { trace: true });
+  const { run, result } = simulatePlan(system, plan, { trace: true });
   const name = `${caseName(request).replace(/\.json$/, '')}${isEdited(request) ? '-edited' : ''}`;
   const caseFile = `${name}.json`;
   const command = isEdited(request) ? caseCommand('replay', caseFile) : replayCommand(request);
@@ -53,7 +53,7 @@ export async function searchSeeds(system: System, first: RunRequest, report: Rep
     const request = { ...first, seed: first.seed + tried };
     const past = tried === 0 ? '' : `; no violation in ${countOf(tried, 'run')}`;
     report({ text: `Running seed ${request.seed}${past}`, share: tried / MAX_SEARCHED_SEEDS });
-    if (isViolated(runPlan(system, planOf(system, request).plan).result)) return runOnce(system, request, report);
+    if (isViolated(simulatePlan(system, planOf(system, request).plan).result)) return runOnce(system, request, report);
   }
   const last = first.seed + MAX_SEARCHED_SEEDS - 1;
   const outcome = await runOnce(system, { ...first, seed: last }, report);

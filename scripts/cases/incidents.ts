@@ -1,7 +1,7 @@
 // The incidents that have cases: a variant with the original bug, and the name of the fix.
 import type { CaseFile } from '../../src/search/case-file.ts';
 import { signatureOf } from '../../src/search/shrink/signature.ts';
-import { drawPlan, runPlan, systemNamed } from '../../test/helpers/bundled.ts';
+import { drawPlan, simulatePlan, systemNamed } from '../../test/helpers/bundled.ts';
 import { variantNamed } from '../../src/system/look-up.ts';
 
 interface Incident {
@@ -69,7 +69,7 @@ export function findIncidentCase(incident: Incident): CaseFile | undefined {
   const { guarantee } = variantNamed(systemNamed(system), variant);
   for (let seed = firstSeed; seed <= SEEDS; seed++) {
     const plan = drawPlan({ system, variant, seed, preset, pastContract: null, operations });
-    const expected = signatureOf(runPlan(plan).result.claimResult, systemNamed(system), variant, guarantee);
+    const expected = signatureOf(simulatePlan(plan).result.claimResult, systemNamed(system), variant, guarantee);
     if (expected !== undefined) return { format: 'capcheck-case/1', plan, expected };
   }
   return undefined;

@@ -1,14 +1,14 @@
 // Searches a small failing case of a variant.
-import type { System, Variant } from '../../src/system/system.ts';
 import type { CaseFile } from '../../src/search/case-file.ts';
+import type { CheckedRun } from '../../src/search/check-run.ts';
 import { withoutFault, withoutOperation } from '../../src/search/explain/explain-plan.ts';
-import type { Plan } from '../../src/search/plan.ts';
-import type { CheckedRun } from '../../src/search/run-plan.ts';
 import { evidenceOf, probe } from '../../src/search/shrink/probe.ts';
-import { shrinkPlan, type Shrunk } from '../../src/search/shrink/shrink-plan.ts';
-import { type ShrunkFrom, shrunkFrom } from '../../src/search/shrink/shrunk-from.ts';
+import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
+import { type Shrunk, type ShrunkFrom, shrunkFrom } from '../../src/search/shrink/shrunk-from.ts';
 import { findAnomaly, type Signature, signatureOf } from '../../src/search/shrink/signature.ts';
-import { drawPlan, runPlan, systemNamed } from '../../test/helpers/bundled.ts';
+import type { Plan } from '../../src/system/plan.ts';
+import type { System, Variant } from '../../src/system/system.ts';
+import { drawPlan, simulatePlan, systemNamed } from '../../test/helpers/bundled.ts';
 
 const OPERATIONS = 200;
 const SEEDS = 400;
@@ -23,7 +23,7 @@ interface Found extends Shrunk {
 async function shrinkSeed(system: System, { name: variant, preset, guarantee }: Variant, seed: number) {
   const request = { system: system.name, variant, seed, preset, pastContract: null, operations: OPERATIONS };
   const plan: Plan = drawPlan(request);
-  const signature = signatureOf(runPlan(plan).result.claimResult, system, variant, guarantee);
+  const signature = signatureOf(simulatePlan(plan).result.claimResult, system, variant, guarantee);
   if (signature === undefined) return undefined;
   const shrunk = await shrinkPlan(system, plan, { signature, budget: BUDGET });
   return shrunk === undefined ? undefined : { ...shrunk, how: shrunkFrom(plan, shrunk, signature) };
@@ -45,16 +45,15 @@ export async function findVariantCase(system: System, variant: Variant): Promise
 }
 
 /** Whether a run fails in the same way without one of its faults or operations. */
-export function hasSpareParts({ run, result }: CheckedRun, signature: Signature): boolean {
+export async function hasSpareParts({ run, result }: CheckedRun, signature: Signature): Promise<boolean> {
   const { plan } = run;
   const anomaly = findAnomaly(result.claimResult, signature);
   if (anomaly === undefined) return false;
   const best = { plan, ...evidenceOf(run, anomaly) };
-  return [
+  for (const smaller of [
     ...plan.faults.map((fault) => withoutFault(plan, fault)),
     ...plan.operations.map(({ id }) => withoutOperation(best, id)),
-  ].some(
-    (smaller) =>
-      probe(systemNamed(plan.system), { plan: smaller, signature, isControlled: true }).evidence !== undefined,
-  );
+  ])
+    if ((await probe(systemNamed(plan.system), { plan: smaller, signature, isControlled: true })).evidence) return true;
+  return false;
 }

@@ -5,7 +5,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFile, publicEntries } from '../../src/package-files.ts';
+import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
+import type { RunDocument } from '../../src/reporters/json.ts';
+import { packageFile, publicEntries } from '../../src/support/package-files.ts';
 import { startRedis } from '../../test/helpers/campaign/redis-server.ts';
 import { TSC_6 } from '../compilers.ts';
 import type { Project } from './project.ts';
@@ -22,8 +24,9 @@ const historyOf = (read: number): readonly object[] => [
 ];
 
 const MATCHERS_TEST = `
-import { checkLinearizability, historyFrom, systemNamed } from 'capcheck';
+import { checkLinearizability, historyFrom } from 'capcheck';
 import { systems } from 'capcheck/systems';
+import { systemNamed } from 'capcheck/unstable/search';
 import { simulate } from 'capcheck/vitest';
 import { expect, test } from 'vitest';
 
@@ -65,9 +68,9 @@ export function useCommand(project: Project): void {
   const capcheck = project.bin('capcheck');
   const lines = historyOf(2).map((operation) => `${JSON.stringify(operation)}\n`);
   project.write({ 'history.jsonl': lines.join('') });
-  for (const engine of [[], ['--engine', 'porcupine']])
+  for (const checker of [[], ['--checker', 'porcupine']])
     assert.match(
-      project.run(capcheck, ['check', 'history.jsonl', '--spec', 'register', ...engine], EXIT_VIOLATED),
+      project.run(capcheck, ['check', 'history.jsonl', '--spec', 'register', ...checker], EXIT_VIOLATED),
       /violated/,
     );
   project.run(capcheck, [
@@ -95,9 +98,28 @@ export function useService(project: Project): void {
   assert.match(project.run(project.bin('capcheck'), ['init', '--seeds', '1..1']), /recovery +holds/);
 }
 
+/** A runner outside the package gets presets, seeds, cases, replay, shrinking and pages. */
+export function useRunner(project: Project): void {
+  const source = readFileSync(join(project.folder, 'node_modules/capcheck/examples/runner.ts'), 'utf8');
+  assert.ok(source.split('\n').length < 100, 'the example of a runner is too long');
+  compile(project, 'runner.ts', source);
+  const capcheck = (...args: readonly string[]): unknown => {
+    const output = project.run(project.bin('capcheck'), [...args, '--module', 'runner.ts', '--json'], EXIT_VIOLATED);
+    // The progress on standard error follows the document.
+    return JSON.parse(output.slice(0, output.indexOf('\n}\n') + 2));
+  };
+  const { runs, failures } = capcheck('run', '--faults', 'chaos-monkey', '--seeds', '1..10') as RunDocument;
+  assert.equal(runs.finished, 10);
+  const { caseFile, after, page } = capcheck('shrink', failures[0]!.caseFile!) as ShrinkDocument;
+  // The bug needs a write, a crash and a read.
+  assert.deepEqual([after.faults, after.operations], [1, 2]);
+  assert.match(readFileSync(join(project.folder, page), 'utf8'), /linearizable-register/);
+  capcheck('replay', caseFile);
+}
+
 /** Compares runs of all systems on the project's Node with those on the Node of this script. */
 export function useDeterminism(project: Project): void {
-  project.run(project.bin('capcheck'), ['determinism', '--seeds', '1..3', '--node', process.execPath]);
+  project.run(project.bin('capcheck'), ['determinism', '--seeds', '1..3', '--node-binary', process.execPath]);
 }
 
 export function useMatchers(project: Project): void {
@@ -109,11 +131,11 @@ export function useMatchers(project: Project): void {
 export async function useQueue(project: Project): Promise<void> {
   const capcheck = project.bin('capcheck');
   const redis = await startRedis(project.folder);
-  const engine = ['--engine', redis.url];
-  const worker = spawn(capcheck, ['worker', ...engine, '--workers', '1'], { env: project.env, stdio: 'inherit' });
+  const queue = ['--queue', redis.url];
+  const worker = spawn(capcheck, ['worker', ...queue, '--workers', '1'], { env: project.env, stdio: 'inherit' });
   const ended = once(worker, 'exit');
   try {
-    project.run(capcheck, ['campaign', 'dynamo', '--faults', 'everything', '--seeds', '1..4', ...engine]);
+    project.run(capcheck, ['campaign', 'dynamo', '--faults', 'everything', '--seeds', '1..4', ...queue]);
     worker.kill('SIGTERM');
     assert.deepEqual(await ended, [0, null]);
   } finally {

@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import { History, type Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { identityOf } from '../history/canonical.ts';

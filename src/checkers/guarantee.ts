@@ -1,5 +1,9 @@
+import type { Conversion } from '../history/foreign-records.ts';
 import type { History } from '../history/history.ts';
 import type { Sentence } from '../text/sentence.ts';
+import type { HistoryFile } from './history-file.ts';
+import type { LinearizabilityOptions } from './linearizability/check-linearizability.ts';
+import type { Spec } from './linearizability/spec.ts';
 import type { Verdict } from './verdict.ts';
 import type { OnlineCheck } from './online/incremental-check.ts';
 
@@ -24,6 +28,12 @@ export interface Guarantee {
   readonly check: (history: History) => Verdict;
   /** The same check for a history that is still being recorded (see `createMonitor`). Absent if it needs all of it. */
   readonly online?: OnlineCheck;
+  /** The same check for a file, without keeping its operations. A guarantee that replaces `check` must not keep it. */
+  readonly checkFile?: (file: HistoryFile) => Promise<Verdict>;
+  /** The options of `readHistory` that suit the guarantee. They matter only for logs of other tools. */
+  readonly reading?: Pick<Conversion, 'isClientIrrelevant' | 'definiteErrors'>;
+  /** For linearizability: its options, with which reports draw the states and another checker can decide it. */
+  readonly linearizability?: LinearizabilityOptions & { readonly spec: Spec; readonly independent?: boolean };
   /**
    * Set if no later operation can undo a violation, so that one in a live run that ended early counts. Leave it out if
    * `check` relies on final operations, or takes the last read for a final one. Not needed with `online`.

@@ -1,10 +1,10 @@
-// The entry `capcheck/checkers`: the general checkers and guarantees, and the toolkit for writing others.
-export { partitionPoint } from '../binary-search.ts';
+// The entry `capcheck/unstable/checkers`: the general checkers and guarantees, and the toolkit for writing others.
+export { partitionPoint } from '../support/binary-search.ts';
 export { assertHolds, ViolationError } from '../claims/assert-holds.ts';
 export { checkClaim } from '../claims/check-claim.ts';
 export type { GuaranteeResult, ClaimResult, AvailabilityCost, TradeoffMeasure } from '../claims/claim-result.ts';
 export type { CapChoice, Claim, Contract } from '../claims/vocabulary.ts';
-export { groupBy } from '../group-by.ts';
+export { groupBy } from '../support/group-by.ts';
 export { canonicalText, identityOf, sameValue } from '../history/canonical.ts';
 export { HistoryError } from '../history/history-error.ts';
 export { History, type Invocation } from '../history/history.ts';
@@ -48,11 +48,6 @@ export { type Attempt, type Effects, endOf } from './exactly-once/effects.ts';
 export { exactlyOnce } from './exactly-once/exactly-once.ts';
 export { type IdempotencyOptions, idempotentReplies } from './exactly-once/idempotent-replies.ts';
 export type { ExactlyOnceOptions } from './exactly-once/options.ts';
-export {
-  checkExternalConsistency,
-  type ExternalConsistencyOptions,
-} from './external-consistency/check-external-consistency.ts';
-export { externalConsistency, type TimestampedNames } from './external-consistency/external-consistency.ts';
 export { arrayOf, oneOf, readFields, type Shaped } from './fields.ts';
 export { Findings } from './findings.ts';
 export type { Guarantee, Measure, Tradeoff } from './guarantee.ts';
@@ -61,12 +56,9 @@ export { checkIsolation, type IsolationOptions } from './isolation/check-isolati
 export { strictSerializability } from './isolation/strict-serializability.ts';
 export { LEASE_DISJOINTNESS } from './leases/lease-disjointness.ts';
 export { checkLinearizability, type LinearizabilityOptions } from './linearizability/check-linearizability.ts';
+export { linearizable } from './linearizability/linearizable.ts';
 export { linearizableRegions } from './linearizability/linearizable-regions.ts';
-export {
-  LINEARIZABLE_REGISTERS,
-  linearizableRegisters,
-  type RegisterNames,
-} from './linearizability/linearizable-registers.ts';
+export { linearizableRegisters, type RegisterNames } from './linearizability/linearizable-registers.ts';
 export { checkWithPorcupine, type PorcupineOptions, type SecondOpinion } from './linearizability/second-opinion.ts';
 export type {
   Call,
@@ -76,9 +68,6 @@ export type {
   SeparateValues,
   Spec,
 } from './linearizability/spec.ts';
-export { drainedQueues } from './liveness/drained-queues.ts';
-export { DEGRADED_ANSWERS, goodputRecovery } from './liveness/goodput-recovery.ts';
-export { LIVENESS } from './liveness/liveness.ts';
 export { logGuarantees } from './log/guarantees.ts';
 export { Log, type LogDialect } from './log/log.ts';
 export { PartitionHistory, type ReportedOffset } from './log/partition-history.ts';
@@ -90,21 +79,23 @@ export { noPhantomValues } from './phantoms/no-phantom-values.ts';
 export { acknowledgedAt, countPreceding, isAcknowledgedBefore, mayPrecede } from './precedence.ts';
 export { checkPredicateG2 } from './predicate-g2/check-predicate-g2.ts';
 export { operationsSucceed, type SuccessOptions } from './progress/check-progress.ts';
-export { type RecoveryOptions, timelyRecovery } from './progress/timely-recovery.ts';
 export type { ProgressOptions } from './progress/fault-windows.ts';
 export { measureProgress, type Progress } from './progress/measure-progress.ts';
+export { drainedQueues } from './recovery/drained-queues.ts';
+export { DEGRADED_ANSWERS, goodputRecovery } from './recovery/goodput-recovery.ts';
+export { LIVENESS } from './recovery/liveness.ts';
+export { type RecoveryOptions, timelyRecovery } from './recovery/timely-recovery.ts';
 export { checkSessionGuarantees, sessionAnomalies } from './sessions/check-session-guarantees.ts';
 export type { CallShape, Shape, Signatures } from './signatures.ts';
 export { SET_FULL } from './set-full/check-set-full.ts';
-export {
-  boundedStaleness,
-  checkStaleness,
-  measureStaleness,
-  type StalenessOptions,
-  staleReads,
-} from './staleness/check-staleness.ts';
+export { boundedStaleness, checkStaleness, type StalenessOptions, staleReads } from './staleness/check-staleness.ts';
 export { findStaleReads, type VersionOptions, visibility } from './staleness/stale-reads.ts';
-export { checkTimestamps } from './timestamps/check-timestamps.ts';
+export {
+  checkExternalConsistency,
+  checkTimestamps,
+  type ExternalConsistencyOptions,
+} from './timestamps/check-timestamps.ts';
+export { externalConsistency, type TimestampedNames } from './timestamps/external-consistency.ts';
 export { TimestampMonitor } from './timestamps/timestamp-monitor.ts';
 export { totalQueue } from './total-queue/check-total-queue.ts';
 export { UNIQUE_IDS } from './unique-ids/check-unique-ids.ts';

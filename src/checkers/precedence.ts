@@ -1,4 +1,4 @@
-import { partitionPoint } from '../binary-search.ts';
+import { partitionPoint } from '../support/binary-search.ts';
 import type { Invocation } from '../history/history.ts';
 
 /** The index of an operation's successful completion; `Infinity` if it has none, and may take effect at any time. */

@@ -1,6 +1,6 @@
 import { declarationsOf } from '../history/declarations.ts';
 import { History } from '../history/history.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
 
 /** For each operation name that a checker defines, the system's name for it; undefined if the system has no such operation. */
 export type Names = Readonly<Record<string, string | undefined>>;

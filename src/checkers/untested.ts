@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import type { History, Invocation } from '../history/history.ts';
 import { plainValue } from '../text/values.ts';
 import type { Guarantee } from './guarantee.ts';

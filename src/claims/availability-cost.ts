@@ -5,8 +5,8 @@ import { finalPhaseStart } from '../checkers/cluster/final-phase.ts';
 import { classOf } from '../history/declarations.ts';
 import type { History, Invocation } from '../history/history.ts';
 import type { AvailabilityCost } from './claim-result.ts';
-import { NANOS_PER_MICRO } from '../units.ts';
-import { groupBy } from '../group-by.ts';
+import { NANOS_PER_MICRO } from '../support/units.ts';
+import { groupBy } from '../support/group-by.ts';
 
 /** Computes the cost of the CAP choice in one run, from operations that sent a request to a server. */
 export function computeAvailabilityCost(history: History): AvailabilityCost {

@@ -21,7 +21,7 @@ export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 
   const labels = labelSource(history, claim);
   const availabilityCost = computeAvailabilityCost(history);
   const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
-    resultOf(guarantee, labelVerdict(requireVerdict(guarantee, guarantee.check(history)), labels)),
+    resultOf(guarantee, labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels)),
   );
   const caveats = [...(claim.caveats ?? []), ...caveatsOf(history)];
   return {
@@ -79,12 +79,7 @@ export function declared(history: History, { cap = 'CP', operations }: CheckedCl
 
 /** The result of a guarantee in a claim's report. */
 export function resultOf({ name, evidence, parameters }: Guarantee, verdict: Verdict): GuaranteeResult {
-  return {
-    name,
-    evidence,
-    ...(parameters && { parameters }),
-    verdict: withoutCertificate(verdict),
-  };
+  return { name, evidence, ...(parameters && { parameters }), verdict };
 }
 
 /**
@@ -128,7 +123,7 @@ function findUnreadable(operations: readonly Operation[], check: Guarantee['chec
   return unreadable - 1;
 }
 
-/** Drops the certificate, which is as long as the history. Direct callers of a checker get it. */
+/** Drops the certificate, which is as long as the history. Callers of a checker and of `checkGuarantees` get it. */
 function withoutCertificate(verdict: Verdict): Verdict {
   if (!('certificate' in verdict)) return verdict;
   const { certificate: _, ...rest } = verdict;

@@ -1,6 +1,6 @@
 import { overallVerdict, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
 import type { Guarantee, Rate } from '../checkers/guarantee.ts';
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import { countText, listText, partOf } from '../text/plain-text.ts';
 
 /** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
@@ -76,6 +76,21 @@ export function describeSkipped(skipped: readonly SkippedFault[] = []): readonly
   );
 }
 
+/** The faults of one kind in a live run, and what clients saw of them. */
+export interface FaultEffect {
+  readonly kind: string;
+  readonly count: number;
+  /** `errors` or `latency` if clients had clearly more of it during these faults than between faults. */
+  readonly effect: 'errors' | 'latency' | 'none';
+}
+
+/** Client errors whose messages differ at most in numbers and ids. */
+export interface ErrorCount {
+  /** The message of the first one. */
+  readonly error: string;
+  readonly count: number;
+}
+
 /** The verdicts and measurements of one run. */
 export interface ClaimResult {
   /** The worst verdict, in the order violated, unknown, holds, vacuous. */
@@ -86,6 +101,10 @@ export interface ClaimResult {
   /** Things that the run could not test, and processes that exited, as sentences. */
   readonly caveats?: readonly string[];
   readonly skippedFaults?: readonly SkippedFault[];
+  /** For a live run: the faults that were injected, by kind. */
+  readonly faultEffects?: readonly FaultEffect[];
+  /** For a live run: the most frequent errors of its clients. */
+  readonly clientErrors?: readonly ErrorCount[];
 }
 
 /** Restricts a result to some guarantees, and recomputes the verdict. */

@@ -1,5 +1,14 @@
-import { overallVerdict, type Anomaly, type Exercised, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
-import type { GuaranteeResult, ClaimResult, AvailabilityCost, SkippedFault, TradeoffMeasure } from './claim-result.ts';
+import { type Anomaly, type Exercised, overallVerdict, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
+import { patternOf } from '../text/plain-text.ts';
+import type {
+  AvailabilityCost,
+  ClaimResult,
+  ErrorCount,
+  FaultEffect,
+  GuaranteeResult,
+  SkippedFault,
+  TradeoffMeasure,
+} from './claim-result.ts';
 
 /** The result of one run. */
 export interface ScoredRun {
@@ -24,7 +33,7 @@ export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
 }
 
 /** The combined results of many runs of one system. */
-export interface Score {
+export interface Score extends Pick<ClaimResult, 'faultEffects' | 'clientErrors'> {
   readonly verdict: VerdictKind;
   readonly runs: number;
   readonly guarantees: readonly GuaranteeScore[];
@@ -74,6 +83,8 @@ export class ScoreTally {
   readonly #caveats = new Map<string, { readonly runs: number; readonly seed: number }>();
   readonly #skipped = new Map<string, SkippedFault>();
   readonly #injected = new Set<string>();
+  readonly #effects = new Map<string, FaultEffect>();
+  readonly #errors = new Map<string, ErrorCount>();
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
@@ -93,6 +104,14 @@ export class ScoreTally {
     const { skippedFaults = [] } = claimResult;
     for (const skipped of skippedFaults) if (!this.#skipped.has(skipped.kind)) this.#skipped.set(skipped.kind, skipped);
     for (const kind of faults) if (skippedFaults.every((skipped) => skipped.kind !== kind)) this.#injected.add(kind);
+    for (const { kind, count, effect } of claimResult.faultEffects ?? []) {
+      const sum = this.#effects.get(kind) ?? { count: 0, effect };
+      this.#effects.set(kind, { kind, count: sum.count + count, effect: effect === 'none' ? sum.effect : effect });
+    }
+    for (const { error, count } of claimResult.clientErrors ?? []) {
+      const sum = this.#errors.get(patternOf(error)) ?? { error, count: 0 };
+      this.#errors.set(patternOf(error), { ...sum, count: sum.count + count });
+    }
     this.#availabilityCost = addCosts(this.#availabilityCost, claimResult.availabilityCost);
   }
 
@@ -110,6 +129,8 @@ export class ScoreTally {
       availabilityCost: this.#availabilityCost,
       ...(caveats.length > 0 && { caveats }),
       ...(skippedFaults.length > 0 && { skippedFaults }),
+      ...(this.#effects.size > 0 && { faultEffects: [...this.#effects.values()] }),
+      ...(this.#errors.size > 0 && { clientErrors: [...this.#errors.values()].sort((a, b) => b.count - a.count) }),
     };
   }
 

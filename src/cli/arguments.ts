@@ -1,37 +1,13 @@
-import type { Command } from 'commander';
 import { parseJson as parseExactly } from '../history/json/exact-json.ts';
 import type { Shard } from '../search/campaign/campaign.ts';
 import { MAX_SEEDS, type SeedRange } from '../search/setting.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
 
 /** Invalid user input. The message states the input and the allowed values. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
-/** One option of a command, for the parser and the help. */
-export interface OptionEntry {
-  readonly flags: string;
-  readonly help: string;
-  /** Default value, as it would be typed. Shown in the help. */
-  readonly byDefault?: string;
-  /** Whether the option can be repeated. */
-  readonly isRepeated?: boolean;
-}
-
-/** Adds options to a command. Their values are strings, which each command parses itself. */
-export function addOptions(command: Command, table: readonly OptionEntry[]): Command {
-  for (const { flags, help, byDefault, isRepeated } of table) {
-    const option = command.createOption(flags, help);
-    if (byDefault !== undefined) option.default(byDefault, byDefault);
-    if (isRepeated === true)
-      option.argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value]);
-    command.addOption(option);
-  }
-  return command;
-}
-
-const MAX_STEPS = 1_000_000_000_000;
 const MAX_SHARDS = 10_000;
 const MILLIS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 /** A timer of more than 2^31 milliseconds would fire immediately. */
@@ -56,29 +32,6 @@ export function parseSeeds(flag: string, given: string): SeedRange {
   return { first, last };
 }
 
-/** The seeds of `--seed` or `--seeds`. @throws UsageError if both are given, or one is invalid */
-export function chooseSeeds(
-  { seed, seeds }: { readonly seed?: string; readonly seeds?: string },
-  byDefault: string,
-): SeedRange {
-  if (seed === undefined) return parseSeeds('--seeds', seeds ?? byDefault);
-  if (seeds !== undefined) throw new UsageError('--seed and --seeds are mutually exclusive.');
-  const only = parseSeed('--seed', seed);
-  return { first: only, last: only };
-}
-
-/** @throws UsageError for an invalid number of search steps */
-export function parseSteps(given: string): number {
-  return parseCount('--steps', given, MAX_STEPS);
-}
-
-const MAX_MEBIBYTES = 1_048_576;
-
-/** Parses `--memory`, and returns bytes. */
-export function parseMemory(given: string): number {
-  return parseCount('--memory', given, MAX_MEBIBYTES) * 2 ** 20;
-}
-
 /** @throws UsageError unless the value is an integer from 1 to `max` */
 export function parseCount(flag: string, given: string, max: number): number {
   const count = parseInteger(given);
@@ -101,7 +54,7 @@ export function parseShard(flag: string, given: string): Shard {
  * @throws UsageError for anything but a positive number with the unit ms, s, m or h
  */
 export function parseDuration(flag: string, given: string): number {
-  const [, amount = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(given) ?? [];
+  const [, amount = '', unit = ''] = /^(\d*\.?\d+)(ms|s|m|h)$/.exec(given) ?? [];
   const millis = Math.round(Number(amount) * (MILLIS[unit] ?? 0));
   if (millis < 1 || millis > MAX_MILLIS)
     throw new UsageError(`invalid ${flag} "${given}": expected a duration such as 90s, 10m or 1.5h, up to 500h.`);

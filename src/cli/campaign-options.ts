@@ -1,53 +1,48 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { MemoryResults, type Results } from '../search/campaign/memory-results.ts';
 import { ResultsFile } from '../search/campaign/results-file.ts';
 import type { ResultsHead } from '../search/campaign/results-line.ts';
-import { codeVersion, withoutPrograms } from '../search/code-version.ts';
-import { type Setting, settingKey } from '../search/setting.ts';
-import { causeOfFailure } from '../write-atomically.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
-import { type OptionEntry, parseSeeds, parseShard, UsageError } from './arguments.ts';
-import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from './plan-options.ts';
 import type { Catalog } from '../search/catalog.ts';
+import { codeVersion, withoutTestIdentity } from '../search/code-version.ts';
+import { drawPlan } from '../search/draw-plan.ts';
+import { execute } from '../search/run-plan.ts';
+import { type SeedRange, type Setting, settingKey } from '../search/setting.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { causeOfFailure } from '../support/write-atomically.ts';
+import { systemNamed } from '../system/look-up.ts';
+import { requestOf } from '../system/plan.ts';
+import { UsageError } from './arguments.ts';
+import { type CommandInput, DEFAULT_DIRECTORY } from './command.ts';
+import { optionNames } from './options/option.ts';
+import { PLAN_OPTIONS, SEED_OPTIONS } from './options/run-options.ts';
+import type { Flags, OptionName } from './options/table.ts';
 
-/** Options that define what a campaign runs, as opposed to how it is executed. */
-export interface CampaignOptions extends PlanOptions {
-  readonly seeds?: string;
-  readonly canary?: string;
-  readonly shard?: string;
-  readonly resume?: true;
-}
-
-const DEFAULT_SEEDS = '1..300';
-
-export const CAMPAIGN_OPTIONS: readonly OptionEntry[] = [
-  ...PLAN_OPTIONS,
-  { flags: '--seeds <a..b>', help: `inclusive range of seeds (default: ${DEFAULT_SEEDS})` },
-  {
-    flags: '--canary <variant>',
-    help: 'also run this variant, and fail the campaign unless it is detected (SYSTEM/VARIANT if the name is ambiguous)',
-  },
-  { flags: '--shard <i/n>', help: 'run only the i-th of n shards; combine them with `capcheck merge`' },
-  { flags: '--resume', help: 'continue from the results in --out, if any' },
+/** The flags that define what a campaign runs, as opposed to how it is executed. */
+const CAMPAIGN_NAMES: readonly OptionName[] = [
+  ...optionNames(PLAN_OPTIONS),
+  ...optionNames(SEED_OPTIONS),
+  'canary',
+  'shard',
 ];
 
 /**
- * Opens the results file of the campaign: a new one or, with `--resume`, the existing one.
+ * Opens the results of a command: in memory, in a new file or, with `--resume`, in the existing one.
  *
+ * @param compose returns the campaign that the command line describes
  * @throws UsageError for existing results without `--resume`, or results of another campaign or code version
  */
-export function openCampaign(
-  catalog: Catalog,
-  path: string,
-  systems: readonly string[],
-  options: CampaignOptions,
-): ResultsFile {
-  if (!existsSync(path)) return ResultsFile.create(path, composeHead(catalog, systems, options));
-  if (options.resume !== true)
+export function openResults({ args, flags, given }: CommandInput, compose: () => ResultsHead): Results {
+  if (!(flags.resumable ?? flags.resume ?? flags.shard)) return new MemoryResults(compose());
+  const { out = DEFAULT_DIRECTORY } = flags;
+  prepareDirectory(out);
+  const path = resultsPath(out);
+  if (!existsSync(path)) return ResultsFile.create(path, compose());
+  if (flags.resume !== true)
     throw new UsageError(`${path} already has results; continue with --resume, or use a different --out.`);
-  const file = openResults(path);
-  if (!describesCampaign(systems, options)) return file;
-  const different = firstDifference(file.head, composeHead(catalog, systems, options));
+  const requested = args.length > 0 || CAMPAIGN_NAMES.some((name) => name in given) ? compose() : undefined;
+  const file = ofThisCode(ResultsFile.open(path));
+  const different = requested && firstDifference(file.head, requested);
   if (different === undefined) return file;
   file.close();
   throw new UsageError(
@@ -55,24 +50,44 @@ export function openCampaign(
   );
 }
 
-function composeHead(catalog: Catalog, systems: readonly string[], options: CampaignOptions): ResultsHead {
-  const settings = chooseSettings(catalog, systems, options);
-  const canary = options.canary === undefined ? null : findCanary(catalog, options.canary, settings);
+/**
+ * Repeats one stored run of each exact system that is not a model. The code version misses some of what its runs depend
+ * on, such as the environment, or the modules that a Python program imports.
+ *
+ * @throws UsageError if a run differs
+ */
+export async function confirmResults({ systems }: Catalog, file: ResultsFile): Promise<void> {
+  const names = new Set(file.head.settings.map(({ system }) => system));
+  const unconfirmed = new Set(systems.filter((one) => names.has(one.name) && one.runner?.replay === 'exact'));
+  for (const outcome of file.outcomes()) {
+    if (unconfirmed.size === 0) return;
+    if (!('result' in outcome)) continue;
+    const { result } = outcome;
+    const system = systemNamed(systems, result.system);
+    if (!unconfirmed.delete(system)) continue;
+    if ((await execute(system, drawPlan(system, requestOf(result)))).digest !== result.digest)
+      throw new UsageError(
+        `${file.path} is out of date: seed ${result.seed} of ${system.name} now gives another run. Start again with a different --out.`,
+      );
+  }
+}
+
+/** The description of a campaign under the running code. */
+export function composeHead(
+  catalog: Catalog,
+  settings: readonly Setting[],
+  seeds: SeedRange,
+  { canary, shard }: Flags = {},
+): ResultsHead {
   return {
     kind: 'campaign',
     format: 'capcheck-campaign/1',
     codeVersion: codeVersion(),
     settings,
-    seeds: parseSeeds('--seeds', options.seeds ?? DEFAULT_SEEDS),
-    canary,
-    shard: options.shard === undefined ? null : parseShard('--shard', options.shard),
+    seeds,
+    canary: canary === undefined ? null : findCanary(catalog, canary, settings),
+    shard: shard ?? null,
   };
-}
-
-function describesCampaign(systems: readonly string[], options: CampaignOptions): boolean {
-  const { variant, faults, scenario, pastContract, ops, seeds, canary, shard } = options;
-  const given = [variant, faults, scenario, pastContract, ops, seeds, canary, shard];
-  return systems.length > 0 || given.some((value) => value !== undefined);
 }
 
 function firstDifference(recorded: ResultsHead, requested: ResultsHead): string | undefined {
@@ -84,7 +99,11 @@ function firstDifference(recorded: ResultsHead, requested: ResultsHead): string 
  * The setting of the canary: its variant under the preset that reveals its bug, with as many operations as the other
  * settings.
  */
-function findCanary({ defaults }: Catalog, given: string, settings: readonly Setting[]): Setting {
+function findCanary({ defaults, variants: exported }: Catalog, given: string, settings: readonly Setting[]): Setting {
+  if (exported.has(given))
+    throw new UsageError(
+      `--canary needs an injected bug, which names the guarantee that it breaks; run the export with --variant ${given}.`,
+    );
   const candidates = defaults.flatMap(({ name: system, variants }) =>
     variants.map(({ name, preset }) => ({ system, name, preset })),
   );
@@ -118,18 +137,9 @@ export function findResults(given: string): string {
 }
 
 /**
- * Opens a results file for reading and appending.
- *
- * @throws UsageError for results of another code version; ResultsFileError for an invalid file
- */
-function openResults(path: string): ResultsFile {
-  return ofThisCode(ResultsFile.open(path));
-}
-
-/**
  * Opens a results file for reading.
  *
- * @throws as `openResults`
+ * @throws UsageError for results of another code version; ResultsFileError for an invalid file
  */
 export function readResultsFile(path: string): ResultsFile {
   return ofThisCode(ResultsFile.read(path));
@@ -138,9 +148,9 @@ export function readResultsFile(path: string): ResultsFile {
 function ofThisCode(file: ResultsFile): ResultsFile {
   if (file.head.codeVersion === codeVersion()) return file;
   file.close();
-  if (withoutPrograms(file.head.codeVersion) === withoutPrograms(codeVersion()))
+  if (withoutTestIdentity(file.head.codeVersion) === withoutTestIdentity(codeVersion()))
     throw new UsageError(
-      `${file.path} has results of another program or test. Pass the --bin and --maelstrom of that campaign; if the program has changed, start again with a different --out.`,
+      `${file.path} has results of another program or test. Repeat the flags that defined or changed that campaign's test, such as --bin or --time-limit; if the program has changed, start again with a different --out.`,
     );
   throw new UsageError(
     `${file.path} has results from code version ${file.head.codeVersion}, but this is ${codeVersion()}, so runs may differ. Start again with a different --out.`,

@@ -9,9 +9,9 @@ import { violationSentence } from '../report/case/headline.ts';
 import { faultText } from '../report/faults.ts';
 import { countOf, instantText, listText } from '../text/plain-text.ts';
 import { Wording } from '../text/wording.ts';
-import type { Check, Finding } from './check-types.ts';
+import type { Check, Finding } from './check/check-types.ts';
 import { type FaultInterval, faultIntervals } from '../history/fault-intervals.ts';
-import type { RecentEntries } from './online/recent-entries.ts';
+import type { RecentEntries } from './check/recent-entries.ts';
 import { shownKind } from '../checkers/invariants.ts';
 
 /** The first two lines about a violation: the anomaly, then its time, clients and active faults. */

@@ -1,45 +1,34 @@
 import { availableParallelism } from 'node:os';
-import { type Engine, inPlaceEngine, threadEngine, tuneV8 } from '../search/engine/engine.ts';
-import { parseRedisUrl } from '../search/engine/bullmq/redis.ts';
-import { type OptionEntry, parseCount } from './arguments.ts';
-import { keepRuns } from '../search/run-batch.ts';
-import { isRealTime } from '../system/look-up.ts';
+import type { Engine } from '../search/engine/engine.ts';
 import type { Catalog } from '../search/catalog.ts';
-
-const MAX_WORKERS = 256;
-
-export const WORKERS_OPTION: OptionEntry = {
-  flags: '--workers <n>',
-  help: 'threads',
-  byDefault: String(availableParallelism()),
-};
-
-export const ENGINE_OPTION: OptionEntry = {
-  flags: '--engine <url>',
-  help: 'where runs execute: local, or redis://HOST:PORT to queue them for remote workers (default: $CAPCHECK_ENGINE, or local)',
-};
+import { parseRedisUrl } from '../search/engine/bullmq/redis.ts';
+import { inPlaceEngine, threadEngine } from '../search/engine/engine.ts';
+import { inPlaceProber, type Prober, threadProber } from '../search/shrink/prober.ts';
+import type { System } from '../system/system.ts';
+import type { Flags } from './options/table.ts';
 
 /**
- * The address of the Redis engine; undefined for `local`. The default is an environment variable, since other users of
- * the machine can see a password on the command line.
+ * The address of the job queue; undefined for `local`. The default is an environment variable, since other users of the
+ * machine can see a password on the command line.
  *
  * @throws EngineError for an invalid address
  */
-export function parseEngine(given: string | undefined): URL | undefined {
-  const engine = given ?? process.env['CAPCHECK_ENGINE'] ?? 'local';
-  return engine === 'local' ? undefined : parseRedisUrl(engine);
+export function chooseQueue({ queue = process.env['CAPCHECK_QUEUE'] ?? 'local' }: Flags): URL | undefined {
+  return queue === 'local' ? undefined : parseRedisUrl(queue);
 }
 
-/** @throws UsageError for an invalid number */
-export function parseWorkers(given: string): number {
-  return parseCount('--workers', given, MAX_WORKERS);
+export function chooseWorkers({ workers = availableParallelism() }: Flags): number {
+  return workers;
 }
 
-/** An engine on threads of this process or, for one thread, one run or real time, in the calling thread. */
+/** An engine on threads of this process or, for one thread or one run, in the calling thread. */
 export function localEngine({ systems, modules }: Catalog, workers: number, runs: number): Engine {
-  tuneV8();
-  const realTime = systems.filter(isRealTime);
-  realTime.forEach(keepRuns);
-  const threads = realTime.length > 0 ? 1 : Math.min(workers, runs);
+  const threads = Math.min(workers, runs);
   return threads > 1 ? threadEngine(modules, threads) : inPlaceEngine(systems);
+}
+
+/** A prober for exact runs: on threads or, for one thread, in the calling thread. */
+export function chooseProber({ modules }: Catalog, system: System, flags: Flags): Prober {
+  const workers = chooseWorkers(flags);
+  return workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
 }

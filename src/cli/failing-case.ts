@@ -1,51 +1,54 @@
-import type { Command } from 'commander';
+import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { INVARIANTS } from '../checkers/invariants.ts';
 import { show } from '../history/history-error.ts';
 import type { FailureCase } from '../report/report-view.ts';
-import { CaseError, type CaseFile, isEdited, type LiveCase, readCase } from '../search/case-file.ts';
+import { CaseError, type CaseFile, isEdited, readCaseFile, validateCase } from '../search/case-file.ts';
+import type { Catalog } from '../search/catalog.ts';
+import type { CheckedRun } from '../search/check-run.ts';
 import { codeVersion } from '../search/code-version.ts';
 import { type Explanation, explanationBeside } from '../search/explain/explanation.ts';
-import type { Plan } from '../search/plan.ts';
-import { type CheckedRun, type ObserverOptions, runPlan } from '../search/run-plan.ts';
+import { runPlan } from '../search/run-plan.ts';
+import { readSavedRun } from '../search/saved-run.ts';
 import { findAnomaly, type Signature, signatureOf } from '../search/shrink/signature.ts';
-import type { Run } from '../search/simulate.ts';
-import { parseName, UsageError } from './arguments.ts';
+import { isExact, systemNamed } from '../system/look-up.ts';
+import type { Plan } from '../system/plan.ts';
+import type { Run, SimulateOptions } from '../system/run.ts';
 import type { System } from '../system/system.ts';
-import { isRealTime, systemNamed } from '../system/look-up.ts';
-import { INVARIANTS } from '../checkers/invariants.ts';
+import { parseName, UsageError } from './arguments.ts';
+import type { CommandInput } from './command.ts';
+import type { Flags } from './options/table.ts';
 
-/**
- * Reads a case file.
- *
- * @throws CaseError for an invalid file; UsageError for the name of a system
- */
-export function openCase(systems: readonly System[], path: string): CaseFile {
-  if (!systems.some(({ name }) => name === path)) return readCase(systems, path);
-  throw new UsageError(
-    `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
-  );
+/** A case file, with the system that runs it. */
+export interface OpenedCase {
+  readonly path: string;
+  readonly catalog: Catalog;
+  readonly system: System;
+  readonly recorded: CaseFile;
 }
 
 /**
- * Rejects flags that the kind of case would ignore.
+ * Reads a case file, and loads its system with the options that it records.
  *
- * @param liveOnly the attribute names of the flags that need a live case
- * @param shared those that apply to both kinds, besides `--module` and `--json`
+ * @throws CaseError for an invalid file; UsageError for the name of a system
  */
-export function requireFlagsFor(
-  live: LiveCase | undefined,
-  command: Command,
-  liveOnly: readonly string[],
-  shared: readonly string[] = [],
-): void {
-  for (const option of command.options) {
-    const name = option.attributeName();
-    if (command.getOptionValueSource(name) !== 'cli' || ['module', 'json', ...shared].includes(name)) continue;
-    if (liveOnly.includes(name) !== (live !== undefined))
-      throw new UsageError(
-        `${option.long} ${live === undefined ? 'applies only' : 'does not apply'} to the case of a live run.`,
-      );
-  }
+export async function openCase(
+  { load, terminal }: Pick<CommandInput, 'load' | 'terminal'>,
+  path: string,
+): Promise<OpenedCase> {
+  if (/^[\w-]+$/.test(path) && !existsSync(path) && (await load()).systems.some(({ name }) => name === path))
+    throw new UsageError(
+      `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
+    );
+  const content = readCaseFile(path);
+  const catalog = await load({ path, plan: content.plan });
+  const recorded = validateCase(catalog.systems, path, content);
+  const system = systemNamed(catalog.systems, recorded.plan.system);
+  const { codeHash } = system;
+  const hashes = Object.values(recorded.engines ?? {}).map((engine) => engine.split(' ').at(-1));
+  if (codeHash !== undefined && hashes.length > 0 && hashes.join() !== codeHash)
+    terminal.err(`capcheck: the program is not the build with which ${path} was recorded, so the run may differ.\n`);
+  return { path, catalog, system, recorded };
 }
 
 const HOW_TO_SELECT =
@@ -57,15 +60,16 @@ const HOW_TO_SELECT =
  * @throws CaseError when the system or a checker fails on a plan that may have been edited; their own error if the plan
  * is as it was recorded; CaseError if a store is other software than in the recording
  */
-export function runCase(system: System, path: string, recorded: CaseFile, options: ObserverOptions = {}): CheckedRun {
-  const checked = runRecordedPlan(system, path, recorded, options);
+export async function runCase(opened: Omit<OpenedCase, 'catalog'>, options: SimulateOptions = {}): Promise<CheckedRun> {
+  const { path, recorded } = opened;
+  const checked = await runRecordedPlan(opened, options);
   const nameOf = (engine: string): string | undefined => engine.split(' ')[0];
   const other = changedEngines(recorded, checked.run).find(({ before, now }) => nameOf(before) !== nameOf(now));
   if (other === undefined) return checked;
   throw new CaseError(
     path,
     `${other.role} was recorded with ${other.before}, but is now ${other.now}, on which the same plan gives another run. ` +
-      `Select the recorded engine${recorded.plan.program === undefined ? HOW_TO_SELECT : ''}, or delete the field "engines" to run the plan anyway.`,
+      `Select the recorded engine${recorded.plan.runner === 'program' ? '' : HOW_TO_SELECT}, or delete the field "engines" to run the plan anyway.`,
   );
 }
 
@@ -77,9 +81,12 @@ export function changedEngines(recorded: CaseFile, run: Run): readonly { role: s
   });
 }
 
-function runRecordedPlan(system: System, path: string, recorded: CaseFile, options: ObserverOptions): CheckedRun {
+async function runRecordedPlan(
+  { system, path, recorded }: Omit<OpenedCase, 'catalog'>,
+  options: SimulateOptions,
+): Promise<CheckedRun> {
   try {
-    return runPlan(system, recorded.plan, options);
+    return await runPlan(system, recorded.plan, options);
   } catch (error) {
     if (isEdited(recorded) === false) throw error;
     const [what = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
@@ -87,7 +94,7 @@ function runRecordedPlan(system: System, path: string, recorded: CaseFile, optio
     const { plan } = recorded;
     throw new CaseError(
       path,
-      `${blame(system, plan)}: ${plan.system} cannot run this plan; it was edited${cause} (${what}).`,
+      `${await blame(system, plan)}: ${plan.system} cannot run this plan; it was edited${cause} (${what}).`,
     );
   }
 }
@@ -98,26 +105,26 @@ const MAX_BLAMED = 3;
 /**
  * Bisects the plan for the operations and faults that make it throw. Needed because models have no schema for values.
  */
-function blame(system: System, plan: Plan): string {
+async function blame(system: System, plan: Plan): Promise<string> {
   const parts = [
     ...plan.operations.map((part, i) => ({ part, name: `"plan.operations.${i}" (${part.f} ${show(part.value)})` })),
     ...plan.faults.map((part, i) => ({ part, name: `"plan.faults.${i}" (${part.kind})` })),
   ];
   const blamed: typeof parts = [];
-  const throwsWithFirst = (count: number): boolean => {
+  const throwsWithFirst = async (count: number): Promise<boolean> => {
     const kept = new Set([...parts.slice(0, count), ...blamed].map(({ part }) => part));
     const operations = plan.operations.filter((part) => kept.has(part));
     try {
-      runPlan(system, { ...plan, operations, faults: plan.faults.filter((part) => kept.has(part)) });
+      await runPlan(system, { ...plan, operations, faults: plan.faults.filter((part) => kept.has(part)) });
       return false;
     } catch {
       return true;
     }
   };
-  for (let enough = parts.length; enough > 0 && blamed.length < MAX_BLAMED && !throwsWithFirst(0);) {
+  for (let enough = parts.length; enough > 0 && blamed.length < MAX_BLAMED && !(await throwsWithFirst(0));) {
     for (let tooFew = 0; enough - tooFew > 1;) {
       const middle = (tooFew + enough) >> 1;
-      if (throwsWithFirst(middle)) enough = middle;
+      if (await throwsWithFirst(middle)) enough = middle;
       else tooFew = middle;
     }
     blamed.unshift(parts[--enough]!);
@@ -126,55 +133,55 @@ function blame(system: System, plan: Plan): string {
   return `field ${blamed.map(({ name }) => name).join(' with ')}`;
 }
 
-/** A failing case and its failure. */
-export interface FailingCase {
-  readonly system: System;
-  readonly recorded: CaseFile;
-  readonly checked: CheckedRun;
-  readonly signature: Signature;
-}
-
-/** Options that select the failure of a case. */
-export interface FailingCaseOptions {
-  readonly guarantee?: string;
-}
-
 /**
- * Reads and runs a case. Selects the failure of the given guarantee; by default, the one for which the case was shrunk,
- * or else the one that its variant causes.
+ * Selects a failure of a case: that of `--guarantee`; by default, the one for which the case was shrunk, or else the one
+ * that its variant causes. An exact case is run for this; any other has only its recorded verdicts.
  *
- * @throws UsageError for a case without this failure; and as `openCase`
+ * @throws UsageError for a case without this failure; and as `runCase`
  */
-export function openFailingCase(systems: readonly System[], path: string, options: FailingCaseOptions): FailingCase {
-  const recorded = openCase(systems, path);
+export async function chooseFailure(
+  opened: OpenedCase,
+  { guarantee: [name, another] = [] }: Flags,
+): Promise<Signature> {
+  const { path, system, recorded } = opened;
   const { plan, shrunk, expected = shrunk?.signature } = recorded;
-  const system = systemNamed(systems, plan.system);
-  if (isRealTime(system))
-    throw new UsageError(
-      `${path} runs in real time here, so each run differs, and runs cannot be compared. This command needs an exact engine: Go, or Linux on x86-64 with a C compiler and ptrace.`,
-    );
-  const { guarantee } = options;
-  const known = [...system.claim.guarantees, INVARIANTS].map(({ name }) => name);
-  const requested = guarantee === undefined ? undefined : parseName(`${plan.system} guarantee`, guarantee, known);
-  const checked = runCase(system, path, recorded);
-  const signature = signatureOf(checked.result.claimResult, system, plan.variant, requested ?? expected?.guarantee);
-  if (signature !== undefined) return { system, recorded, checked, signature };
+  if (another !== undefined) throw new UsageError('this command takes only one --guarantee.');
+  const known = [...system.claim.guarantees, INVARIANTS].map((guarantee) => guarantee.name);
+  const requested = name === undefined ? undefined : parseName(`${plan.system} guarantee`, name, known);
+  const wanted = requested ?? expected?.guarantee;
+  const signature = isExact(system)
+    ? signatureOf((await runCase(opened)).result.claimResult, system, plan.variant, wanted)
+    : recordedSignatures(recorded).find(({ guarantee }) => guarantee === (wanted ?? guarantee));
+  if (signature !== undefined) return signature;
   throw new UsageError(
     `${path} violates ${requested === undefined ? 'nothing' : `only guarantees other than ${requested}`}.`,
   );
 }
 
+/** Whether `explain` works for a run: it must change the kernel's decisions one at a time. */
+export function canExplain(system: System, { isSimulated }: Pick<Run, 'isSimulated'>): boolean {
+  return isSimulated && isExact(system);
+}
+
+function recordedSignatures({ guarantees = [], expected }: CaseFile): readonly Signature[] {
+  const violated = guarantees.flatMap(({ name, anomalies: [first] }) =>
+    first ? [{ guarantee: name, kind: first.kind }] : [],
+  );
+  return [...violated, ...(expected ? [expected] : [])];
+}
+
 /**
- * Runs a case again with a trace, and collects all data for its page. Omits a stored explanation if it belongs to an
- * older version of the case or the code.
+ * Collects all data for the page of a case: runs it again with a trace, or reads the run that was saved with it. Omits a
+ * stored explanation if it belongs to an older version of the case or the code.
  */
-export function loadFailureCase(
-  system: System,
-  caseFile: string,
-  recorded: CaseFile,
-  { explanation }: { readonly explanation?: Explanation } = explanationBeside(caseFile),
-): FailureCase {
-  const { run, result } = runCase(system, caseFile, recorded, { trace: true });
+export async function loadFailureCase(
+  opened: Omit<OpenedCase, 'catalog'>,
+  { explanation }: { readonly explanation?: Explanation } = explanationBeside(opened.path),
+): Promise<FailureCase> {
+  const { system, path: caseFile, recorded } = opened;
+  const { run, result } = await (isExact(system)
+    ? runCase(opened, { trace: true })
+    : readSavedRun(system, caseFile, recorded.plan));
   const { shrunk } = recorded;
   const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);
   return {

@@ -1,12 +1,9 @@
-import { caseCommand } from '../text/plain-text.ts';
+import { join } from 'node:path';
 import { overallVerdict } from '../checkers/verdict.ts';
 import { describeUnexpected } from '../claims/expected-verdict.ts';
 import { partialScore } from '../claims/scorecard.ts';
-import { join } from 'node:path';
-import { witnessOf } from '../report/case/case-view.ts';
-import { failureHeadline } from '../report/case/headline.ts';
 import type { FailureCase } from '../report/report-view.ts';
-import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
+import { nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
 import { CampaignTally, type CanaryTally, type SettingTally } from '../search/campaign/campaign-tally.ts';
 import {
   type DiagnosedGroup,
@@ -14,55 +11,53 @@ import {
   type FailureGroup,
   necessaryFaults,
 } from '../search/campaign/failure-groups.ts';
-import type { ResultsFile } from '../search/campaign/results-file.ts';
+import { MemoryResults, type Results } from '../search/campaign/memory-results.ts';
+import { ResultsFile } from '../search/campaign/results-file.ts';
 import {
   type CampaignSummary,
   type CanaryReport,
-  type StopReason,
   type KeptGroup,
   type SettingScore,
+  type StopReason,
   whyIncomplete,
 } from '../search/campaign/summary.ts';
-import { caseOf, writeCase } from '../search/case-file.ts';
+import type { CheckedRun } from '../search/check-run.ts';
 import { codeVersion } from '../search/code-version.ts';
-import { drawPlan } from '../search/draw-plan.ts';
-import { requestOf } from '../search/plan.ts';
-import { findDivergence } from '../search/replay.ts';
-import { type BrokenRun, keptRun, type SeedResult } from '../search/run-batch.ts';
-import { runPlan } from '../search/run-plan.ts';
 import type { RunResult } from '../search/run-result.ts';
+import { CASE_FILE } from '../search/saved-run.ts';
 import type { Setting } from '../search/setting.ts';
 import { RESULTS_FILE, writeResults } from '../search/stored-results.ts';
-import { prepareDirectory } from './campaign-options.ts';
-import { type ChosenReporter, runReporters } from './reporter-options.ts';
-import { EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
-import { makeFolderFor } from '../write-atomically.ts';
+import { systemNamed } from '../system/look-up.ts';
 import type { System } from '../system/system.ts';
-import { isRealTime, systemNamed } from '../system/look-up.ts';
-import { withSkippedFaults } from '../search/skipped-faults.ts';
+import { prepareDirectory } from './campaign-options.ts';
+import { narrowOutcome } from './choose-guarantees.ts';
+import { keepFailures } from './keep-failures.ts';
+import type { Flags } from './options/table.ts';
+import { type ChosenReporter, runReporters } from './reporter-options.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from './terminal.ts';
 
 /** A finished campaign, with options for its summary. */
-export interface Finished {
+export interface Finished extends Pick<Flags, 'guarantee'> {
   readonly systems: readonly System[];
-  readonly tally: CampaignTally;
+  /** Only those in memory get a report, since a file may have millions; `capcheck report` writes one for it. */
+  readonly results: Results;
   readonly ended: StopReason;
-  readonly planned: number;
-  readonly codeVersion: string;
   /** Folder for cases of failures; null to write none. */
   readonly directory: string | null;
-  /** Results for a report. Without failures, it is only written if `isReportWanted`. */
-  readonly results?: readonly RunResult[];
+  /** Whether a report is written even without failures. */
   readonly isReportWanted?: boolean;
   /** Additional failures for the report, from injected bugs. */
   readonly injected?: readonly FailureCase[];
+  /** The last run, if runs were saved. */
+  readonly lastRun?: CheckedRun | undefined;
 }
 
-/** Saves the fastest run of each kind of failure, runs the reporters, and returns the exit code. */
+/** Saves the fastest run of each kind of failure, and runs the reporters. Returns the summary and the exit code. */
 export async function finish(
   finished: Finished,
   reporters: readonly ChosenReporter[],
   terminal: Terminal,
-): Promise<number> {
+): Promise<{ readonly summary: CampaignSummary; readonly code: number }> {
   let summary: CampaignSummary;
   try {
     summary = await summarize(finished, terminal.signal);
@@ -72,31 +67,41 @@ export async function finish(
     throw error;
   }
   runReporters(summary, reporters, terminal);
-  return reportProblems(summary, terminal);
+  const code = reportProblems(summary, terminal);
+  if (finished.results instanceof ResultsFile) terminal.err(`results: ${finished.results.path}\n`);
+  return { summary, code };
 }
 
 /** Saves the fastest run of each kind of failure, and writes the report if there are failures or one was requested. */
 export async function summarize(finished: Finished, signal: AbortSignal): Promise<CampaignSummary> {
-  const { systems, tally, directory, injected = [] } = finished;
+  const { systems, directory, injected = [], ended, lastRun } = finished;
+  const { head, numbers } = finished.results;
+  const planned = numbers.countInShard(head.shard);
+  const tally = new CampaignTally(systems, head);
+  const results: RunResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
+  for (const whole of finished.results.outcomes()) {
+    const outcome = narrowOutcome(whole, finished.guarantee);
+    tally.add(outcome);
+    if ('result' in outcome) results?.push(outcome.result);
+  }
   const groups = tally.groups;
   const { canary } = tally;
   if (directory !== null && (groups.length > 0 || (canary?.groups.length ?? 0) > 0)) prepareDirectory(directory);
   // After an interruption, the signal is aborted and no further runs start.
   const necessaryOf = (group: FailureGroup) => necessaryFaults(systemNamed(systems, group.signature.system), group);
-  const diagnosed = systems.some(isRealTime)
-    ? groups.map(undiagnosed)
-    : await diagnoseGroups(groups, necessaryOf, signal);
-  const kept = keepFailures(systems, diagnosed, directory);
-  const keptCanary = keepFailures(systems, (canary?.groups ?? []).slice(0, 1).map(undiagnosed), directory);
+  const kept = await keepFailures(finished, await diagnoseGroups(groups, necessaryOf, signal));
+  const keptCanary = await keepFailures(finished, (canary?.groups ?? []).slice(0, 1).map(undiagnosed));
   const broken = [...tally.broken, ...kept.broken, ...keptCanary.broken];
   const canaryReport = canary === undefined || directory === null ? null : reportCanary(canary, keptCanary.groups);
+  const tested = new Set(tally.systems.map(({ of }) => of.system));
+  const omitted = [...new Set(head.settings.map(({ system }) => system))].filter((system) => !tested.has(system));
   const incomplete =
-    whyIncomplete({ ...finished, finished: tally.finished, broken: broken.length }) ??
+    whyIncomplete({ ended, planned, finished: tally.finished, broken: broken.length, omitted }) ??
     (canaryReport?.caseFile === null ? 'the canary was not detected' : undefined);
   const isReported =
-    directory !== null && finished.results !== undefined && (finished.isReportWanted === true || groups.length > 0);
-  if (isReported) writeResults(join(directory, RESULTS_FILE), finished.results ?? [], incomplete);
-  const reported = [...(finished.results ?? []), ...injected.map(({ result }) => result)];
+    directory !== null && results !== undefined && (finished.isReportWanted === true || groups.length > 0);
+  if (isReported) writeResults(join(directory, RESULTS_FILE), results, incomplete);
+  const reported = [...(results ?? []), ...injected.map(({ result }) => result)];
   const report = isReported
     ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete)
     : null;
@@ -106,16 +111,23 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
     const score = partialScore(own.score(), incomplete);
     return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score };
   });
+  const [expected = null, another] = new Set(
+    scores.map(({ system }) => systemNamed(systems, system).expectedVerdict ?? null),
+  );
   const verdicts = settings.map(({ score }) => score.verdict);
+  const overall = overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']);
+  // A system that holds must not hide another one that tested nothing.
+  const isVacuous = overall === 'holds' && scores.some(({ score }) => score.verdict === 'vacuous');
   return {
-    codeVersion: finished.codeVersion,
-    verdict: overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']),
-    ended: finished.ended,
+    codeVersion: head.codeVersion,
+    verdict: isVacuous ? 'vacuous' : overall,
+    ended,
     incomplete: incomplete ?? null,
+    expected: another === undefined ? expected : null,
     unexpected: scores.flatMap(
       ({ system, score }) => describeUnexpected(systemNamed(systems, system).expectedVerdict, score.verdict) ?? [],
     ),
-    planned: finished.planned,
+    planned,
     finished: tally.finished,
     settings,
     systems: scores,
@@ -123,7 +135,21 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
     broken,
     canary: canaryReport,
     report,
+    lastRun: lastRun === undefined || directory === null ? null : await writeRunPage(systems, lastRun),
   };
+}
+
+/** Writes the page of a saved run into its folder. */
+async function writeRunPage(
+  systems: readonly System[],
+  { run, result }: CheckedRun,
+): Promise<CampaignSummary['lastRun']> {
+  const { directory } = result;
+  if (directory === undefined) return null;
+  const { writeCasePage } = await import('../report/write-report.ts');
+  const caseFile = join(directory, CASE_FILE);
+  const failure = { caseFile, codeVersion: codeVersion(), run, result };
+  return { directory, page: writeCasePage(caseFile, failure, systemNamed(systems, result.system)) };
 }
 
 function undiagnosed(group: FailureGroup): DiagnosedGroup {
@@ -157,7 +183,7 @@ function reportCanary({ setting, guarantee, runs, caught }: CanaryTally, [kept]:
 }
 
 function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummary): number {
-  if (broken.length > 0) return EXIT_INTERNAL;
+  if (broken.length > 0) return broken.every(({ isInvalidTest }) => isInvalidTest) ? EXIT_USAGE : EXIT_INTERNAL;
   if (ended === 'interrupted') return EXIT_INTERRUPTED;
   if (canary !== null && canary.caseFile === null) return EXIT_INTERNAL;
   return exitCodeOf(verdict, unexpected.length > 0);
@@ -182,95 +208,8 @@ export function reportProblems(summary: CampaignSummary, terminal: Terminal): nu
     incomplete: 'found results for only',
   };
   if (ended !== 'complete') terminal.err(`capcheck: ${because[ended]} ${finished} of ${planned} runs.\n`);
+  if (planned === 0) terminal.err('capcheck: this shard has no runs; use more seeds or fewer shards.\n');
   return exitCode(summary);
-}
-
-/** Options for the summary of a campaign with a results file. */
-interface CampaignEnd {
-  readonly systems: readonly System[];
-  readonly ended: StopReason;
-  readonly planned: number;
-  readonly directory: string;
-  readonly reporters: readonly ChosenReporter[];
-}
-
-/** Summarizes a campaign from its results file alone. */
-export async function finishCampaign(file: ResultsFile, end: CampaignEnd, terminal: Terminal): Promise<number> {
-  const tally = new CampaignTally(end.systems, file.head);
-  for (const outcome of file.outcomes()) tally.add(outcome);
-  const code = await finish({ ...end, tally, codeVersion: file.head.codeVersion }, end.reporters, terminal);
-  terminal.err(`results: ${file.path}\n`);
-  return code;
-}
-
-/** The saved runs, one for each group. */
-export interface KeptFailures {
-  readonly groups: readonly KeptGroup[];
-  /** The saved runs for the report, without duplicates. */
-  readonly shown: readonly FailureCase[];
-  /** Runs that differed when they were repeated. */
-  readonly broken: readonly BrokenRun[];
-}
-
-/** Writes a case file for the fastest run of each group, if a directory is given. */
-function keepFailures(
-  systems: readonly System[],
-  groups: readonly DiagnosedGroup[],
-  directory: string | null,
-): KeptFailures {
-  if (directory === null) {
-    const seedOf = ({ fastest }: DiagnosedGroup): string => replayCommand(requestOf(fastest));
-    return {
-      groups: groups.map((group) => ({ ...group, caseFile: null, reproduce: seedOf(group) })),
-      shown: [],
-      broken: [],
-    };
-  }
-  const broken: BrokenRun[] = [];
-  const cases = new Map<string, FailureCase>();
-  const kept = groups.map((group): KeptGroup => {
-    const caseFile = join(directory, 'cases', caseName(group.fastest));
-    const system = systemNamed(systems, group.signature.system);
-    if (!cases.has(caseFile)) {
-      const failure = runAgain(system, group.fastest, caseFile);
-      cases.set(caseFile, withDiagnosis(system, failure, groups));
-      if (failure.result.digest !== group.fastest.digest && !isRealTime(system))
-        broken.push(describeDivergence(group.fastest, failure));
-    }
-    const failure = cases.get(caseFile)!;
-    const isOnPage = witnessOf(failure, system)?.guarantee === group.signature.guarantee;
-    const reproduce = caseCommand('replay', caseFile);
-    return { ...group, caseFile, ...(isOnPage && { headline: failureHeadline(failure, system) }), reproduce };
-  });
-  return { groups: kept, shown: [...cases.values()], broken };
-}
-
-/**
- * Adds the fault kinds required by the violation on the page. Other violations in the run may require different ones.
- */
-function withDiagnosis(system: System, failure: FailureCase, groups: readonly DiagnosedGroup[]): FailureCase {
-  const { result } = failure;
-  const reported = witnessOf(failure, system)?.guarantee;
-  const { necessary = null } =
-    groups.find(({ fastest, signature }) => fastest.digest === result.digest && signature.guarantee === reported) ?? {};
-  return necessary === null ? failure : { ...failure, neededKinds: necessary };
-}
-
-/** Repeats a run to get its history, which engines don't return, and to confirm its digest. */
-function runAgain(system: System, result: SeedResult, caseFile: string): FailureCase {
-  const kept = isRealTime(system) ? keptRun(system, result) : undefined;
-  const checked =
-    kept ?? withSkippedFaults(system, runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
-  makeFolderFor(caseFile);
-  writeCase(caseFile, caseOf(checked));
-  return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run };
-}
-
-function describeDivergence(result: SeedResult, again: FailureCase): BrokenRun {
-  const { firstEvent, lastEvent } = findDivergence(result, again.result) ?? { firstEvent: 0, lastEvent: 0 };
-  const digests = `digest ${again.result.digest}, not ${result.digest}`;
-  const message = `the run diverged when repeated (${digests}): the first difference is among events ${firstEvent} to ${lastEvent}.`;
-  return { request: requestOf(result), message };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { UsageError } from './arguments.ts';
-import { isSourceFile } from './source-file.ts';
+import { isSourceFile } from './load-systems.ts';
 
 interface Manifest {
   readonly name?: string;
@@ -64,7 +64,7 @@ export function composeFirstTest(folder: string, { entry: given, port, path }: F
       ?.join('-') ?? 'service';
   // Many services have no route for the root, but an error for a path that the user chose means that nothing was tested.
   const isFailure = path === '/' ? 'response.status >= 500' : '!response.ok';
-  return `import { ${imports.join(', ')} } from 'capcheck/service';
+  return `import { ${imports.join(', ')} } from 'capcheck';
 
 export default defineTest({
   name: '${name}',

@@ -1,115 +1,115 @@
+// A scenario that runs on real servers and on the reference system that models them.
 import { join } from 'node:path';
-import type { GuaranteeResult } from '../claims/claim-result.ts';
-import type { History } from '../history/history.ts';
-import type { Attempt, LiveSession } from '../live-search/attempt.ts';
-import { plannerOf } from '../live-search/run-live-test.ts';
-import type { LivePlan } from '../live/live-run.ts';
-import type { LiveTest } from '../live/live-test.ts';
-import {
-  type ComparedGuarantee,
-  type Comparison,
-  countAnswers,
-  counterpartPage,
-  differencesOf,
-} from '../report/counterpart-page.tsx';
+import type { Comparison } from '../report/counterpart-page.tsx';
+import { parseDuration } from '../nemesis/follow-script.ts';
+import type { Scenario } from '../nemesis/scenario.generated.ts';
+import { type ComparedGuarantee, countAnswers, counterpartPage, differencesOf } from '../report/counterpart-page.tsx';
+import { violationsOf } from '../search/campaign/failure-groups.ts';
+import { type Catalog, loadCatalog } from '../search/catalog.ts';
+import type { CheckedRun } from '../search/check-run.ts';
 import { drawPlan } from '../search/draw-plan.ts';
-import type { Plan } from '../search/plan.ts';
-import { runPlan } from '../search/run-plan.ts';
+import { simulatePlan } from '../search/run-plan.ts';
+import type { RunResult } from '../search/run-result.ts';
 import type { ScenarioFile } from '../search/scenario-file.ts';
+import { writeAtomically } from '../support/write-atomically.ts';
+import type { Plan } from '../system/plan.ts';
 import type { System } from '../system/system.ts';
-import { MICROS_PER_MILLI } from '../units.ts';
-import { writeAtomically } from '../write-atomically.ts';
+import type { CommandInput } from './command.ts';
+import { readScenario } from './plan-options.ts';
 import type { Terminal } from './terminal.ts';
 
 const RUNS = 20;
 const OPERATIONS = 1_000;
-const DEFAULT_MILLIS = 25_000;
+const DEFAULT_TIME_LIMIT = '25s';
 
-/** A scenario that runs on real servers and on the system that models them. */
-export class LiveCounterpart {
-  readonly #file: ScenarioFile;
-  readonly #system: System;
-  readonly #test: LiveTest;
-  readonly #variant: string | null;
+/** The systems of a command, with the file of `--scenario`. */
+export interface Loaded {
+  readonly catalog: Catalog;
+  readonly scenario: ScenarioFile | undefined;
+  /** Prints the differences between a live run and its model. Returns the path of the page that shows both, if it was written. */
+  readonly compare?: (checked: CheckedRun) => string | undefined;
+}
 
-  /** Undefined unless the scenario names one of these systems. */
-  static of(systems: readonly System[], test: LiveTest, file: ScenarioFile): LiveCounterpart | undefined {
-    const system = systems.find(({ name }) => name === file.scenario.system);
-    return system && new LiveCounterpart(system, test, file);
-  }
-
-  private constructor(system: System, test: LiveTest, file: ScenarioFile) {
-    this.#file = file;
-    this.#system = system;
-    this.#test = test;
-    this.#variant = file.scenario.variant ?? system.liveVariants?.[test.setting] ?? null;
-    // A step that is impossible in the model must not wait until after the real run.
-    this.#drawPlan(1);
-  }
-
-  /** Real timeouts are longer than simulated ones, so times are scaled until the simulation's faults span the whole run. */
-  plannerOf(session: LiveSession, durationMillis: number = DEFAULT_MILLIS): (seed: number) => LivePlan {
-    const { healMicros } = this.#system.phases;
-    const planOf = plannerOf(session, { durationMillis: healMicros / MICROS_PER_MILLI, scenario: this.#file });
-    const stretch = (micros: number): number => Math.round((micros * durationMillis * MICROS_PER_MILLI) / healMicros);
-    return (seed) => {
-      const { faults, live, ...plan } = planOf(seed);
-      return {
-        ...plan,
-        faults: faults.map((fault) => ({
-          ...fault,
-          atMicros: stretch(fault.atMicros),
-          durationMicros: stretch(fault.durationMicros),
-        })),
-        live: { ...live, durationMicros: stretch(healMicros) },
-      };
-    };
-  }
-
-  /** Prints the differences from the model, and returns the path of the page that shows both, if it was written. */
-  report({ history, result }: Attempt, terminal: Terminal): string | undefined {
-    if (history.invocations.length === 0) return undefined;
-    const comparison = this.compare(history, result.guarantees);
-    const differences = differencesOf(comparison);
-    const lines = (differences.length === 0 ? ['no differences'] : differences).map((line) => `  ${line}\n`);
-    terminal.err(`${this.#test.name} and its model ${comparison.system}:\n${lines.join('')}`);
-    if (result.directory === null) return undefined;
-    const page = join(result.directory, 'counterpart.html');
-    writeAtomically(page, counterpartPage(this.#test.name, comparison));
-    terminal.err(`side by side: ${page}\n`);
-    return page;
-  }
-
-  /** Runs the scenario in the simulation, with several seeds, and compares the runs with the real one. */
-  compare(real: History, results: readonly GuaranteeResult[], count: number = RUNS): Comparison {
-    const runs = Array.from({ length: count }, (_, i) => runPlan(this.#system, this.#drawPlan(i + 1)));
-    const guarantees = results.map(({ name, verdict }): ComparedGuarantee => {
-      const violating = runs.filter(({ result }) =>
-        result.claimResult.guarantees.some(
-          (checked) => checked.name === name && checked.verdict.verdict === 'violated',
-        ),
-      );
-      return { name, real: verdict.verdict, violated: violating.length };
-    });
-    return {
-      scenario: this.#file.scenario.name,
-      description: this.#file.scenario.description,
-      system: [this.#system.name, ...(this.#variant === null ? [] : [this.#variant])].join(' '),
-      runs: runs.length,
-      guarantees,
-      real: countAnswers([real]),
-      simulated: countAnswers(runs.map(({ run }) => run.history)),
-    };
-  }
-
-  /** @throws ScenarioError for an impossible step */
-  #drawPlan(seed: number): Plan {
-    const { scenario } = this.#file;
-    const operations = scenario.workload?.operations ?? OPERATIONS;
+/**
+ * Loads the catalog and the scenario of a live run. If the scenario names a model, its times are stretched
+ * until the model's faults span the whole run, since real timeouts are longer than simulated ones.
+ *
+ * @throws ScenarioError for an invalid file
+ */
+export async function loadWithCounterpart({ args, flags, load, bundled, terminal }: CommandInput): Promise<Loaded> {
+  const catalog = await load();
+  const { systems: models } = await loadCatalog([bundled.href]);
+  const file = readScenario([...catalog.systems, ...models], flags);
+  const model = models.find(({ name }) => name === file?.scenario.system);
+  if (file === undefined || model === undefined) return { catalog, scenario: file };
+  const variant = file.scenario.variant ?? model.liveVariants?.[flags.variant ?? args[0]?.split('/')[1] ?? ''] ?? null;
+  const drawModelPlan = (seed: number): Plan => {
+    const { scenario } = file;
     try {
-      return drawPlan(this.#system, { variant: this.#variant, scenario, operations, seed });
+      return drawPlan(model, { variant, scenario, operations: scenario.workload?.operations ?? OPERATIONS, seed });
     } catch (error) {
-      throw this.#file.locate(error);
+      throw file.locate(error);
     }
-  }
+  };
+  // A step that is impossible in the model must not wait until after the real run.
+  drawModelPlan(1);
+  const stretched = flags.timeLimit === undefined ? await load({ flags: { timeLimit: DEFAULT_TIME_LIMIT } }) : catalog;
+  const factor = stretched.defaults[0]!.phases.healMicros / model.phases.healMicros;
+  return {
+    catalog: stretched,
+    scenario: file.with(stretch(file.scenario, factor)),
+    compare: (checked) => {
+      if (checked.run.history.invocations.length === 0) return undefined;
+      const plans = Array.from({ length: RUNS }, (_, i) => drawModelPlan(i + 1));
+      return reportComparison(checked.result, compareWithModel(checked, model, plans), terminal);
+    },
+  };
+}
+
+/** The steps of a scenario at other times, without what concerns the model. */
+function stretch({ format, name, description, steps }: Scenario, factor: number): Scenario {
+  const scale = (time: string): string => `${Math.round(parseDuration(time) * factor)}us`;
+  const scaled = steps.map((step) => {
+    return {
+      ...step,
+      at: scale(step.at),
+      for: scale(step.for),
+      ...(step.every !== undefined && { every: scale(step.every) }),
+    };
+  });
+  return { format, name, description, steps: scaled as unknown as Scenario['steps'] };
+}
+
+/** Simulates plans of one scenario, and compares their runs with a real one. */
+export function compareWithModel({ run: real, result }: CheckedRun, model: System, plans: readonly Plan[]): Comparison {
+  const runs = plans.map((plan) => simulatePlan(model, plan));
+  const { scenario, variant } = plans[0]!;
+  const guarantees = result.claimResult.guarantees.map(({ name, verdict }): ComparedGuarantee => {
+    const violating = runs.filter((one) => violationsOf(one.result).some(({ guarantee }) => guarantee === name));
+    return { name, real: verdict.verdict, violated: violating.length };
+  });
+  return {
+    scenario: scenario!.name,
+    description: scenario!.description,
+    system: [model.name, ...(variant === null ? [] : [variant])].join(' '),
+    runs: runs.length,
+    guarantees,
+    real: countAnswers([real.history]),
+    simulated: countAnswers(runs.map(({ run }) => run.history)),
+  };
+}
+
+function reportComparison(
+  { system, directory }: RunResult,
+  comparison: Comparison,
+  terminal: Terminal,
+): string | undefined {
+  const differences = differencesOf(comparison);
+  const lines = (differences.length === 0 ? ['no differences'] : differences).map((line) => `  ${line}\n`);
+  terminal.err(`${system} and its model ${comparison.system}:\n${lines.join('')}`);
+  if (directory === undefined) return undefined;
+  const page = join(directory, 'counterpart.html');
+  writeAtomically(page, counterpartPage(system, comparison));
+  terminal.err(`side by side: ${page}\n`);
+  return page;
 }

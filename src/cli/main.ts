@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { redactPasswords } from '../search/engine/bullmq/redis.ts';
 import { EXIT_INTERNAL, exitCodeOf, processTerminal } from './terminal.ts';
-import { entryFile } from '../package-files.ts';
+import { entryFile } from '../support/package-files.ts';
 
 const argv = process.argv.slice(2);
 const terminal = processTerminal();
@@ -15,7 +15,7 @@ let isFinished = false;
 process.on('exit', (code) => {
   if (isFinished || code > exitCodeOf('unknown')) return;
   terminal.err(
-    `capcheck: the code under test or a checker called process.exit(${code}) before the command had finished.\n`,
+    `capcheck: the code under test or a checker called process.exit(${code}) before the command had finished${code === 0 ? ', or waits for a promise that never settles' : ''}.\n`,
   );
   process.exitCode = EXIT_INTERNAL;
 });

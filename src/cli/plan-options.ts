@@ -1,71 +1,135 @@
-import type { System } from '../system/system.ts';
+import { type Catalog, selectSystems } from '../search/catalog.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { ScenarioFile } from '../search/scenario-file.ts';
-import { MAX_OPERATIONS, type Setting } from '../search/setting.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
-import { type OptionEntry, parseCount, UsageError } from './arguments.ts';
-import { type Catalog, selectSystems } from '../search/catalog.ts';
-import { findNamed, presetNamed, presetsOf, supportedPresets, variantNamed } from '../system/look-up.ts';
-import { DEFAULT_OPERATIONS } from '../search/plan.ts';
+import type { SeedRange, Setting } from '../search/setting.ts';
+import { groupBy } from '../support/group-by.ts';
+import { ModuleError } from '../support/module-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import {
+  findNamed,
+  isSupported,
+  presetNamed,
+  presetsOf,
+  runnerOf,
+  supportedPresets,
+  systemNamed,
+  variantNamed,
+  whyUnsupported,
+} from '../system/look-up.ts';
+import { DEFAULT_OPERATIONS } from '../system/plan.ts';
+import type { System } from '../system/system.ts';
+import { flagOf } from '../text/plain-text.ts';
+import { UsageError } from './arguments.ts';
+import type { CommandInput } from './command.ts';
+import { optionNames } from './options/option.ts';
+import type { PlanFlags } from './options/run-options.ts';
+import { type Flags, refuseFlags } from './options/table.ts';
+import { TEST_OPTIONS } from './options/test-options.ts';
 
-/** Options that define a run, without its seed. */
-export interface PlanOptions {
-  readonly variant?: string;
-  readonly faults?: string;
-  readonly scenario?: string;
-  readonly ops?: string;
-  /** `true` if no name is given: the first fault listed outside the system's fault model. */
-  readonly pastContract?: string | true;
-}
-
-export const PLAN_OPTIONS: readonly OptionEntry[] = [
-  { flags: '--variant <name>', help: 'run the system with this injected bug' },
-  {
-    flags: '--faults <preset>',
-    help: "fault preset (default: the variant's, otherwise `none` and every supported preset)",
-  },
-  {
-    flags: '--scenario <name|file>',
-    help: 'run a scripted incident instead of random faults: a name from `capcheck list`, or a JSON file',
-  },
-  {
-    flags: '--ops <count>',
-    help: `number of operations planned during faults; blocked clients perform fewer (default: ${DEFAULT_OPERATIONS})`,
-  },
-  {
-    flags: '--past-contract [name]',
-    help: "inject only a fault outside the system's fault model (default: the first in `capcheck list SYSTEM`)",
-  },
-];
+type PlanOptions = Pick<Flags, keyof PlanFlags>;
 
 /**
- * The settings to run: for each system, its presets or one fault outside its fault model.
+ * The settings to run: for each system, its presets or one fault outside its fault model. Tries out each system once.
  *
  * @throws UnknownNameError, UsageError or ScenarioError for invalid options
  */
-export function chooseSettings(catalog: Catalog, names: readonly string[], options: PlanOptions): readonly Setting[] {
-  if (isScenarioFile(options.scenario)) return settingsOfFile(catalog, options.scenario, names, options);
+export function chooseSettings(
+  catalog: Catalog,
+  given: readonly string[],
+  flags: Flags,
+  file: ScenarioFile | undefined = readScenario(catalog.systems, flags),
+): readonly Setting[] {
+  const [names, options] = selectExport(catalog, given, flags);
+  const settings =
+    file === undefined ? settingsOfPresets(catalog, names, options) : settingsOfFile(catalog, file, names, options);
+  for (const [name, [setting]] of groupBy(settings, ({ system }) => system)) {
+    const system = systemNamed(catalog.systems, name);
+    refuseUnreadFlags(system, flags);
+    const runner = runnerOf(system);
+    const { operations } = system.defaults ?? setting!;
+    const returned: unknown = runner.tryOut?.(drawPlan(system, { seed: 0, preset: 'none', operations }), { system });
+    if (returned instanceof Promise) {
+      returned.catch(() => undefined);
+      throw new ModuleError(`the runner of ${name} has an asynchronous tryOut(); it must be synchronous.`);
+    }
+  }
+  return settings;
+}
+
+/** Replaces `--variant` by a system's name, if it names an export of the test file. */
+function selectExport(
+  catalog: Catalog,
+  names: readonly string[],
+  flags: Flags,
+): readonly [readonly string[], PlanOptions] {
+  const { variant, ...others } = flags;
+  if (variant === undefined) return [names, flags];
+  const systems = selectSystems(catalog, names);
+  const exported = [...catalog.variants.values()];
+  if (!systems.every((system) => exported.includes(system))) return [names, flags];
+  const injected = systems.flatMap(({ variants }) => variants.map(({ name }) => name));
+  if (injected.includes(variant)) return [names, flags];
+  const selected = catalog.variants.get(variant);
+  if (selected === undefined) throw new UnknownNameError('variant', variant, [...catalog.variants.keys(), ...injected]);
+  return [[selected.name], others];
+}
+
+function refuseUnreadFlags({ name, options, runner, turns }: System, { ops, live, ...flags }: Flags): void {
+  if (live === true && runner?.name !== 'live')
+    throw new UsageError(`${name} has no live form: only tests of node(), command() and stores have one.`);
+  const unread = optionNames(TEST_OPTIONS).find((flag) => flag in flags);
+  if (unread !== undefined && options === undefined)
+    throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
+  if (ops !== undefined && turns !== undefined)
+    throw new UsageError('--ops does not apply to live runs; use --time-limit and --pace.');
+}
+
+function settingsOfPresets(catalog: Catalog, names: readonly string[], options: PlanOptions): readonly Setting[] {
   const [systems, past] = separatePastContract(catalog, names, options.pastContract);
   const candidates = systemsWith(catalog, systems, options.variant);
   const faults = presetOrScenario(candidates, options, past !== undefined);
-  const chosen =
-    systems.length > 0 || faults === undefined ? candidates : candidates.filter((system) => hasPreset(system, faults));
-  const settings = chosen.flatMap((system): readonly Setting[] => {
+  // Without names, the faults select among the reference systems.
+  const having =
+    faults === undefined || systems.length > 0
+      ? []
+      : candidates.filter((system) => whyRefused(system, faults) === undefined);
+  return (having.length > 0 ? having : candidates).flatMap((system): readonly Setting[] => {
     const variant = options.variant === undefined ? null : variantNamed(system, options.variant).name;
-    const operations = parseOperations(options.ops, system.defaults?.operations);
-    system.tryOut?.();
-    const common = { system: system.name, variant, operations };
+    const common = {
+      system: system.name,
+      variant,
+      operations: options.ops ?? system.defaults?.operations ?? DEFAULT_OPERATIONS,
+    };
     if (past !== undefined) return [{ ...common, preset: 'none', pastContract: pastContractOf(system, past) }];
     return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, pastContract: null }));
   });
-  const omitted = chosen.map(({ name }) => name).filter((name) => settings.every(({ system }) => system !== name));
-  // Without names, the preset selects the systems.
-  if (omitted.length === 0 || (systems.length === 0 && settings.length > 0)) return settings;
-  throw new UsageError(`the fault model of ${omitted.join(', ')} allows no fault of the preset "${faults}".`);
 }
 
-function parseOperations(given: string | undefined, byDefault: number = DEFAULT_OPERATIONS): number {
-  return parseCount('--ops', given ?? String(byDefault), MAX_OPERATIONS);
+/** Why a system cannot run under `--faults`. A preset needs one possible kind; in a list, each kind must be possible. */
+function whyRefused(system: System, faults: string): Error | undefined {
+  try {
+    const preset = presetNamed(system, faults);
+    if (preset.steps !== undefined) return undefined;
+    if (presetsOf(system).some(({ name }) => name === faults))
+      return isSupported(system, preset)
+        ? undefined
+        : new UsageError(`${system.name} can have no fault of the preset "${faults}".`);
+    const kind = preset.kinds.find((one) => whyUnsupported(system, one) !== undefined);
+    return kind && new UsageError(`cannot inject ${kind}: ${whyUnsupported(system, kind)}.`);
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+/** Reads the file of `--scenario`; undefined if there is none. @throws ScenarioError for an invalid file */
+export function readScenario(
+  systems: readonly System[],
+  { scenario, faults, pastContract }: PlanOptions,
+): ScenarioFile | undefined {
+  if (!isScenarioFile(scenario)) return undefined;
+  for (const [flag, given] of Object.entries({ '--faults': faults, '--past-contract': pastContract }))
+    if (given !== undefined) throw new UsageError(`${flag} and --scenario are mutually exclusive.`);
+  return ScenarioFile.read(systems, scenario);
 }
 
 /** Built-in scenarios have names without dots and slashes; anything else is a path. */
@@ -79,21 +143,17 @@ function isScenarioFile(scenario: string | undefined): scenario is string {
  */
 function settingsOfFile(
   catalog: Catalog,
-  path: string,
+  file: ScenarioFile,
   names: readonly string[],
   options: PlanOptions,
 ): readonly Setting[] {
-  const others = { '--faults': options.faults, '--past-contract': options.pastContract };
-  for (const [flag, given] of Object.entries(others))
-    if (given !== undefined) throw new UsageError(`${flag} and --scenario are mutually exclusive.`);
-  const file = ScenarioFile.read(catalog.systems, path);
   const { scenario } = file;
   const named = names.length > 0 || scenario.system === undefined ? names : [scenario.system];
   const wanted = options.variant ?? (named.includes(scenario.system ?? '') ? scenario.variant : undefined);
   const chosen = systemsWith(catalog, named, wanted);
   return chosen.map((system): Setting => {
-    const operations = parseOperations(options.ops, scenario.workload?.operations ?? system.defaults?.operations);
-    system.tryOut?.();
+    const operations =
+      options.ops ?? scenario.workload?.operations ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
     const variant = wanted === undefined ? null : variantNamed(system, wanted).name;
     const request = { system: system.name, variant, preset: 'none', pastContract: null, scenario, operations } as const;
     try {
@@ -115,10 +175,7 @@ function presetOrScenario(
     throw new UsageError(
       `--past-contract selects its own faults; remove --${faults === undefined ? 'scenario' : 'faults'}.`,
     );
-  if (scenario === undefined) {
-    if (faults === undefined || systems.some((system) => hasPreset(system, faults))) return faults;
-    return findNamed('preset', systems.flatMap(presetsOf), faults).name;
-  }
+  if (scenario === undefined) return faults;
   if (faults !== undefined) throw new UsageError('--faults and --scenario are mutually exclusive.');
   const what = systems.length === 1 ? `${systems[0]!.name} scenario` : 'scenario';
   return findNamed(
@@ -126,10 +183,6 @@ function presetOrScenario(
     systems.flatMap(({ incidents = [] }) => incidents),
     scenario,
   ).name;
-}
-
-function hasPreset(system: System, name: string): boolean {
-  return [...presetsOf(system), ...(system.incidents ?? [])].some((known) => known.name === name);
 }
 
 /** A value of `--past-contract` that names a system is a positional argument, not a fault. */
@@ -161,13 +214,23 @@ function pastContractOf({ name: system, claim }: System, past: string | true): s
 }
 
 function presetsFor(system: System, variant: string | null, faults: string | undefined): readonly string[] {
-  const allowed = supportedPresets(system);
   if (faults !== undefined) {
-    const { name, steps } = presetNamed(system, faults);
-    return steps !== undefined || allowed.some((preset) => preset.name === name) ? [name] : [];
+    const problem = whyRefused(system, faults);
+    if (problem !== undefined) throw problem;
+    return [faults];
   }
   if (variant !== null) return [variantNamed(system, variant).preset];
   if (system.defaults !== undefined) return [system.defaults.preset];
   // Fault-free runs provide the baseline. `core-heal` tests a different property, and must be selected by name.
-  return allowed.filter(({ healsCoreOnly }) => healsCoreOnly !== true).map(({ name }) => name);
+  return supportedPresets(system)
+    .filter(({ healsCoreOnly }) => healsCoreOnly !== true)
+    .map(({ name }) => name);
+}
+
+/** The seeds of `--seed`, `--seeds` and `--test-count`. @throws UsageError if they contradict each other */
+export function chooseSeeds({ flags, given }: Pick<CommandInput<'seeds'>, 'flags' | 'given'>): SeedRange {
+  const { seed, testCount, seeds } = flags;
+  if (seed === undefined && testCount === undefined) return seeds;
+  if (given.seeds !== undefined) refuseFlags(given, ['seed', 'testCount'], 'and --seeds are mutually exclusive');
+  return { first: seed ?? 1, last: (seed ?? 1) + (testCount ?? 1) - 1 };
 }

@@ -7,12 +7,12 @@ import {
   type RecallOptions,
   type VariantRecall,
 } from '../search/recall/recall.ts';
-import { runPlan } from '../search/run-plan.ts';
+import { simulatePlan } from '../search/run-plan.ts';
 import { reproducesInNewProcess } from './replay-in-new-process.ts';
 import type { System } from '../system/system.ts';
 import { systemNamed } from '../system/look-up.ts';
-import { entryFile, PROGRAMS } from '../package-files.ts';
-import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../units.ts';
+import { entryFile, PROGRAMS } from '../support/package-files.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../support/units.ts';
 
 /** The recall of one variant, with medians over its seed ranges. Medians are null if its bug was not found. */
 export interface VariantEntry extends VariantRecall {
@@ -126,7 +126,7 @@ export async function keepRecallCases(
       if (shrunk === null) return [];
       const path = join(folder, `${system}-${variant}-${seed}.case.json`);
       const { plan, cpuMicros: _, ...how } = shrunk;
-      writeCase(path, { ...caseOf(runPlan(systemNamed(systems, system), plan)), shrunk: how });
+      writeCase(path, { ...caseOf(simulatePlan(systemNamed(systems, system), plan)), shrunk: how });
       return [{ path, signature: how.signature }];
     }),
   );

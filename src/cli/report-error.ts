@@ -4,11 +4,11 @@ import { HistoryError } from '../history/history-error.ts';
 import { ResultsFileError } from '../search/campaign/results-lock.ts';
 import { CaseError } from '../search/case-file.ts';
 import { EngineError, redactPasswords } from '../search/engine/bullmq/redis.ts';
-import { ModuleError } from '../search/user-code.ts';
-import { placeInUserCode } from '../search/stack-frames.ts';
 import { ScenarioError } from '../search/scenario-file.ts';
-import { causeOfFailure, WriteError } from '../write-atomically.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { ModuleError } from '../support/module-error.ts';
+import { placeInUserCode } from '../support/stack-frames.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { causeOfFailure, WriteError } from '../support/write-atomically.ts';
 import { UsageError } from './arguments.ts';
 import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from './terminal.ts';
 

@@ -1,32 +1,16 @@
 import { dirname } from 'node:path';
 import { type ReporterName, REPORTERS } from '../reporters/reporter.ts';
 import type { CampaignSummary } from '../search/campaign/summary.ts';
-import { writeAtomically, makeFolderFor } from '../write-atomically.ts';
+import { makeFolderFor, writeAtomically } from '../support/write-atomically.ts';
+import { parseName, UsageError } from './arguments.ts';
 import { prepareDirectory } from './campaign-options.ts';
-import { type OptionEntry, parseName, UsageError } from './arguments.ts';
+import type { Flags } from './options/table.ts';
 import { type Terminal, withoutControls } from './terminal.ts';
-
-/** Options that select the reporters. */
-export interface ReporterOptions {
-  readonly reporter?: readonly string[];
-  readonly json?: true;
-  readonly verbose?: true;
-}
 
 const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];
 
 /** Reporters that produce a document, and so cannot share standard output. */
 const DOCUMENTS: readonly ReporterName[] = ['json', 'junit'];
-
-export const REPORTER_OPTIONS: readonly OptionEntry[] = [
-  {
-    flags: '--reporter <name[=file]>',
-    help: `output format: ${NAMES.join(', ')}; writes to standard output or a file (default: console; repeatable)`,
-    isRepeated: true,
-  },
-  { flags: '--json', help: 'same as --reporter json' },
-  { flags: '--verbose', help: 'if runs fail, also print all verdicts and every kind of failure' },
-];
 
 /** A reporter and its output file; undefined for standard output. */
 export interface ChosenReporter {
@@ -39,7 +23,7 @@ export interface ChosenReporter {
  * @throws UnknownNameError for an unknown reporter; UsageError for reporters that cannot share standard output, or
  *   unwritable files
  */
-export function chooseReporters({ reporter = [], json, verbose }: ReporterOptions): readonly ChosenReporter[] {
+export function chooseReporters({ reporter = [], json, verbose }: Flags): readonly ChosenReporter[] {
   const chosen = [...reporter, ...(json === true ? ['json'] : [])].map(parseReporter);
   const shown = chosen.filter(({ file }) => file === undefined).map(({ name }) => name);
   const [document] = shown.filter((name) => DOCUMENTS.includes(name));
@@ -62,20 +46,11 @@ function parseReporter(given: string): Pick<ChosenReporter, 'name' | 'file'> {
   return { name: parseName('reporter', name, NAMES), file };
 }
 
-/** Runs all reporters on the summary of a campaign. */
+/** Runs all reporters on the summary of a campaign. Those with a file come last, since writing may fail. */
 export function runReporters(summary: CampaignSummary, reporters: readonly ChosenReporter[], terminal: Terminal): void {
-  writeReports((name, isVerbose) => REPORTERS[name](summary, { isVerbose }), reporters, terminal);
-}
-
-/** Writes the text of each reporter. Those with a file come last, since writing may fail. */
-export function writeReports(
-  format: (name: ReporterName, isVerbose: boolean) => string,
-  reporters: readonly ChosenReporter[],
-  terminal: Terminal,
-): void {
   const last = ({ file }: ChosenReporter): number => (file === undefined ? 0 : 1);
   for (const { name, file, isVerbose } of reporters.toSorted((a, b) => last(a) - last(b))) {
-    const text = format(name, isVerbose);
+    const text = REPORTERS[name](summary, { isVerbose });
     if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
     else {
       makeFolderFor(file);

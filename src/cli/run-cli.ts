@@ -21,7 +21,7 @@ export async function runCli(argv: readonly string[], terminal: Terminal, bundle
     const { reportError } = await import('./report-error.ts');
     return reportError(error, program, argv, terminal);
   } finally {
-    presentCommand.bin = presentCommand.programs = undefined;
+    presentCommand.bin = presentCommand.testFlags = presentCommand.testIdentity = undefined;
   }
 }
 

@@ -1,14 +1,13 @@
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { System } from '../system/system.ts';
 import {
   describeDeviation,
   describeExploration,
   type Exploration,
   type KeptViolation,
 } from '../reporters/text/exhaustive-text.ts';
-import { caseCommand } from '../text/plain-text.ts';
 import { caseOf, writeCase } from '../search/case-file.ts';
+import { loadCatalog } from '../search/catalog.ts';
 import { codeVersion } from '../search/code-version.ts';
 import {
   ExhaustiveTally,
@@ -17,32 +16,31 @@ import {
   type Schedule,
   type SmallScope,
 } from '../search/exhaustive.ts';
-import { runPlan } from '../search/run-plan.ts';
+import { simulatePlan } from '../search/run-plan.ts';
 import type { ObservedDeviation } from '../simulation/deviations.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
+import { makeFolderFor } from '../support/write-atomically.ts';
+import { systemNamed, variantNamed } from '../system/look-up.ts';
+import type { System } from '../system/system.ts';
+import { caseCommand } from '../text/plain-text.ts';
 import { parseCount, UsageError } from './arguments.ts';
 import { prepareDirectory } from './campaign-options.ts';
-import { makeFolderFor } from '../write-atomically.ts';
-import { systemNamed, variantNamed } from '../system/look-up.ts';
+import { DEFAULT_DIRECTORY, type CommandInput } from './command.ts';
+import { type Flags, type OptionName, refuseFlags } from './options/table.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
 
-/** Options of `capcheck run` for the exhaustive mode, in which `--faults` is a number. */
-export interface ExhaustiveOptions {
-  readonly variant?: string;
-  readonly nodes?: string;
-  readonly ops?: string;
-  readonly faults?: string;
-  readonly out?: string;
-  readonly json?: true;
-  readonly seed?: string;
-  readonly seeds?: string;
-  readonly pastContract?: string | true;
-  readonly guarantee?: readonly string[];
-}
-
-const DEFAULT_DIRECTORY = 'reports';
+const ACCEPTED: readonly OptionName[] = [
+  'exhaustive',
+  'variant',
+  'nodeCount',
+  'ops',
+  'maxFaults',
+  'out',
+  'json',
+  'module',
+  'workers',
+];
 const MAX_SERVERS = 7;
 const MAX_OPERATIONS = 4;
-const MAX_DEVIATIONS = 4;
 /** Number of schedules between two checks for an interruption, and between two lines of progress. */
 const PAUSE_SCHEDULES = 500;
 const PROGRESS_SCHEDULES = 10_000;
@@ -52,26 +50,24 @@ const PROGRESS_SCHEDULES = 10_000;
  *
  * @throws UsageError or UnknownNameError for invalid options
  */
-export async function runExhaustive(
-  systems: readonly System[],
-  names: readonly string[],
-  options: ExhaustiveOptions,
-  terminal: Terminal,
-): Promise<number> {
-  const system = chooseSystem(systems, names);
-  rejectOthers(options);
-  const scope = chooseScope(options);
+export async function runExhaustive({ args, flags, given, bundled, terminal }: CommandInput): Promise<number> {
+  const others = (Object.keys(given) as OptionName[]).filter((name) => !ACCEPTED.includes(name));
+  refuseFlags(given, others, 'cannot be used with --exhaustive, which enumerates all schedules');
+  const module = process.env['CAPCHECK_MODULE'];
+  const { systems } = await loadCatalog(module ? [bundled.href, module] : [bundled.href]);
+  const system = chooseSystem(systems, args);
+  const scope = chooseScope(flags);
   if (system.smallWorkloads === undefined)
     throw new UsageError(`${new NotSmallError(system, scope).message} Supported systems: ${namesOfSmall(systems)}.`);
-  const variant = options.variant === undefined ? null : variantNamed(system, options.variant).name;
-  const directory = options.out ?? DEFAULT_DIRECTORY;
-  if (options.out !== undefined) prepareDirectory(directory);
+  const variant = flags.variant === undefined ? null : variantNamed(system, flags.variant).name;
+  const directory = flags.out ?? DEFAULT_DIRECTORY;
+  if (flags.out !== undefined) prepareDirectory(directory);
   const tally = new ExhaustiveTally();
   tally.isInterrupted = await explore(system, variant, scope, tally, terminal);
   const violation = tally.violation === undefined ? null : keepViolation(system, tally.violation, directory);
   const isComplete = !tally.isInterrupted && violation === null;
   const exploration = { system: system.name, variant, scope, tally, isComplete, violation };
-  if (options.json === true) terminal.out(`${JSON.stringify(composeDocument(exploration), undefined, 2)}\n`);
+  if (flags.json === true) terminal.out(`${JSON.stringify(composeDocument(exploration), undefined, 2)}\n`);
   else terminal.out(describeExploration(exploration));
   if (tally.isInterrupted) return EXIT_INTERRUPTED;
   return exitCodeOf(tally.verdict);
@@ -91,19 +87,12 @@ function namesOfSmall(systems: readonly System[]): string {
   return small.map(({ name }) => name).join(', ');
 }
 
-function chooseScope({ nodes, ops, faults }: ExhaustiveOptions): SmallScope {
+function chooseScope({ nodeCount = 3, ops = 2, maxFaults = 2 }: Flags): SmallScope {
   return {
-    servers: parseCount('--nodes', nodes ?? '3', MAX_SERVERS),
-    operations: parseCount('--ops', ops ?? '2', MAX_OPERATIONS),
-    deviations: faults === '0' ? 0 : parseCount('--faults', faults ?? '2', MAX_DEVIATIONS),
+    servers: parseCount('--node-count', String(nodeCount), MAX_SERVERS),
+    operations: parseCount('--ops', String(ops), MAX_OPERATIONS),
+    deviations: maxFaults,
   };
-}
-
-function rejectOthers({ seed, seeds, pastContract, guarantee }: ExhaustiveOptions): void {
-  const given = { '--seed': seed, '--seeds': seeds, '--past-contract': pastContract, '--guarantee': guarantee };
-  const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
-  if (flag !== undefined)
-    throw new UsageError(`--exhaustive enumerates all schedules and cannot be used with ${flag}.`);
 }
 
 /** Runs the schedules. Returns true after an interruption. */
@@ -129,7 +118,7 @@ async function explore(
 function keepViolation(system: System, { plan, deviations }: Schedule, directory: string): KeptViolation {
   const name = [plan.system, ...(plan.variant === null ? [] : [plan.variant]), 'exhaustive', `${deviations}-faults`];
   const caseFile = join(directory, 'cases', `${name.join('-')}.json`);
-  const checked = runPlan(system, plan);
+  const checked = simulatePlan(system, plan);
   makeFolderFor(caseFile);
   writeCase(caseFile, caseOf(checked));
   const observed = checked.run.history.operations.filter(

@@ -1,6 +1,6 @@
 import type { VerdictKind } from '../checkers/verdict.ts';
 import { renderPaint } from '../reporters/text/paint.ts';
-import { causeOfFailure } from '../write-atomically.ts';
+import { causeOfFailure } from '../support/write-atomically.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 

@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import { isPlainObject } from './canonical.ts';
 import { HistoryError, show } from './history-error.ts';
 

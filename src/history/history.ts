@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import { sameValue } from './canonical.ts';
 import { HistoryError, show } from './history-error.ts';
 import type { Operation, Process } from './operation.generated.ts';
@@ -16,6 +16,9 @@ export interface Invocation {
   readonly completion: Operation | undefined;
   readonly outcome: Outcome;
 }
+
+export const NO_REAL_TIME =
+  'the history has no invocations, so it has no real-time order; check an isolation level that does not need one';
 
 /**
  * A recorded history, the only input of checkers. Operations are in the order of recording. That order, not `time`,

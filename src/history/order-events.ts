@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import type { Instant } from './clock.ts';
 import { compareCanonically } from './canonical.ts';
 

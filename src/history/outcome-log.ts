@@ -1,3 +1,4 @@
+import { BROKEN_INVARIANT } from './broken-invariant.ts';
 import { errorNames } from './error-names.ts';
 import { isNemesis } from './fault-names.ts';
 import type { History, Outcome } from './history.ts';
@@ -51,6 +52,8 @@ interface PhaseTally {
  */
 export class OutcomeLog {
   readonly entries: Operation[] = [];
+  /** The entries in which nodes report a broken invariant. */
+  readonly brokenInvariants: Operation[] = [];
   /** The first operation, which has the header of the history. */
   first: Operation | undefined;
   /** See `History.hasTimes`. */
@@ -83,6 +86,7 @@ export class OutcomeLog {
     this.first ??= operation;
     if (typeof process === 'number') this.pushRow(index, time, process, codeOfType(type), f, client, error, node);
     else this.#advance(index, time);
+    if (f === BROKEN_INVARIANT && typeof process === 'string') this.brokenInvariants.push(operation);
     if (!isNemesis(process)) return;
     this.entries.push(operation);
     this.#tallies.clear();

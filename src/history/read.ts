@@ -3,7 +3,7 @@ import { type Columns, ColumnsBuilder } from './columns.ts';
 import { ForeignRecords } from './foreign-records.ts';
 import { isNemesis } from './fault-names.ts';
 import { HistoryError, locate } from './history-error.ts';
-import { History, Processes } from './history.ts';
+import { History, NO_REAL_TIME, Processes } from './history.ts';
 import { type Input, inputOf, readers, type ReadOptions, readRecords, visitOperations } from './input.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
@@ -11,9 +11,6 @@ import { OutcomeLog } from './outcome-log.ts';
 import { LineSkipper, OperationReader, RowReader } from './rows.ts';
 import { locateInReport } from './run-folder.ts';
 import { nameOf, openSource, type Source } from './source.ts';
-
-export const NO_REAL_TIME =
-  'the history has no invocations, so it has no real-time order; check an isolation level that does not need one';
 
 /**
  * Reads a history from a file, a stream, or the folder of an etcd robustness report.

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { formatEdnHistory } from './edn/format-edn.ts';
 import type { History } from './history.ts';
-import { WriteError } from '../write-atomically.ts';
+import { WriteError } from '../support/write-atomically.ts';
 import { locate } from './history-error.ts';
 import { formatOperation } from './json/exact-json.ts';
 

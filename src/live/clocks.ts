@@ -1,46 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, readlinkSync, writeFileSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { compileLibrary, DERIVED_CLOCKS } from './preload.ts';
-import { unlessExited } from './processes.ts';
+import { compileClockLibrary } from '../support/compile-c.ts';
+import { unlessExited } from '../support/processes.ts';
 
-/** Environment variable with the path of a node's offset file. */
+/** Environment variable with the path of a node's offset file, which clock-offset.c reads. */
 const VARIABLE = 'CAPCHECK_CLOCK';
-
-/**
- * A library, loaded before the C library, that adds the offset to the time of day. Monotonic clocks, which timeouts
- * use, stay correct. libfaketime has more functions, but deadlocks with jemalloc, and therefore with Redis.
- */
-const SHIM = `
-#define _GNU_SOURCE
-#include <fcntl.h>
-#include <stdlib.h>
-#include <sys/mman.h>
-#include <sys/syscall.h>
-#include <sys/time.h>
-#include <time.h>
-#include <unistd.h>
-
-static volatile long long *offset_micros;
-
-__attribute__((constructor)) static void map_offset(void) {
-  const char *path = getenv("${VARIABLE}");
-  int file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-  if (file < 0) return;
-  void *mapped = mmap(0, 8, PROT_READ, MAP_SHARED, file, 0);
-  if (mapped != MAP_FAILED) offset_micros = mapped;
-  close(file);
-}
-
-int clock_gettime(clockid_t clock, struct timespec *now) {
-  int result = syscall(SYS_clock_gettime, clock, now);
-  if (result != 0 || !offset_micros || (clock != CLOCK_REALTIME && clock != CLOCK_REALTIME_COARSE)) return result;
-  long long nanos = now->tv_sec * 1000000000LL + now->tv_nsec + *offset_micros * 1000;
-  now->tv_sec = nanos / 1000000000;
-  now->tv_nsec = nanos % 1000000000;
-  return 0;
-}
-${DERIVED_CLOCKS}`;
 
 /**
  * Shifts the wall clocks of servers while they run, separately for each node. Works for programs that read the clock
@@ -52,7 +17,7 @@ export class Clocks {
   /** @param folder a folder that all servers can read */
   constructor(folder: string, nodes: readonly string[]) {
     this.#folder = folder;
-    compileLibrary(SHIM, this.#shim);
+    compileClockLibrary('src/live/clock-offset.c', this.#shim);
     for (const node of nodes) writeFileSync(this.#fileOf(node), Buffer.alloc(8));
   }
 
@@ -79,7 +44,7 @@ export class Clocks {
   }
 }
 
-/** The equivalent for Go programs, as an extra file in package `time`. */
+/** The equivalent of clock-offset.c for Go programs, as an extra file in package `time`. */
 const GO_SHIM = `package time
 
 import (

@@ -1,13 +1,30 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { LIVE_KINDS, type LiveKind } from './fault-kinds.ts';
-import type { Requirement } from './live-role.ts';
-import type { LiveTest } from './live-test.ts';
-import { failureInNamespaces, findPackage, hasProgram, rights, whyNoNamespaces } from './machine.ts';
+import type { FaultKind } from '../nemesis/faults/catalogue.ts';
+import { failureInNamespaces, findPackage, hasProgram, rights, whyNoNamespaces } from '../support/machine.ts';
+import type { Requirement } from '../system/live-role.ts';
+import type { Test } from '../system/test-definition.ts';
+
+/** The kinds of faults in live runs. */
+export const LIVE_KINDS = [
+  'partition',
+  'reset',
+  'lost-reply',
+  'delay',
+  'pause',
+  'crash',
+  'power-loss',
+  'full-disk',
+  'slow-disk',
+  'sync-error',
+  'clock-offset',
+  'fail-over',
+] as const;
+export type LiveKind = (typeof LIVE_KINDS)[number];
 
 const STRACE: Requirement = { program: 'strace', install: 'apt-get install strace' };
 
-const FAULT_REQUIREMENTS: Partial<Record<LiveKind, Requirement>> = {
+const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
   'power-loss': { program: 'mkfs.ext4', install: 'apt-get install e2fsprogs' },
   'slow-disk': STRACE,
   'sync-error': STRACE,
@@ -15,30 +32,21 @@ const FAULT_REQUIREMENTS: Partial<Record<LiveKind, Requirement>> = {
 };
 
 /** The requirements of a test that are not installed, each with a command that installs it. */
-export function missingFor({ nodes, file }: LiveTest): readonly string[] {
+export function missingFor({ nodes, file }: Test): readonly string[] {
+  if (process.platform !== 'linux') return ['Linux'];
   const requirements = Object.values(nodes).flatMap(({ live }) => live?.requires ?? []);
   return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
 }
 
-/** The kinds of faults that cannot be injected into this test on this machine, with the reasons. */
-export function unsupportedFaults(
-  test: Pick<LiveTest, 'nodes'>,
-  proxies: boolean = whyNoNamespaces() !== undefined,
-): ReadonlyMap<LiveKind, string> {
-  return new Map(
-    LIVE_KINDS.flatMap((kind) => {
-      const reason = whyUnsupported(kind, test, proxies);
-      return reason === undefined ? [] : [[kind, reason]];
-    }),
-  );
+/** Whether links are cut with loopback proxies instead of network namespaces. */
+export function usesProxies({ live }: Pick<Test, 'live'>): boolean {
+  return live.proxies ?? whyNoNamespaces() !== undefined;
 }
 
-/** Like `unsupportedFaults`, for one kind. */
-export function whyUnsupported(
-  kind: LiveKind,
-  { nodes }: Pick<LiveTest, 'nodes'>,
-  proxies: boolean,
-): string | undefined {
+/** Why a kind of fault cannot be injected into this test on this machine; undefined if it can. */
+export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>): string | undefined {
+  if (!LIVE_KINDS.some((known) => known === kind)) return 'only the simulation has it';
+  const proxies = usesProxies(test);
   const requirement = FAULT_REQUIREMENTS[kind];
   const missing = requirement && describeMissing(requirement);
   if (missing !== undefined) return `requires ${missing}`;
@@ -51,7 +59,7 @@ export function whyUnsupported(
     failureInNamespaces('tc', 'qdisc', 'add', 'dev', 'lo', 'root', 'netem') !== undefined
   )
     return 'requires the kernel module sch_netem, or --proxies';
-  if (kind === 'fail-over' && Object.values(nodes).every(({ live }) => live?.promote === undefined))
+  if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
     return 'no role has "promote"';
   return undefined;
 }
@@ -65,22 +73,24 @@ function describeMissing(requirement: Requirement, directory?: string): string |
 
 /**
  * Checks this machine: one line about network namespaces, one for each fault that it doesn't support, and one for each
- * test file, with its missing requirements and settings.
+ * test file, with its missing requirements and its variants.
  *
- * @param files the settings of each file
+ * @param files the tests of each file, by variant
  */
-export function examine(files: readonly (readonly LiveTest[])[]): readonly string[] {
+export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly string[] {
   const reason = whyNoNamespaces();
   const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead`}`;
-  const faults = [...unsupportedFaults({ nodes: {} }, reason !== undefined)]
-    .filter(([kind]) => kind !== 'fail-over')
-    .map(([kind, why]) => `fault ${kind}: no, ${why}`);
-  const tests = files.flatMap((settings) => {
-    const missing = [...new Set(settings.flatMap(missingFor))];
+  const faults = LIVE_KINDS.filter((kind) => kind !== 'fail-over').flatMap((kind) => {
+    const why = whyNotLive(kind, { nodes: {}, live: {} });
+    return why === undefined ? [] : [`fault ${kind}: no, ${why}`];
+  });
+  const tests = files.flatMap((variants) => {
+    const all = [...variants.values()];
+    const missing = [...new Set(all.flatMap(missingFor))];
     return [
-      `${settings[0]!.name}: ${missing.length === 0 ? 'yes' : `no, missing ${missing.join(', ')}`}`,
-      ...settings.map(({ setting, description, expect }) =>
-        [`  --setting ${setting}`, description && `: ${description}`, expect && ` (${expect})`].join(''),
+      `${all[0]!.name.split('/')[0]}: ${missing.length === 0 ? 'yes' : `no, missing ${missing.join(', ')}`}`,
+      ...[...variants].map(([variant, { description, expect }]) =>
+        [`  --variant ${variant}`, description && `: ${description}`, expect && ` (${expect})`].join(''),
       ),
     ];
   });

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { History } from '../history/history.ts';
 import { formatOperation } from '../history/json/exact-json.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import type { OutputLine } from '../text/output-lines.ts';
-import { NANOS_PER_MICRO } from '../units.ts';
-import { writeAtomically, writingTo } from '../write-atomically.ts';
-import type { Ending, LiveRun } from './live-run.ts';
-import { formatLastOutput, monotonicNanos, type StampedLine } from './runner/messages.ts';
+import { NANOS_PER_MICRO } from '../support/units.ts';
+import { writeAtomically, writingTo } from '../support/write-atomically.ts';
+import type { Ending, RunOutput } from '../system/run.ts';
+import { formatLogLine, type OutputLine } from '../text/output-lines.ts';
+import { formatLastOutput, monotonicNanos, type StampedLine } from './driver/messages.ts';
 
 /** The history and the logs of a run, in memory and in files that grow with it. After a failed write, only in memory. */
 export class Evidence {
@@ -45,14 +45,14 @@ export class Evidence {
     return formatLastOutput(this.#lines.flatMap((line) => (line.node === node ? [line.text] : [])));
   }
 
-  run(ending: Ending): LiveRun {
+  run(ending: Ending | undefined): RunOutput {
     try {
       if (this.#originNanos === undefined) this.setOrigin(monotonicNanos());
     } catch {
       // The clients never started, and the reason matters more than the missing files.
     }
-    const logs = this.#lines.map((line) => this.#timed(line)).sort((a, b) => a.micros - b.micros);
-    return { history: new History([...this.#operations]), logs, ending };
+    const output = this.#lines.map((line) => this.#timed(line)).sort((a, b) => a.micros - b.micros);
+    return { history: new History([...this.#operations]), output, ...(ending && { ending }) };
   }
 
   #timed({ nanos, ...line }: StampedLine): OutputLine {
@@ -60,8 +60,7 @@ export class Evidence {
   }
 
   #writeLine(line: StampedLine): void {
-    const seconds = (this.#timed(line).micros / 1e6).toFixed(3);
-    this.#append(join('logs', `${line.node}.log`), `${seconds.padStart(8)}  ${line.text}`);
+    this.#append(join('logs', `${line.node}.log`), formatLogLine(this.#timed(line)));
   }
 
   #append(name: string, line: string): void {

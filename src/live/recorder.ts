@@ -2,7 +2,7 @@ import { hrtime } from 'node:process';
 import { inspect } from 'node:util';
 import { History } from '../history/history.ts';
 import type { Operation, Process } from '../history/operation.generated.ts';
-import { outcomeOf } from './client-errors.ts';
+import { outcomeOf } from '../system/client-errors.ts';
 import { within } from './within.ts';
 
 /** The outcome of an operation. `info`: unknown. */

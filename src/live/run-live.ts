@@ -2,43 +2,47 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { entryFile, PROGRAMS } from '../package-files.ts';
-import { missingFor } from './doctor.ts';
+import { CLIENTS } from '../nemesis/draw-fault.ts';
+import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
+import { entryFile, PROGRAMS } from '../support/package-files.ts';
+import { endWithThisProcess, forEachLine, nodeArgv } from '../support/processes.ts';
+import { makeTemporaryFolder } from '../support/temporary-folder.ts';
+import type { Plan } from '../system/plan.ts';
+import type { Ending, RunOptions, RunOutput } from '../system/run.ts';
+import type { ServiceTest } from '../system/test-definition.ts';
+import { usesProxies } from './doctor.ts';
+import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
 import { Evidence } from './evidence.ts';
-import { CLIENTS } from './fault-kinds.ts';
-import type { Ending, LivePlan, LiveRun, LiveRunOptions } from './live-run.ts';
-import type { LiveTest } from './live-test.ts';
-import { inNamespaces, SEARCH_PATH, whyNoNamespaces } from './machine.ts';
-import { endWithThisProcess, forEachLine, nodeArgv } from './processes.ts';
-import { monotonicNanos, type Report, type Request } from './runner/messages.ts';
+import { withClientView } from './fault-effects.ts';
 
-/** Time that the runner has to obey a request to stop or exit. A client function may be blocking it. */
+/** Time that the driver has to obey a request to stop or exit. A client function may be blocking it. */
 const GRACE_MILLIS = 5_000;
 
 /**
  * Runs a plan against real processes, and leaves none of them behind, even if this process is killed. Hosts and clients
- * belong to a separate process, the runner, which loads the test file again. So the evidence survives whatever they do.
- * Every failure is reported in `ending`.
+ * belong to a separate process, the driver, which loads the test file again. So the evidence survives whatever they do.
+ * Every failure is reported in `ending`. The folder of the run receives `history.jsonl` and `logs/HOST.log` as they grow,
+ * and after a violation the disks as `data.tar.gz`.
  */
-export async function runLive(test: LiveTest, plan: LivePlan, options: LiveRunOptions): Promise<LiveRun> {
-  const { signal, onOperation, onProgress, shouldKeepData, proxies = whyNoNamespaces() !== undefined } = options;
-  const directory = resolve(options.directory);
+export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions): Promise<RunOutput> {
+  const { signal, onOperation, onProgress, isViolated } = options;
+  const { file, exportName, overrides } = test;
+  const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
   const evidence = new Evidence(directory);
-  const missing = process.platform === 'linux' ? missingFor(test) : ['Linux'];
-  if (missing.length > 0)
-    return evidence.run({ type: 'failed-to-start', message: `${test.name} requires ${missing.join(', ')}.` });
-  if (signal?.aborted === true) return evidence.run({ type: 'stopped' });
+  const finish = (ending: Ending | undefined): RunOutput => withClientView(evidence.run(ending));
+  if (signal?.aborted === true) return finish({ type: 'stopped' });
 
-  const runner = startRunner(proxies);
+  const proxies = usesProxies(test);
+  const driver = startDriver(proxies);
   const closed = new Promise<string>((done) => {
-    runner.on('error', ({ message }) => done(message));
-    runner.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
+    driver.on('error', ({ message }) => done(message));
+    driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
   });
-  const send = (request: Request): void => void runner.send(request, () => undefined);
+  const send = (request: Request): void => void driver.send(request, () => undefined);
   let killer: NodeJS.Timeout | undefined;
   const demand = (request: Request): void => {
     send(request);
-    killer ??= setTimeout(() => runner.kill('SIGKILL'), GRACE_MILLIS);
+    killer ??= setTimeout(() => driver.kill('SIGKILL'), GRACE_MILLIS);
   };
   let interruption: Ending | undefined;
   const interrupt = (ending: Ending): void => {
@@ -54,21 +58,23 @@ export async function runLive(test: LiveTest, plan: LivePlan, options: LiveRunOp
       else if (report.type === 'operation') {
         evidence.addOperation(report.operation);
         onOperation?.(report.operation);
-      } else runner.emit(report.type, report);
+      } else driver.emit(report.type, report);
     } catch (error) {
       interrupt({ type: 'failed', message: (error as Error).message });
     }
   };
-  runner.on('message', receive);
+  driver.on('message', receive);
   for (const stream of ['stdout', 'stderr'] as const)
-    forEachLine(runner[stream]!, (text) =>
+    forEachLine(driver[stream]!, (text) =>
       receive({ type: 'output', line: { nanos: monotonicNanos(), node: CLIENTS, stream, text } }),
     );
   signal?.addEventListener('abort', stop);
   try {
-    send({ type: 'run', file: test.file, plan, proxies });
+    send({ type: 'run', origin: { file, exportName, overrides }, plan, proxies });
     const reported = await Promise.race([
-      new Promise<Ending>((done) => runner.once('ended', ({ ending }: { ending: Ending }) => done(ending))),
+      new Promise<Ending | undefined>((done) =>
+        driver.once('ended', ({ ending }: { ending?: Ending }) => done(ending)),
+      ),
       closed.then((how): Ending => {
         const message = `the process of the clients ended unexpectedly (${how}).${evidence.lastOutputOf(CLIENTS)}`;
         return { type: 'failed', message };
@@ -77,10 +83,10 @@ export async function runLive(test: LiveTest, plan: LivePlan, options: LiveRunOp
     signal?.removeEventListener('abort', stop);
     clearTimeout(killer);
     killer = undefined;
-    const run = evidence.run(interruption ?? reported);
-    if (runner.connected && (await shouldKeepData?.(run)) === true) {
+    const run = finish(interruption ?? reported);
+    if (driver.connected && isViolated?.(run) === true) {
       send({ type: 'archive', path: join(directory, 'data.tar.gz') });
-      await Promise.race([once(runner, 'archived'), closed]);
+      await Promise.race([once(driver, 'archived'), closed]);
     }
     return run;
   } finally {
@@ -90,9 +96,9 @@ export async function runLive(test: LiveTest, plan: LivePlan, options: LiveRunOp
   }
 }
 
-function startRunner(proxies: boolean): ChildProcess {
-  const node = nodeArgv(fileURLToPath(entryFile(PROGRAMS.liveRunner)));
-  // Without a process namespace, the runner must live long enough to kill the descendants of its hosts.
+function startDriver(proxies: boolean): ChildProcess {
+  const node = nodeArgv(fileURLToPath(entryFile(PROGRAMS.liveDriver)));
+  // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
   const prefix = proxies ? endWithThisProcess('SIGTERM') : [...endWithThisProcess(), ...inNamespaces()];
   const [program = '', ...args] = [...prefix, ...node];
   return spawn(program, args, {

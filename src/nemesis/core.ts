@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
 import type { FaultField } from './draw-fault.ts';

@@ -3,9 +3,23 @@ import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
 import type { Interval } from './fault-definition.ts';
 import { behaviorOf, type Fault, type FaultKind } from './faults/catalogue.ts';
+import type { CustomFaultDefinition } from './faults/custom.ts';
+import { drawSwizzle } from './faults/partition.ts';
 import type { Preset } from './preset.ts';
 import { drawTargets, type Targets } from './targets.ts';
-import type { CustomFaultDefinition } from './faults/custom.ts';
+
+/** In a partition of a live run, this name stands for all clients. */
+export const CLIENTS = 'clients';
+
+/** The settings of a system whose faults occur one at a time. */
+export interface Turns {
+  /** Duration of a fault, in microseconds. */
+  readonly faultMicros: number;
+  /** Whether a run lasts longer than its phases say, if a scenario or one fault of each kind needs that. */
+  readonly mayExtendRun: boolean;
+  /** The servers among which the runner can find a leader. */
+  readonly leaders: readonly string[];
+}
 
 /** The cluster and the fault model for which faults are drawn. */
 export interface FaultField {
@@ -14,8 +28,28 @@ export interface FaultField {
   /** End of the faults: none begins at or after this time. */
   readonly healMicros: number;
   readonly customFaults?: readonly CustomFaultDefinition[] | undefined;
+  readonly turns?: Turns | undefined;
+  /** Names that a script may use for groups of servers. If `CLIENTS` is among them, clients have links of their own. */
+  readonly roles?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** See `Runner.supports`. Default: all kinds. */
+  supports?(kind: FaultKind): true | string;
   /** The servers that faults of this kind may hit. */
   targetsOf(kind: FaultKind): readonly string[];
+}
+
+/** Why faults of a kind cannot be drawn; undefined if they can. */
+export function whyNotDrawable(kind: FaultKind, field: FaultField): string | undefined {
+  const support = field.supports?.(kind) ?? true;
+  if (support !== true) return support;
+  if (!field.contract.faults.includes(kind)) return 'not in the fault model';
+  return field.targetsOf(kind).length === 0 ? NO_TARGET : undefined;
+}
+
+export const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
+
+/** The faults of a swizzle, one for each link; any other fault alone. */
+export function expandSwizzle(random: Random, fault: Fault, topology: Topology): readonly Fault[] {
+  return fault.kind === 'partition' && fault.shape === 'swizzle' ? drawSwizzle(random, fault, topology) : [fault];
 }
 
 /** Draws one fault for an interval: targets from the preset's scopes, amounts within the fault model. */

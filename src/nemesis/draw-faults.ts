@@ -1,7 +1,7 @@
 import type { Random } from '../workloads/random.ts';
-import { drawFault, type FaultField } from './draw-fault.ts';
+import { drawFault, expandSwizzle, type FaultField, whyNotDrawable } from './draw-fault.ts';
+import { drawInTurn } from './draw-in-turn.ts';
 import { definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
-import { drawSwizzle } from './faults/partition.ts';
 import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
 import { keepWithinFaultModel } from './within-contract.ts';
@@ -18,6 +18,10 @@ const ONE_REGION_PERCENT = 40;
 /** Draws the faults of a run from a preset, within the fault model. */
 export function drawFaults(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
   if (preset.steps !== undefined) return followScript(random, preset.steps, field);
+  if (field.turns !== undefined) {
+    const kinds = [...preset.kinds, ...preset.rareKinds].filter((kind) => whyNotDrawable(kind, field) === undefined);
+    return drawInTurn(random, { ...preset, kinds }, field, field.turns);
+  }
   const areIndependent = field.topology.servers.every(({ quorum, region }) => quorum === region);
   const isConfined = preset.isSwarm && areIndependent && random.stream('region').percent(ONE_REGION_PERCENT);
   if (!isConfined) return drawWithin(random, preset, field);
@@ -68,8 +72,7 @@ function drawWithin(
   field: FaultField,
   forced: readonly FaultKind[] = [],
 ): readonly Fault[] {
-  const isAllowed = (kind: FaultKind): boolean =>
-    field.contract.faults.includes(kind) && field.targetsOf(kind).length > 0;
+  const isAllowed = (kind: FaultKind): boolean => whyNotDrawable(kind, field) === undefined;
   const common = preset.kinds.filter(isAllowed);
   const swarm = preset.isSwarm ? drawSwarm(random.stream('swarm'), common) : common;
   const drawn = common.filter((kind) => swarm.includes(kind) || forced.includes(kind));
@@ -103,9 +106,7 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
     const [first] = faults;
     const fault =
       isRecurring && first !== undefined ? { ...first, ...interval } : drawFault(random, kind, interval, preset, field);
-    if (fault.kind === 'partition' && fault.shape === 'swizzle')
-      faults.push(...drawSwizzle(random, fault, field.topology));
-    else faults.push(fault);
+    faults.push(...expandSwizzle(random, fault, field.topology));
     atMicros += (overlapping === undefined ? durationMicros : 0) + random.between(100_000, 2 * rhythm.gapMicros);
   }
   return faults;

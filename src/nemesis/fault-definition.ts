@@ -98,6 +98,8 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly group: 'network' | 'process' | 'clock' | 'messages' | 'waiting';
   /** State of the targets during the fault: down, paused, or running intermittently. Default: running. */
   readonly serverState?: 'down' | 'paused' | 'intermittent';
+  /** Whether only live runs have it. */
+  readonly isLiveOnly?: true;
   /** Whether a run has at most one. */
   readonly isOnce?: true;
   /** Fixed duration; drawn by default. */

@@ -1,11 +1,11 @@
-import { drawFault, type FaultField } from './draw-fault.ts';
+import type { Topology } from '../simulation/topology.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import type { Random } from '../workloads/random.ts';
+import { CLIENTS, drawFault, type FaultField } from './draw-fault.ts';
 import { type Fault, FAULTS, isDiskDamage } from './faults/catalogue.ts';
 import { separate } from './faults/partition.ts';
 import type { Step } from './scenario.generated.ts';
 import { drawTargets, type Scope, type Targets } from './targets.ts';
-import type { Topology } from '../simulation/topology.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
-import type { Random } from '../workloads/random.ts';
 
 const MILLION = 1_000_000;
 const IDS_A_STEP = 1_000;
@@ -24,7 +24,7 @@ export function followScript(random: Random, steps: readonly Step[], field: Faul
     const firstMicros = readDuration(step.at, 'at', inStep);
     const durationMicros = readDuration(step.for, 'for', inStep);
     if (durationMicros === 0) throw inStep('for', `must be longer than ${step.for}; use 1us for an instant.`);
-    if (firstMicros >= field.healMicros)
+    if (firstMicros >= field.healMicros && field.turns?.mayExtendRun !== true)
       throw inStep('at', `${step.at} must be before the heal at ${field.healMicros / MILLION}s.`);
     return Array.from({ length: times }, (_, time): Fault => {
       const interval = {
@@ -64,10 +64,18 @@ function drawStep(
 ): Fault {
   const kinds = [...FAULTS, ...(field.customFaults ?? [])].map((known) => known.kind);
   if (!kinds.includes(kind)) throw inStep('fault', new UnknownNameError('fault', kind, kinds).message);
+  const support = field.supports?.(kind) ?? true;
+  if (support !== true) throw inStep('fault', `cannot inject ${kind}: ${support}.`);
   if (shape !== undefined && kind !== 'partition')
     throw inStep('shape', `only partitions have a shape; ${kind} does not.`);
   const scope: Scope = typeof target === 'string' ? target : 'all';
-  const named = typeof target === 'string' ? undefined : serversAt(target, field.topology, inStep);
+  const named = typeof target === 'string' ? undefined : serversAt(target, field, inStep);
+  if (kind === 'partition' && hasClients(target, field)) {
+    // Without other names, the clients are cut off from all servers.
+    const servers = named!.length > 0 ? named! : field.topology.servers.map(({ name }) => name);
+    return { kind, ...interval, shape: 'link', deaf: separate([[CLIENTS], servers]) };
+  }
+  if (hasClients(target, field)) throw inStep('target', `only a partition can have "${CLIENTS}" as a target.`);
   if (kind === 'partition' && shape === undefined) {
     const cutOff = named ?? drawTargets(random, [scope], field.topology, field.targetsOf(kind));
     return partitionOff(interval, cutOff, field.topology);
@@ -83,6 +91,10 @@ function drawStep(
   return drawn;
 }
 
+function hasClients(target: NonNullable<Step['target']>, { roles = {} }: FaultField): boolean {
+  return CLIENTS in roles && typeof target === 'object' && 'servers' in target && target.servers.includes(CLIENTS);
+}
+
 /** A partition between the given servers and all others. */
 export function partitionOff(
   interval: Pick<Fault, 'id' | 'atMicros' | 'durationMicros'>,
@@ -94,15 +106,15 @@ export function partitionOff(
   return { kind: 'partition', ...interval, shape: 'halves', deaf: separate([targets, others]) };
 }
 
-/** The servers that a step names, or all servers in its rack, zone or region. */
+/** The servers that a step names, directly or by role, or all servers in its rack, zone or region. */
 function serversAt(
   target: Exclude<Step['target'], string | undefined>,
-  { servers }: Topology,
+  { topology: { servers }, roles = {} }: FaultField,
   inStep: InStep,
 ): readonly string[] {
   const [place, wanted]: readonly ['name' | 'rack' | 'zone' | 'region', readonly string[]] =
     'servers' in target
-      ? ['name', target.servers]
+      ? ['name', target.servers.flatMap((name) => (Object.hasOwn(roles, name) ? roles[name]! : [name]))]
       : 'rack' in target
         ? ['rack', [target.rack]]
         : 'zone' in target

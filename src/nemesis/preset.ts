@@ -1,7 +1,7 @@
-import { FAULTS, type FaultKind, faultsOf } from './faults/catalogue.ts';
+import { type FaultKind, FAULTS, faultsOf } from './faults/catalogue.ts';
+import type { Grudge, PartitionShape } from './partition-shapes.ts';
 import type { Scenario, Step } from './scenario.generated.ts';
 import type { Scope } from './targets.ts';
-import type { PartitionShape } from './partition-shapes.ts';
 
 /** A fault preset: the kinds, targets and frequency of the faults in a run. */
 export interface Preset {
@@ -10,10 +10,10 @@ export interface Preset {
   readonly kinds: readonly FaultKind[];
   /** Kinds that are enabled in a few runs only. All of them together would stop every system. */
   readonly rareKinds: readonly FaultKind[];
-  /** Kinds that a test asks for, and that the simulation does not have. Results name them as skipped. */
-  readonly liveOnlyKinds?: readonly string[];
   readonly scopes: readonly Scope[];
   readonly shapes: readonly PartitionShape[];
+  /** Fixed partitions, which occur besides those of `shapes`. Only for faults that take turns. */
+  readonly cuts?: readonly Grudge[];
   /** Whether each run enables a random subset of the kinds (swarm testing, Groce et al., ISSTA 2012). */
   readonly isSwarm: boolean;
   /** Mean time between two faults of one kind. */
@@ -35,7 +35,7 @@ export interface Preset {
   readonly settings?: Readonly<Record<string, number | boolean>>;
 }
 
-const ALL_SHAPES: readonly PartitionShape[] = [
+export const ALL_SHAPES: readonly PartitionShape[] = [
   'halves',
   'random-node',
   'majorities-ring',

@@ -114,6 +114,8 @@ export interface Step {
         | 'leader-transfer'
         | 'hung-disk'
         | 'bad-configuration'
+        | 'sync-error'
+        | 'fail-over'
       )
     | `custom-${string}`;
   /**

@@ -1,14 +1,14 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Plan } from '../search/plan.ts';
-import { ModuleError } from '../search/user-code.ts';
 import { Future } from '../simulation/future.ts';
 import type { Host } from '../simulation/host.ts';
 import { purposeOf } from '../simulation/keyed-random.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { PlannedServer } from '../simulation/topology.ts';
-import { makeTemporaryFolder } from '../temporary-folder.ts';
-import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../units.ts';
+import { ModuleError } from '../support/module-error.ts';
+import { makeTemporaryFolder } from '../support/temporary-folder.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../support/units.ts';
+import type { Plan } from '../system/plan.ts';
 import { addClients, type Client, type Phases } from '../workloads/client-program.ts';
 import type { Engine } from './engines/engine.ts';
 import { MISBEHAVIOR } from './misbehavior.ts';

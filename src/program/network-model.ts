@@ -3,7 +3,7 @@ import { purposeOf } from '../simulation/keyed-random.ts';
 import type { NetworkModel } from '../simulation/network.ts';
 import { clipped } from '../text/plain-text.ts';
 import { stringifyJson } from '../history/json/exact-json.ts';
-import { MICROS_PER_MILLI } from '../units.ts';
+import { MICROS_PER_MILLI } from '../support/units.ts';
 import type { ProgramOptions } from './options.ts';
 import { bodyOf, type Envelope } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';

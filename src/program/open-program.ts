@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { ModuleError } from '../search/user-code.ts';
+import { ModuleError } from '../support/module-error.ts';
 import { chooseEngine, type EngineChoice } from './engines/choose-engine.ts';
 import { type EngineName, ProgramFailure } from './engines/engine.ts';
 

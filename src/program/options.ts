@@ -1,8 +1,8 @@
-import { ModuleError } from '../search/user-code.ts';
-import { MAX_OPERATIONS } from '../search/setting.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { ModuleError } from '../support/module-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { MAX_OPERATIONS } from '../system/plan.ts';
+import { allHosts, type MaelstromSettings, type Test } from '../system/test-definition.ts';
 import type { EngineName } from './engines/engine.ts';
-import { NEMESIS_NAMES } from './faults.ts';
 import { isClientId } from './protocol/wire.ts';
 import { SERVICE_IDS } from './services/services.ts';
 
@@ -10,47 +10,22 @@ const ENGINES: readonly EngineName[] = ['wasi', 'supervisor', 'real-time'];
 const DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;
 
 const MAX_NODES = 1_000;
-const MAX_CLIENTS = 10_000;
 const MAX_SECONDS = 86_400;
 const MAX_MILLIS = 3_600_000;
 /** No fault begins earlier. */
 const MIN_INTERVAL_SECONDS = 0.2;
 
-/** The options of a program's test. Names and units are those of the flags of `capcheck maelstrom`. */
-export type ProgramOptions = {
+type Defaulted = 'rate' | 'latency' | 'latencyDist' | 'nemesisInterval' | 'burst';
+
+/** The options of a program's test, with Maelstrom's names and units. */
+export interface ProgramOptions
+  extends Omit<MaelstromSettings, Defaulted>, Required<Pick<MaelstromSettings, Defaulted>> {
   readonly workload: string;
   /** The ids of the nodes. */
   readonly nodes: readonly string[];
-  /** The number of clients. Default: two for each node. */
-  readonly concurrency: number;
-  /** Seconds of operations and faults. Default: 60. */
+  /** Seconds of operations and faults. */
   readonly timeLimit: number;
-  /** Operations per second, of all clients together. Default: 5. */
-  readonly rate: number;
-  /** Mean latency between nodes, in milliseconds. Default: 0. */
-  readonly latency: number;
-  /** Default: `constant`. */
-  readonly latencyDist: (typeof DISTRIBUTIONS)[number];
-  /** Names of faults, of partition shapes, or of groups of faults. Default: none. */
-  readonly nemesis: readonly string[];
-  /** Mean seconds for which a fault lasts, and between two faults of one kind. Default: 10, at most half of `timeLimit`. */
-  readonly nemesisInterval: number;
-  /** Seconds between the end of the faults and the final reads. Default: 10. */
-  readonly recovery: number;
-  /** Maximum milliseconds for which a request waits, to reach its node together with other input. Default: 20. */
-  readonly burst: number;
-  /** Default: the first that can run the program here. */
-  readonly engine?: EngineName;
-  /** For `broadcast`: the neighbors that are suggested to each node. */
-  readonly topology?: string;
-  /** For transactions: the isolation levels to check. */
-  readonly consistencyModels?: readonly string[];
-  /** The fraction of operations that must succeed, from 0 to 1. */
-  readonly availability?: number;
-  readonly keyCount?: number;
-  readonly maxTxnLength?: number;
-  readonly maxWritesPerKey?: number;
-};
+}
 
 /** Reads one option. Numbers and lists may be given as on the command line. */
 class Reader {
@@ -102,69 +77,60 @@ class Reader {
 }
 
 /**
- * Validates the options of a command line, a test file or a case file, and applies the defaults.
+ * Validates the settings of a test of programs, and applies the defaults.
  *
- * @param label the name of an option in error messages
- * @throws ModuleError for an invalid value; UnknownNameError for an unknown option or name
+ * @param label the name of a setting in error messages
+ * @throws ModuleError for an invalid value; UnknownNameError for an unknown setting or name
  */
-export function readOptions(
-  given: Readonly<Record<string, unknown>>,
-  label: (option: string) => string,
-): ProgramOptions {
-  const read = new Reader(given, label);
-  const nodes = readNodes(read);
-  const timeLimit = read.number('timeLimit', 2 * MIN_INTERVAL_SECONDS, MAX_SECONDS) ?? 60;
-  const { concurrency = '2n' } = given;
-  const [, perNode] = (typeof concurrency === 'string' && /^([1-9]\d{0,2})n$/.exec(concurrency)) || [];
-  if (perNode === undefined && !/^\d+$/.test(String(concurrency)))
-    throw read.invalid('concurrency', 'a number of clients, or a number for each node such as 2n');
+export function readOptions(test: Test, label: (option: string) => string): ProgramOptions {
+  const { workload, maelstrom: given = {}, timeLimitMillis = 60_000 } = test;
+  const read = new Reader({ ...given }, label);
+  const timeLimit = timeLimitMillis / 1000;
+  if (timeLimit < 2 * MIN_INTERVAL_SECONDS || timeLimit > MAX_SECONDS)
+    throw new ModuleError(
+      `invalid time limit of ${timeLimit} s: expected ${2 * MIN_INTERVAL_SECONDS} to ${MAX_SECONDS} s.`,
+    );
+  if (test.operations !== undefined && given.rate !== undefined)
+    throw new ModuleError(`"operations" and ${label('rate')} are mutually exclusive.`);
   const options = {
-    workload: read.text('workload') ?? 'lin-kv',
-    nodes,
-    concurrency: perNode === undefined ? read.count('concurrency', MAX_CLIENTS) : Number(perNode) * nodes.length,
-    timeLimit,
     rate: read.number('rate', 0, MAX_OPERATIONS) ?? 5,
     latency: read.number('latency', 0, MAX_MILLIS) ?? 0,
     latencyDist: read.name('latencyDist', DISTRIBUTIONS) ?? 'constant',
-    nemesis: [...new Set(read.list('nemesis'))].filter((name) => name !== 'none'),
     nemesisInterval: read.number('nemesisInterval', MIN_INTERVAL_SECONDS, MAX_SECONDS) ?? Math.min(10, timeLimit / 2),
-    recovery: read.number('recovery', 0, MAX_SECONDS) ?? 10,
     burst: read.number('burst', 0, 500) ?? 20,
     engine: read.name('engine', ENGINES),
     topology: read.text('topology'),
     consistencyModels: read.list('consistencyModels'),
-    availability: given['availability'] === 'total' ? 1 : read.number('availability', 0, 1),
+    availability: String(given.availability) === 'total' ? 1 : read.number('availability', 0, 1),
     keyCount: read.count('keyCount', MAX_OPERATIONS),
     maxTxnLength: read.count('maxTxnLength', 1_000),
     maxWritesPerKey: read.count('maxWritesPerKey', MAX_OPERATIONS),
   };
   const unknown = Object.keys(given).find((option) => !(option in options));
   if (unknown !== undefined) throw new UnknownNameError('option', label(unknown), Object.keys(options).map(label));
-  const unknownFault = options.nemesis.find((name) => !NEMESIS_NAMES.includes(name));
-  if (unknownFault !== undefined) throw new UnknownNameError('fault', unknownFault, NEMESIS_NAMES);
   if (options.nemesisInterval > timeLimit)
     throw read.invalid('nemesisInterval', `at most the time limit of ${timeLimit} seconds, or a run may have no fault`);
   if (options.rate * timeLimit > MAX_OPERATIONS)
     throw new ModuleError(
       `${label('rate')} ${options.rate} for ${timeLimit} seconds is more than ${MAX_OPERATIONS} operations; use more seeds instead.`,
     );
-  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as ProgramOptions;
+  const common = {
+    workload: typeof workload === 'string' ? workload : workload.name,
+    nodes: readNodes(test),
+    timeLimit,
+  };
+  const defined = Object.entries({ ...common, ...options }).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(defined) as unknown as ProgramOptions;
 }
 
-function readNodes(read: Reader): readonly string[] {
-  const nodes = read.list('nodes') ?? ['n1', 'n2', 'n3', 'n4', 'n5'];
+function readNodes(test: Test): readonly string[] {
+  const nodes = allHosts(test);
   const reserved: readonly string[] = [...SERVICE_IDS, 'nemesis', 'network'];
-  const isInvalid = (id: string): boolean => !/^\w[\w.-]*$/.test(id) || isClientId(id) || reserved.includes(id);
-  if (nodes.length === 0 || nodes.length > MAX_NODES) throw read.invalid('nodes', `1 to ${MAX_NODES} ids`);
-  if (nodes.some(isInvalid) || new Set(nodes).size < nodes.length)
-    throw read.invalid(
-      'nodes',
-      `distinct ids of letters, digits, dots and hyphens, other than ${reserved.join(', ')}; only clients start with "c"`,
-    );
-  return nodes;
-}
-
-/** The flag of an option: `--time-limit` for `timeLimit`. */
-export function flagOf(option: string): string {
-  return `--${option.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`;
+  const invalid = nodes.find((id) => !/^\w[\w.-]*$/.test(id) || isClientId(id) || reserved.includes(id));
+  if (nodes.length > MAX_NODES)
+    throw new ModuleError(`${nodes.length} nodes are too many; the maximum is ${MAX_NODES}.`);
+  if (invalid === undefined) return nodes;
+  throw new ModuleError(
+    `invalid node id "${invalid}": expected letters, digits, dots and hyphens, other than ${reserved.join(', ')}; only clients start with "c".`,
+  );
 }

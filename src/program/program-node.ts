@@ -1,12 +1,12 @@
-import { ModuleError } from '../search/user-code.ts';
 import { CLOCK_START_MICROS } from '../simulation/clock.ts';
 import type { Host } from '../simulation/host.ts';
 import type { Kernel } from '../simulation/kernel.ts';
 import type { Node, Program } from '../simulation/node.ts';
 import type { Message, Request } from '../simulation/request.ts';
 import type { Timer } from '../simulation/timer.ts';
+import { ModuleError } from '../support/module-error.ts';
+import { MICROS_PER_SECOND } from '../support/units.ts';
 import { countOf } from '../text/plain-text.ts';
-import { MICROS_PER_SECOND } from '../units.ts';
 import { type Engine, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from './engines/engine.ts';
 import type { Misbehavior } from './misbehavior.ts';
 import type { RequestBody } from './protocol/connection.ts';

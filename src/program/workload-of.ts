@@ -1,7 +1,8 @@
-import { ModuleError } from '../search/user-code.ts';
-import { MICROS_PER_MILLI } from '../units.ts';
+import { ModuleError } from '../support/module-error.ts';
+import { MICROS_PER_MILLI } from '../support/units.ts';
+import { MAELSTROM_WORKLOADS } from '../workloads/catalogue/maelstrom-names.ts';
 import type { ProgramOptions } from './options.ts';
-import { maelstromWorkload, WORKLOAD_OPTIONS } from './workloads/catalogue.ts';
+import { maelstromWorkload, optionsReadBy } from './workloads/catalogue.ts';
 import type { ProgramWorkload } from './workloads/program-workload.ts';
 
 /**
@@ -15,7 +16,7 @@ export function workloadOf(options: ProgramOptions, label: (option: string) => s
     ...options,
     latencyMicros: options.latency * MICROS_PER_MILLI,
   });
-  refuseUnreadOptions(options, WORKLOAD_OPTIONS[options.workload]!, label);
+  refuseUnreadOptions(options, optionsReadBy(options.workload), label);
   return workload;
 }
 
@@ -26,10 +27,10 @@ export function refuseUnreadOptions(
   label: (option: string) => string,
 ): void {
   for (const option of Object.keys(options).filter((given) => !read.includes(given))) {
-    const readers = Object.entries<readonly string[]>(WORKLOAD_OPTIONS).filter(([, names]) => names.includes(option));
+    const readers = MAELSTROM_WORKLOADS.filter((name) => optionsReadBy(name).includes(option));
     if (readers.length > 0)
       throw new ModuleError(
-        `${label(option)} does not apply to the workload ${options.workload}, only to ${readers.map(([name]) => name).join(', ')}; remove it.`,
+        `${label(option)} does not apply to the workload ${options.workload}, only to ${readers.join(', ')}; remove it.`,
       );
   }
 }

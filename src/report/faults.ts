@@ -1,12 +1,13 @@
-import { groupBy } from '../group-by.ts';
+import type { ClaimResult, FaultEffect } from '../claims/claim-result.ts';
+import { type FaultInterval, idOf } from '../history/fault-intervals.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import type { FaultDefinition, FaultFields } from '../nemesis/fault-definition.ts';
 import { findFault } from '../nemesis/faults/catalogue.ts';
 import type { Topology } from '../simulation/topology.ts';
-import { countOf, durationText, listText, words } from '../text/plain-text.ts';
+import { groupBy } from '../support/group-by.ts';
+import { clipped, countOf, countText, durationText, listText, words } from '../text/plain-text.ts';
 import { isFields, plainValue, valueText } from '../text/values.ts';
-import { type FaultInterval, idOf } from '../history/fault-intervals.ts';
 
 /** The entry of the heal, if there is one. */
 export function healOf(history: History): Operation | undefined {
@@ -91,4 +92,22 @@ export function faultGroupOf(kind: string): FaultGroup {
 export function serverStateOf({ kind, value }: Pick<FaultInterval, 'kind' | 'value'>): ServerState | undefined {
   const recorded = isFields(value) ? value['serverState'] : undefined;
   return recorded === 'down' || recorded === 'paused' ? recorded : findFault(kind)?.serverState;
+}
+
+const ERRORS_SHOWN = 3;
+const MAX_ERROR_LENGTH = 120;
+
+/** Notes on what the clients of live runs saw: the faults with their effects, and the most frequent errors. */
+export function describeClientView(view: Pick<ClaimResult, 'faultEffects' | 'clientErrors'>): readonly string[] {
+  const { faultEffects = [], clientErrors = [] } = view;
+  const list = (effects: readonly FaultEffect[]): string =>
+    listText(effects.map(({ count, kind }) => countOfFaults(count, kind)));
+  const unnoticed = faultEffects.filter(({ effect }) => effect === 'none');
+  const remark = unnoticed.length === 0 ? '' : ` (without effect on errors or latency: ${list(unnoticed)})`;
+  return [
+    ...(faultEffects.length === 0 ? [] : [`injected ${list(faultEffects)}${remark}`]),
+    ...clientErrors
+      .slice(0, ERRORS_SHOWN)
+      .map(({ error, count }) => `client error, ${countText(count)} ×: ${clipped(error, MAX_ERROR_LENGTH)}`),
+  ];
 }

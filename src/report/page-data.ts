@@ -17,7 +17,8 @@ export interface PageSubject {
 export interface PageData {
   readonly format: 'capcheck-page/1';
   /** The checked run or history, without its entries and trace, which are packed separately. */
-  readonly checked: (Omit<FailureCase, 'run'> & Pick<FailureCase['run'], 'plan'>) | Omit<CheckedHistory, 'history'>;
+  readonly checked:
+    (Omit<FailureCase, 'run'> & Pick<FailureCase['run'], 'plan' | 'isSimulated'>) | Omit<CheckedHistory, 'history'>;
   readonly system: SystemFacts | null;
   readonly history: HistoryColumns;
   readonly trace: TraceColumns | null;
@@ -31,19 +32,19 @@ export function packSubject({ checked, system, points }: PageSubject): PageData 
     return { ...shared, checked: rest, history: packHistory(history), trace: null };
   }
   const { run, ...rest } = checked;
-  const { history, plan, trace } = run;
+  const { history, plan, trace, isSimulated } = run;
   const packedTrace = trace === undefined ? null : packTrace(trace);
-  return { ...shared, checked: { ...rest, plan }, history: packHistory(history), trace: packedTrace };
+  return { ...shared, checked: { ...rest, plan, isSimulated }, history: packHistory(history), trace: packedTrace };
 }
 
 export function unpackSubject({ checked, system, history: columns, trace, points }: PageData): PageSubject {
   const history = unpackHistory(columns);
   const shared = { system: system ?? undefined, points };
   if (!('plan' in checked)) return { ...shared, checked: { ...checked, history } };
-  const { plan, ...rest } = checked;
+  const { plan, isSimulated, ...rest } = checked;
   return {
     ...shared,
-    checked: { ...rest, run: { plan, history, trace: trace === null ? undefined : unpackTrace(trace) } },
+    checked: { ...rest, run: { plan, isSimulated, history, trace: trace === null ? undefined : unpackTrace(trace) } },
   };
 }
 

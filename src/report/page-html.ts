@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { ComponentChildren } from 'preact';
 import { parseJson, stringifyJson } from '../history/json/exact-json.ts';
-import { packageFile } from '../package-files.ts';
+import { packageFile } from '../support/package-files.ts';
 import { caseContent, historyContent, type PageContent } from './case/case-page.tsx';
 import { type PageAssets, renderDocument } from './document.tsx';
 import type { CheckedHistory, FailureCase, SystemFacts } from './report-view.ts';

@@ -1,8 +1,9 @@
 import { faultsName } from '../claims/faults-name.ts';
 import { crc32 } from '../history/bytes.ts';
 import type { RunResult } from '../search/run-result.ts';
+import { fileNameOf } from '../text/plain-text.ts';
 
-const SAFE = /^[a-z0-9][a-z0-9-]*$/;
+const SAFE = /^[a-z0-9][a-z0-9+-]*$/;
 const LONGEST = 48;
 
 /** File name of a system's page. */
@@ -14,7 +15,7 @@ export function systemPageName(system: string): string {
 export function casePageName(result: RunResult): string {
   const { system, variant, pastContract, seed } = result;
   const faults = pastContract === null ? faultsName(result) : `past-${pastContract}`;
-  const parts = [system, variant ?? 'correct', faults].map(safePart);
+  const parts = [system, ...(variant === null ? [] : [variant]), faults].map(safePart);
   return `case-${parts.join('-')}-${seed}.html`;
 }
 
@@ -29,7 +30,7 @@ export function historyPageName(name: string): string {
  * unique.
  */
 function safePart(name: string): string {
-  if (SAFE.test(name) && name.length <= LONGEST) return name;
+  if (SAFE.test(fileNameOf(name)) && name.length <= LONGEST) return fileNameOf(name);
   const plain = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
   const digest = crc32(new TextEncoder().encode(name)).toString(16).padStart(8, '0');
   return `${plain.slice(0, LONGEST).replace(/^-+|-+$/g, '') || 'x'}-${digest}`;

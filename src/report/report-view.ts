@@ -1,18 +1,16 @@
 import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
+import type { Progress } from '../checkers/progress/measure-progress.ts';
 import type { GuaranteeResult } from '../claims/claim-result.ts';
 import type { Claim } from '../claims/vocabulary.ts';
 import type { History } from '../history/history.ts';
-import type { System } from '../system/system.ts';
 import type { BoundaryRow } from '../search/boundary.ts';
 import type { Explanation } from '../search/explain/explanation.ts';
 import type { VariantRecall } from '../search/recall/recall.ts';
 import type { RunResult } from '../search/run-result.ts';
 import type { ShrunkFrom } from '../search/shrink/shrunk-from.ts';
-import type { Run } from '../search/simulate.ts';
-import type { TracedRun } from '../simulation/trace.ts';
-import type { OutputLine } from '../text/output-lines.ts';
-import type { Progress } from '../checkers/progress/measure-progress.ts';
+import type { Run } from '../system/run.ts';
+import type { System } from '../system/system.ts';
 
 /** A failing run and the name of its page. */
 export interface CaseLink {
@@ -50,12 +48,12 @@ export interface FailureCase {
   readonly neededKinds?: readonly string[];
   /** Result of `capcheck explain`, if there is one. */
   readonly explanation?: Explanation;
-  readonly run: Pick<Run, 'history' | 'plan' | 'engines'> & { readonly trace: TracedRun | undefined };
+  readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated'>;
 }
 
-/** A checked history of any origin: from a file, or of a live store. */
+/** A checked history from a file. */
 export interface CheckedHistory {
-  /** Name of the file or store. */
+  /** Name of the file. */
   readonly name: string;
   readonly history: History;
   readonly guarantees: readonly GuaranteeResult[];
@@ -67,17 +65,6 @@ export interface CheckedHistory {
   readonly progress?: Progress;
   /** The command that reproduces the verdicts. */
   readonly command?: string;
-  readonly live?: LiveFacts;
-}
-
-/** The additions of a live run to the page of its history. */
-export interface LiveFacts {
-  /** Such as the faults that were survived, and the most frequent client errors. */
-  readonly notes: readonly string[];
-  /** The servers' output, or an excerpt of it. */
-  readonly output: readonly OutputLine[];
-  /** The number of lines in the complete output. */
-  readonly outputLines: number;
 }
 
 /** The part of `capcheck recall --json` that the index page shows. */

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RunResult } from '../search/run-result.ts';
-import { writeAtomically } from '../write-atomically.ts';
+import { writeAtomically } from '../support/write-atomically.ts';
 import { casePage, historyPage } from './page-html.ts';
 import { casePageName, historyPageName, systemPageName } from './page-names.ts';
 import { indexPage } from './overview/index-page.tsx';

@@ -1,13 +1,13 @@
 import { dirname, join } from 'node:path';
-import { groupBy } from '../group-by.ts';
+import { shownKind } from '../checkers/invariants.ts';
 import { casePageName } from '../report/page-names.ts';
 import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../search/campaign/summary.ts';
-import { partOf } from '../text/plain-text.ts';
+import { groupBy } from '../support/group-by.ts';
+import { clipped, partOf } from '../text/plain-text.ts';
 import { describeGroup } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
-import { shownKind } from '../checkers/invariants.ts';
 
 /**
  * Human-readable output. Without failures, a scorecard for each system. With failures, a summary and one failing run of
@@ -27,8 +27,18 @@ export function reportOnConsole(
     ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
     ...(report === null ? [] : [`report: ${report}`]),
+    ...describeLastRun(summary),
   ];
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** The page of a failure has been named already. */
+function describeLastRun({ lastRun, failures }: CampaignSummary): readonly string[] {
+  if (lastRun === null) return [];
+  const { page, directory } = lastRun;
+  return failures.some(({ caseFile }) => caseFile !== null && dirname(caseFile) === directory)
+    ? [`history and logs: ${directory}`]
+    : [`page of the last run: ${page}`, `its history and logs: ${directory}`];
 }
 
 type Subject = Pick<SystemScore, 'system' | 'variant' | 'pastContract'>;
@@ -52,6 +62,8 @@ function headingOf(system: SystemScore): string {
 }
 
 const MAX_PRESETS = 3;
+/** The message of a cycle can have thousands of characters; `--verbose` shows all of it. */
+const MAX_WITNESS_LENGTH = 2_000;
 
 /** The number of failing runs, the guarantees that are violated or undecided, and the statistics of a single system. */
 function summarize(system: SystemScore, { settings, systems }: CampaignSummary): readonly string[] {
@@ -78,7 +90,9 @@ function describeExamples({ systems, failures, report }: CampaignSummary): reado
   const others = failures.length - examples.length;
   return [
     ...examples.flatMap((group) => [
-      ...runLines(group, [`${shownKind(group.signature.guarantee, group.signature.anomaly)}: ${group.message}`]),
+      ...runLines(group, [
+        `${shownKind(group.signature.guarantee, group.signature.anomaly)}: ${clipped(group.message, MAX_WITNESS_LENGTH)}`,
+      ]),
       ...(report === null || group.caseFile === null
         ? []
         : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),

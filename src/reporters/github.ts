@@ -1,5 +1,5 @@
 import { describeSkipped } from '../claims/claim-result.ts';
-import type { CiSummary, ReportedGroup, SettingScore } from '../search/campaign/summary.ts';
+import type { CampaignSummary, KeptGroup, SettingScore } from '../search/campaign/summary.ts';
 import { describeGroup, titleOf } from './text/group-text.ts';
 import { nameSetting, replayCommand } from './text/reproduce.ts';
 import { count } from './text/words.ts';
@@ -19,7 +19,7 @@ const SHOWN_PER_LEVEL = 10;
  * Workflow commands for GitHub Actions: an error for each kind of failure and each broken run, and a warning for each
  * unknown or vacuous guarantee. After a failure, each caveat is a warning too.
  */
-export function reportToGithub(summary: CiSummary): string {
+export function reportToGithub(summary: CampaignSummary): string {
   const { failures, broken, settings, canary } = summary;
   const errors: Annotation[] = failures.map(annotateGroup);
   for (const { request, message } of broken)
@@ -43,7 +43,7 @@ export function reportToGithub(summary: CiSummary): string {
     .join('');
 }
 
-function annotateGroup(group: ReportedGroup): Annotation {
+function annotateGroup(group: KeptGroup): Annotation {
   return {
     level: 'error',
     title: `${nameSetting(group.fastest)}: ${titleOf(group.signature)}`,
@@ -66,7 +66,7 @@ function annotateDoubts({ setting, score }: SettingScore): readonly Annotation[]
   return [...doubts, ...skipped];
 }
 
-function describeCampaign({ verdict, planned, finished, failures }: CiSummary): string {
+function describeCampaign({ verdict, planned, finished, failures }: CampaignSummary): string {
   return `${verdict}: ${finished} of ${count(planned, 'run')} done, ${count(failures.length, 'kind')} of failure`;
 }
 

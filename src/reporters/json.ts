@@ -24,7 +24,7 @@ export interface GroupEntry
   readonly reproduce: string;
 }
 
-/** The output of `run --json` and `campaign --json`. */
+/** The output of `run --json` (histories/schema/result.schema.json). */
 export interface RunDocument {
   readonly verdict: VerdictKind;
   readonly codeVersion: string;
@@ -33,6 +33,7 @@ export interface RunDocument {
   readonly interrupted: boolean;
   /** Why nothing is said to hold, such as an interruption or runs that ended in an error; otherwise null. */
   readonly incomplete: string | null;
+  readonly expected: CampaignSummary['expected'];
   /** A sentence for each test whose verdict is the opposite of its `expect`. */
   readonly unexpected: readonly string[];
   readonly runs: { readonly planned: number; readonly finished: number };
@@ -43,6 +44,7 @@ export interface RunDocument {
   readonly canary: CanaryReport | null;
   /** Path of the report's index page; null without a report. */
   readonly report: string | null;
+  readonly lastRun: CampaignSummary['lastRun'];
 }
 
 /** One JSON document, for programs. */
@@ -58,6 +60,7 @@ function composeDocument(summary: CampaignSummary): RunDocument {
     ended,
     interrupted: ended === 'interrupted',
     incomplete: summary.incomplete,
+    expected: summary.expected,
     unexpected: summary.unexpected,
     runs: { planned, finished },
     results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
@@ -68,6 +71,7 @@ function composeDocument(summary: CampaignSummary): RunDocument {
     broken,
     canary,
     report,
+    lastRun: summary.lastRun,
   };
 }
 

@@ -1,6 +1,6 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import type { GuaranteeScore } from '../claims/scorecard.ts';
-import type { CiSummary, CanaryReport, ReportedGroup, SettingScore } from '../search/campaign/summary.ts';
+import type { CampaignSummary, CanaryReport, KeptGroup, SettingScore } from '../search/campaign/summary.ts';
 import type { BrokenRun } from '../search/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../search/setting.ts';
 import { describeGroup } from './text/group-text.ts';
@@ -32,7 +32,7 @@ const SEEDS_NAMED = 20;
  * JUnit XML for CI servers: a suite for each setting and a test case for each guarantee, so that names don't depend on
  * the seeds. A violation is a failure and `unknown` an error. `vacuous` is skipped, since it is not a pass.
  */
-export function reportAsJunit(summary: CiSummary): string {
+export function reportAsJunit(summary: CampaignSummary): string {
   const suites = composeSuites(summary);
   const cases = suites.flatMap((suite) => suite.cases);
   const lines = [
@@ -44,7 +44,7 @@ export function reportAsJunit(summary: CiSummary): string {
   return `${lines.join('\n')}\n`;
 }
 
-function composeSuites(summary: CiSummary): readonly Suite[] {
+function composeSuites(summary: CampaignSummary): readonly Suite[] {
   const { settings, failures, broken, canary } = summary;
   const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
   const checked = settings.map((scored): Suite => {
@@ -66,7 +66,7 @@ function composeSuites(summary: CiSummary): readonly Suite[] {
 }
 
 /** The reasons for a nonzero exit code that no other test case shows. CI servers pass a file without failures and errors. */
-function composeProblems({ verdict, settings, broken, incomplete, unexpected }: CiSummary): readonly Suite[] {
+function composeProblems({ verdict, settings, broken, incomplete, unexpected }: CampaignSummary): readonly Suite[] {
   const isShown = settings.some(({ score }) => score.guarantees.some((one) => one.verdict === 'unknown'));
   const cases = unexpected.map((title): Case => ({ name: 'expected verdict', outcome: 'error', title }));
   if (verdict === 'vacuous') cases.push({ name: 'tests something', outcome: 'error', title: 'the verdict is vacuous' });
@@ -79,7 +79,7 @@ function nameOfBroken({ request }: BrokenRun): string {
   return nameSetting(request);
 }
 
-function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly ReportedGroup[]): Case {
+function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
   const { name, verdict, reason = '', exercised } = guarantee;
   if (verdict === 'holds') return { name, outcome: 'passed', text: describeExercised(exercised) };
   if (verdict === 'unknown') return { name, outcome: 'error', title: `unknown: ${reason}` };
@@ -87,7 +87,7 @@ function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: re
   return composeFailure(guarantee, scored, groups);
 }
 
-function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly ReportedGroup[]): Case {
+function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
   const { name, anomalies, runs } = guarantee;
   const failing = scored.failures.filter(({ guarantees }) => guarantees.includes(name));
   const seeds = failing.slice(0, SEEDS_NAMED).map(({ seed }) => seed);
@@ -105,7 +105,7 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   return { name, outcome: 'failure', title: `${name} violated, ${shownKind(name, kind)}`, text: text.join('\n') };
 }
 
-function isOf(setting: Setting, signature: ReportedGroup['signature']): boolean {
+function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
   const { system, variant, pastContract } = setting;
   return signature.system === system && signature.variant === variant && signature.pastContract === pastContract;
 }

@@ -1,11 +1,11 @@
 import { workerData } from 'node:worker_threads';
-import type { PlanRequest } from './plan.ts';
+import type { PlanRequest } from '../system/plan.ts';
+import { loadCatalog, type Module } from './catalog.ts';
 import { runBatch, type RunOutcome } from './run-batch.ts';
-import { loadCatalog } from './catalog.ts';
 
-const { systems } = await loadCatalog(workerData as readonly string[]);
+const { systems } = await loadCatalog(workerData as readonly Module[]);
 
 /** Entry point of a worker thread. */
-export default function work(requests: readonly PlanRequest[]): readonly RunOutcome[] {
+export default function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
   return runBatch(systems, requests);
 }

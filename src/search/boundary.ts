@@ -1,5 +1,5 @@
 import type { System } from '../system/system.ts';
-import { completeRequest, type PlanRequest } from './plan.ts';
+import { completeRequest, type PlanRequest } from '../system/plan.ts';
 import { runBatch } from './run-batch.ts';
 import type { RunResult } from './run-result.ts';
 
@@ -17,11 +17,11 @@ export interface BoundaryRow {
 }
 
 /** Runs each system within its fault model, and with each fault beyond it, to find the guarantees that break. */
-export function measureBoundary(
+export async function measureBoundary(
   systems: readonly System[],
   seeds: { readonly first: number; readonly last: number },
   operations: number,
-): readonly BoundaryRow[] {
+): Promise<readonly BoundaryRow[]> {
   const requests = systems.flatMap(({ name: system, claim }) =>
     [null, ...claim.pastContract.map(({ name }) => name)].flatMap((pastContract) =>
       Array.from({ length: seeds.last - seeds.first + 1 }, (_, i): PlanRequest => {
@@ -29,7 +29,7 @@ export function measureBoundary(
       }),
     ),
   );
-  const results = runBatch(systems, requests).map((outcome) => {
+  const results = (await runBatch(systems, requests)).map((outcome) => {
     if ('result' in outcome) return outcome.result;
     const { request, message } = outcome.broken;
     throw new Error(`${request.system}, seed ${request.seed}: ${message}`);

@@ -1,20 +1,21 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import { compileSchema } from './schemas.ts';
 import type { VerdictKind } from '../checkers/verdict.ts';
 import { show } from '../history/history-error.ts';
+import { CLIENTS } from '../nemesis/draw-fault.ts';
 import { behaviorOf, FAULTS } from '../nemesis/faults/catalogue.ts';
 import { Simulation } from '../simulation/simulation.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { writeAtomically } from '../support/write-atomically.ts';
+import { presetNamed, runnerOf, systemNamed, variantNamed } from '../system/look-up.ts';
+import type { Plan } from '../system/plan.ts';
+import type { System } from '../system/system.ts';
+import type { CheckedRun } from './check-run.ts';
 import { codeVersion } from './code-version.ts';
-import type { Plan } from './plan.ts';
-import type { CheckedRun } from './run-plan.ts';
+import { compileSchema } from './schemas.ts';
 import type { ShrunkFrom } from './shrink/shrunk-from.ts';
 import type { Signature } from './shrink/signature.ts';
-import { writeAtomically } from '../write-atomically.ts';
-import type { System } from '../system/system.ts';
-import { presetNamed, systemNamed, variantNamed } from '../system/look-up.ts';
 
 /** The verdict on one guarantee when the case was written. */
 export interface CaseGuarantee {
@@ -100,45 +101,22 @@ export function writeCase(path: string, content: CaseFile): void {
 }
 
 /**
- * Reads a case file of one of the given systems. The file only names its system; it never loads code.
+ * Reads a case file without its system. The file only names its system; it never loads code.
  *
  * @throws CaseError for a file that cannot be read, is cut off, or is not a valid case
  */
+export function readCaseFile(path: string): CaseFile {
+  return validateSchema(path, readJson(path));
+}
+
+/** Reads a case file of one of the given systems. @throws as `readCaseFile` and `validateCase` */
 export function readCase(systems: readonly System[], path: string): CaseFile {
-  return validateCase(systems, path, parseJson(path, readText(path)));
+  return validateCase(systems, path, readJson(path));
 }
 
-/** The case of a live run. It has no recording, since a real run cannot be repeated exactly. */
-export interface LiveCase extends Pick<CaseFile, 'format' | 'expected' | 'shrunk'> {
-  readonly plan: Plan & Required<Pick<Plan, 'live'>>;
-}
-
-/**
- * Reads the case of a live run; undefined for any other file, and for a path that cannot be read.
- *
- * @throws CaseError for an invalid live case
- */
-export function readLiveCase(path: string): LiveCase | undefined {
-  return readCaseWith('live', path) as LiveCase | undefined;
-}
-
-/**
- * Reads a case without its system, if its plan has this field; undefined for any other file, and for a path that cannot
- * be read.
- *
- * @throws CaseError for an invalid case with this field
- */
-export function readCaseWith(field: 'live' | 'program', path: string): CaseFile | undefined {
-  let content: { readonly plan?: Partial<Plan> | null } | null;
-  try {
-    content = JSON.parse(readFileSync(path, 'utf8')) as typeof content;
-  } catch {
-    return undefined;
-  }
-  if (content?.plan?.[field] === undefined) return undefined;
-  const valid = validateSchema(path, content);
-  checkReferences(path, valid.plan);
-  return valid;
+/** @throws CaseError for a file that cannot be read, or is not JSON */
+export function readJson(path: string, expected?: string): unknown {
+  return parseJson(path, readText(path), expected);
 }
 
 function readText(path: string): string {
@@ -197,13 +175,11 @@ function validateSchema(path: string, content: unknown): CaseFile {
 export function validateCase(systems: readonly System[], path: string, given: unknown): CaseFile {
   const content = validateSchema(path, given);
   const { plan } = content;
-  if (plan.live !== undefined)
-    throw new CaseError(path, 'this is the case of a live run; only `replay` and `shrink` accept it.');
-  if (plan.program !== undefined && !systems.some(({ name }) => name === plan.system))
-    throw new CaseError(
-      path,
-      'this is the case of a program; name it with --bin PATH, or its test file with --module FILE.',
-    );
+  if (plan.runner !== undefined && !systems.some(({ name }) => name === plan.system)) {
+    const how =
+      plan.options?.['workload'] === undefined ? 'its file with --module FILE' : 'its program with --bin PATH';
+    throw new CaseError(path, `this is a case of the test "${plan.system}"; name ${how}.`);
+  }
   const { variant } = plan;
   // An unknown system in a case is rarely a typo; a module is probably missing.
   const system = lookUp(
@@ -214,8 +190,17 @@ export function validateCase(systems: readonly System[], path: string, given: un
   );
   if (variant !== null) lookUp(path, 'variant', () => variantNamed(system, variant));
   lookUp(path, 'preset', () => presetNamed(system, plan.preset));
-  for (const { kind } of plan.faults) lookUp(path, 'faults', () => behaviorOf(kind, system.faults));
-  checkReferences(path, plan);
+  const runner = runnerOf(system);
+  if (plan.runner !== undefined && plan.runner !== runner.name)
+    throw new CaseError(path, `this is a case of the runner ${plan.runner}, but ${system.name} has another one.`);
+  for (const { kind } of plan.faults) {
+    lookUp(path, 'faults', () => behaviorOf(kind, system.faults));
+    const support = runner.supports(kind);
+    if (support !== true) throw new CaseError(path, `cannot inject ${kind}: ${support}.`);
+  }
+  if ((plan.durationMicros === undefined) !== (system.turns === undefined))
+    throw new CaseError(path, 'field "plan.durationMicros" is required in live runs, and allowed only there.');
+  checkReferences(path, plan, system);
   try {
     system.build(new Simulation(plan.seed), plan);
   } catch (error) {
@@ -272,7 +257,11 @@ function describeUnknownName(value: unknown, error: ErrorObject | undefined): st
 }
 
 /** Checks that all nodes which a plan names are part of its topology. */
-function checkReferences(path: string, { topology, faults, core = [], priorities, live }: Plan): void {
+function checkReferences(
+  path: string,
+  { topology, faults, core = [], priorities }: Plan,
+  { roles = {} }: System,
+): void {
   const servers = topology.servers.map(({ name }) => name);
   const expect = (what: string, name: string, known: readonly string[]): void => {
     if (!known.includes(name))
@@ -290,7 +279,11 @@ function checkReferences(path: string, { topology, faults, core = [], priorities
     const named = fault.kind === 'partition' ? Object.entries(fault.deaf).flat(2) : fault.targets;
     // A clock can jump at a client, too.
     const known =
-      fault.kind === 'clock-jump' ? nodes : live && fault.kind === 'partition' ? [...servers, 'clients'] : servers;
+      fault.kind === 'clock-jump'
+        ? nodes
+        : CLIENTS in roles && fault.kind === 'partition'
+          ? [...servers, CLIENTS]
+          : servers;
     for (const name of named === 'primaries' ? [] : named) expect(`fault ${fault.id}`, name, known);
   }
 }

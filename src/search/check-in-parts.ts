@@ -1,4 +1,4 @@
-import { entryFile, PROGRAMS } from '../package-files.ts';
+import { entryFile, PROGRAMS } from '../support/package-files.ts';
 import { type BudgetOptions, budgetsOf } from '../checkers/linearizability/budgets.ts';
 import { checkColumns, verdictOn } from '../checkers/linearizability/check-linearizability.ts';
 import { type Part, partitionCalls } from '../checkers/linearizability/partition.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { CODE_ROOT, readManifest } from '../package-files.ts';
+import { CODE_ROOT, packageFile, readManifest } from '../support/package-files.ts';
 import { presentCommand } from '../text/present-command.ts';
 import { sourcesOf } from './module-sources.ts';
 
@@ -12,17 +12,17 @@ let known: string | undefined;
 
 /**
  * Version of the running code, such as `0.1.0+a9a82a9502e3398a`: the package's version and a SHA-256 hash of its code
- * and of the file of `--module` with its sources, then a hash of the programs under test, if any. Equal requests under equal versions have equal digests and verdicts.
+ * and of the file of `--module` with its sources, then a hash of the programs under test and of the flags that change the test, if any. Equal requests under equal versions have equal digests and verdicts.
  */
 export function codeVersion(): string {
   known ??= `${readManifest().version}+${hashCode(fileURLToPath(CODE_ROOT), process.env['CAPCHECK_MODULE'])}`;
-  const { programs } = presentCommand;
-  if (programs === undefined) return known;
-  return `${known}.${createHash('sha256').update(programs).digest('hex').slice(0, HASH_LENGTH)}`;
+  const { testIdentity } = presentCommand;
+  if (testIdentity === undefined) return known;
+  return `${known}.${createHash('sha256').update(testIdentity).digest('hex').slice(0, HASH_LENGTH)}`;
 }
 
-/** A code version without the hash of the programs under test. */
-export function withoutPrograms(version: string): string {
+/** A code version without the hash of programs and flags. */
+export function withoutTestIdentity(version: string): string {
   return version.replace(/(\+\w+)\.\w+$/, '$1');
 }
 
@@ -33,6 +33,10 @@ export function hashCode(root: string, module?: string): string {
     .filter((path) => /(?<!\.d)\.(js|tsx?)$/.test(path))
     .map((path) => path.replaceAll('\\', '/'));
   for (const path of paths.sort()) hash.update(path).update(readFileSync(join(root, path)));
+  // The C code is compiled at run time, so it is not part of the build.
+  const sources = fileURLToPath(packageFile('src'));
+  for (const path of readdirSync(sources, { recursive: true, encoding: 'utf8' }).sort())
+    if (/\.[ch]$/.test(path)) hash.update(readFileSync(join(sources, path)));
   for (const file of module ? sourcesOf(module) : []) hash.update(readFileSync(file));
   return hash.digest('hex').slice(0, HASH_LENGTH);
 }

@@ -1,17 +1,18 @@
-import type { Settings, System } from '../system/system.ts';
 import { drawLastingFaults, drawMajority } from '../nemesis/core.ts';
-import type { FaultField } from '../nemesis/draw-fault.ts';
+import type { Turns } from '../nemesis/draw-fault.ts';
 import { drawFaults } from '../nemesis/draw-faults.ts';
 import { drawPastContract } from '../nemesis/draw-past-contract.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import { followScript } from '../nemesis/follow-script.ts';
 import type { PriorityChange, PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { faultFieldOf, findNamed, presetNamed, variantNamed, whyUnsupported } from '../system/look-up.ts';
+import { completeRequest, type PartialRequest, type Plan, type PlanRequest, type Settings } from '../system/plan.ts';
+import type { System } from '../system/system.ts';
+import type { Phases } from '../workloads/client-program.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
 import { Random } from '../workloads/random.ts';
-import { completeRequest, type PartialRequest, type Plan, type PlanRequest } from './plan.ts';
-import { findNamed, presetNamed, variantNamed } from '../system/look-up.ts';
 
 /** Share of runs with link priorities. The other runs find bugs that permanently slow links would hide. */
 const PRIORITIES_PERCENT = 75;
@@ -30,8 +31,9 @@ export type DrawOptions = Omit<PartialRequest, 'system'>;
  * @throws UnknownNameError for an unknown variant, preset, setting or `pastContract` fault; StepError for a scenario
  *   that is impossible in this cluster
  */
-export function drawPlan(system: System, options: DrawOptions): Plan {
-  const request = completeRequest({ ...options, system: system.name });
+export function drawPlan(system: System, given: DrawOptions): Plan {
+  const { options = {}, runner: { name: runner } = {} } = system;
+  const request = completeRequest({ ...given, system: system.name });
   if (request.variant !== null) variantNamed(system, request.variant);
   const random = new Random(`${system.name}/${request.seed}`);
   const topology = system.drawTopology(random.stream('topology'));
@@ -50,7 +52,9 @@ export function drawPlan(system: System, options: DrawOptions): Plan {
     pastContract,
     ...(scenario !== undefined && { scenario }),
     ...(scenario?.links !== undefined && { links: scenario.links }),
-    ...(system.program !== undefined && { program: system.program.options }),
+    ...(runner !== undefined && { runner }),
+    ...(Object.keys(options).length > 0 && { options }),
+    ...(system.turns && { durationMicros: durationOf(system.phases, system.turns, faults) }),
     topology,
     settings,
     operations,
@@ -60,6 +64,11 @@ export function drawPlan(system: System, options: DrawOptions): Plan {
   };
 }
 
+function durationOf({ healMicros }: Phases, { mayExtendRun, faultMicros }: Turns, faults: readonly Fault[]): number {
+  const ends = faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros + faultMicros / 2);
+  return mayExtendRun ? Math.max(healMicros, ...ends) : healMicros;
+}
+
 function drawFaultsFor(
   system: System,
   topology: Topology,
@@ -67,14 +76,7 @@ function drawFaultsFor(
   random: Random,
   { scenario, preset, pastContract }: PlanRequest,
 ): readonly Fault[] {
-  const everyServer = topology.servers.map((server) => server.name);
-  const field: FaultField = {
-    contract: system.claim.contract,
-    topology,
-    healMicros: system.phases.healMicros,
-    customFaults: system.faults,
-    targetsOf: (kind) => system.faultTargets?.(kind, topology) ?? everyServer,
-  };
+  const field = faultFieldOf(system, topology);
   if (scenario !== undefined) return followScript(random, scenario.steps, field);
   if (pastContract !== null) {
     const past = findNamed('pastContract fault', system.claim.pastContract, pastContract);
@@ -86,7 +88,7 @@ function drawFaultsFor(
 
 /**
  * Draws link priorities, if the preset draws faults and the fault model allows delays. Scripts have none, since they
- * define their faults exactly.
+ * define their faults exactly. A test has them only together with the fault `delay`, since its fault model allows all.
  */
 function drawPriorities(
   system: System,
@@ -94,10 +96,12 @@ function drawPriorities(
   random: Random,
   { scenario, preset, pastContract }: PlanRequest,
 ): PriorityPlan | undefined {
-  const { claim, phases } = system;
+  const { phases } = system;
   const { kinds, steps } = presetNamed(system, preset);
   const isDrawn = scenario === undefined && pastContract === null && steps === undefined && kinds.length > 0;
-  if (!isDrawn || !claim.contract.faults.includes('delay') || !random.percent(PRIORITIES_PERCENT)) return undefined;
+  const allowsDelays = system.runner === undefined || (system.usesKernelNetwork === true && kinds.includes('delay'));
+  if (!isDrawn || !allowsDelays || whyUnsupported(system, 'delay') !== undefined || !random.percent(PRIORITIES_PERCENT))
+    return undefined;
   const names = servers.map(({ name }) => name);
   const links = [
     ...names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const)),

@@ -1,11 +1,12 @@
-import { overallVerdict, type Exercised, type VerdictKind } from '../checkers/verdict.ts';
+import { type Exercised, overallVerdict, type VerdictKind } from '../checkers/verdict.ts';
 import { checkClaim } from '../claims/check-claim.ts';
 import type { ClaimResult } from '../claims/claim-result.ts';
-import type { SmallWorkload, System } from '../system/system.ts';
 import type { TimeWindow } from '../simulation/deviations.ts';
+import type { Plan } from '../system/plan.ts';
+import type { Run, SimulateOptions } from '../system/run.ts';
+import type { SmallWorkload, System } from '../system/system.ts';
 import { drawPlan } from './draw-plan.ts';
-import type { Plan } from './plan.ts';
-import { type Run, simulate, type SimulateOptions } from './simulate.ts';
+import { simulate } from './run-plan.ts';
 
 /** Bounds of an exhaustive search. */
 export interface SmallScope {

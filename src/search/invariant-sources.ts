@@ -1,7 +1,7 @@
-import type { Anomaly } from '../checkers/verdict.ts';
 import { INVARIANTS } from '../checkers/invariants.ts';
+import type { Anomaly } from '../checkers/verdict.ts';
 import type { ClaimResult } from '../claims/claim-result.ts';
-import type { Run } from './simulate.ts';
+import type { Run } from '../system/run.ts';
 
 /** The name of the function, if any, then the file, line and column, in a line of a V8 stack trace. */
 const FRAME = /^ +at (?:(.*?) \()?(.+):(\d+):(\d+)\)?$/;

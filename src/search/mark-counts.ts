@@ -1,4 +1,4 @@
-import { groupBy } from '../group-by.ts';
+import { groupBy } from '../support/group-by.ts';
 import { median } from './recall/recall.ts';
 import type { RunResult } from './run-result.ts';
 

@@ -1,12 +1,16 @@
 import type { Anomaly, Verdict } from '../checkers/verdict.ts';
 import type { ClaimResult } from '../claims/claim-result.ts';
-import { groupBy } from '../group-by.ts';
-import { drawPlan } from './draw-plan.ts';
-import type { PlanRequest } from './plan.ts';
-import { type CheckedRun, runPlan } from './run-plan.ts';
-import type { RunResult } from './run-result.ts';
-import type { System } from '../system/system.ts';
+import { groupBy } from '../support/group-by.ts';
+import { InvalidTestError } from '../support/module-error.ts';
+import { MICROS_PER_SECOND } from '../support/units.ts';
 import { systemNamed } from '../system/look-up.ts';
+import { type PlanRequest, requestOf } from '../system/plan.ts';
+import type { System } from '../system/system.ts';
+import type { CheckedRun } from './check-run.ts';
+import { drawPlan } from './draw-plan.ts';
+import { runPlan } from './run-plan.ts';
+import type { RunResult } from './run-result.ts';
+import { runAndSave, type SaveOptions } from './saved-run.ts';
 import { withSkippedFaults } from './skipped-faults.ts';
 
 /** The result of a run that was drawn from a request, with all fields of the request. */
@@ -18,47 +22,56 @@ export interface SeedResult extends RunResult {
 export interface BrokenRun {
   readonly request: PlanRequest;
   readonly message: string;
+  /** Set if the test itself does not work. */
+  readonly isInvalidTest?: true;
 }
 
 /** The outcome of one request. */
 export type RunOutcome = { readonly result: SeedResult } | { readonly broken: BrokenRun };
 
+/** The request of an outcome. */
+export function requestOfOutcome(outcome: RunOutcome): PlanRequest {
+  return 'result' in outcome ? requestOf(outcome.result) : outcome.broken.request;
+}
+
 /** Maximum number of anomaly kinds for each guarantee, with one witness each. A replay finds the others again. */
 const KINDS_SHOWN = 3;
 
-/** By digest. */
-const keptRuns = new WeakMap<System, Map<string, CheckedRun>>();
-
-/**
- * Makes `runBatch` in this thread trace the runs of a system, and keep the first one and all that fail. For runs that
- * cannot be repeated later, or only at a high cost.
- */
-export function keepRuns(system: System): void {
-  if (!keptRuns.has(system)) keptRuns.set(system, new Map());
-}
-
-/** A run that `keepRuns` has kept. */
-export function keptRun(system: System, { digest }: Pick<RunResult, 'digest'>): CheckedRun | undefined {
-  return keptRuns.get(system)?.get(digest);
-}
+/** Longer runs stop at the first violation. Shorter ones finish, since their final reads show how much was lost. */
+const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
 
 /**
  * Draws, runs and checks several plans sequentially. The outcomes are plain data, so they can be sent between threads.
+ *
+ * @param saving if given, each run is saved
  */
-export function runBatch(systems: readonly System[], requests: readonly PlanRequest[]): readonly RunOutcome[] {
-  return requests.map((request) => {
+export async function runBatch(
+  systems: readonly System[],
+  requests: readonly PlanRequest[],
+  saving?: SaveOptions,
+): Promise<readonly RunOutcome[]> {
+  const outcomes: RunOutcome[] = [];
+  for (const request of requests)
     try {
-      const system = systemNamed(systems, request.system);
-      const kept = keptRuns.get(system);
-      const plan = drawPlan(system, request);
-      const checked = withSkippedFaults(system, runPlan(system, plan, { trace: kept !== undefined }));
-      const { result } = checked;
-      if (kept?.size === 0 || result.claimResult.verdict === 'violated') kept?.set(result.digest, checked);
-      return { result: { ...result, operations: request.operations, claimResult: shortenResult(result.claimResult) } };
+      const { result } = await runRequest(systemNamed(systems, request.system), request, saving);
+      outcomes.push({
+        result: { ...result, operations: request.operations, claimResult: shortenResult(result.claimResult) },
+      });
     } catch (error) {
-      return { broken: { request, message: error instanceof Error ? error.message : String(error) } };
+      const message = error instanceof Error ? error.message : String(error);
+      outcomes.push({
+        broken: { request, message, ...(error instanceof InvalidTestError && { isInvalidTest: true }) },
+      });
     }
-  });
+  return outcomes;
+}
+
+async function runRequest(system: System, request: PlanRequest, saving: SaveOptions | undefined): Promise<CheckedRun> {
+  const plan = drawPlan(system, request);
+  if (saving === undefined) return withSkippedFaults(system, await runPlan(system, plan));
+  const isLong = (plan.durationMicros ?? 0) > LONG_RUN_MICROS;
+  const monitored = isLong ? system.claim.guarantees.map(({ name }) => name) : [];
+  return runAndSave(system, plan, { ...saving, monitored, isDrawn: true });
 }
 
 /** Reduces the anomalies, since a variant with a severe bug can have hundreds of them. */

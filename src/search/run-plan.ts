@@ -1,36 +1,64 @@
-import { checkClaim } from '../claims/check-claim.ts';
-import { withSources } from './invariant-sources.ts';
-import type { Plan } from './plan.ts';
-import type { RunResult } from './run-result.ts';
-import { type Run, simulate, type SimulateOptions } from './simulate.ts';
+import { declared } from '../claims/check-claim.ts';
+import type { History } from '../history/history.ts';
+import { formatOperation } from '../history/json/exact-json.ts';
+import { InvalidTestError } from '../support/module-error.ts';
+import { runnerOf } from '../system/look-up.ts';
+import type { Plan } from '../system/plan.ts';
+import type { Ending, Run, RunOptions, RunOutput, SimulateOptions } from '../system/run.ts';
 import type { System } from '../system/system.ts';
+import { type CheckedRun, checkRun } from './check-run.ts';
+import CRC32 from 'crc-32';
 
-/** Options that observe a run without influencing it. */
-export type ObserverOptions = Pick<SimulateOptions, 'trace' | 'breakpoint'>;
+const ENDINGS: readonly Ending['type'][] = ['stopped', 'not-recovered', 'failed'];
 
-/** A run with its verdicts. */
-export interface CheckedRun {
-  readonly run: Run;
-  readonly result: RunResult;
+/**
+ * Executes a plan with the system's runner.
+ *
+ * @throws whatever the runner throws: a SimulationError when simulated code failed
+ */
+export async function execute(system: System, plan: Plan, options: RunOptions = {}): Promise<Run> {
+  return completeRun(system, plan, await runnerOf(system).run(plan, { ...options, system }));
+}
+
+/** Executes a plan, and checks its history against the system's claim. @throws as `execute` */
+export async function runPlan(system: System, plan: Plan, options: RunOptions = {}): Promise<CheckedRun> {
+  return checkRun(system, await execute(system, plan, options));
 }
 
 /**
- * Runs a plan and checks its history by the system's claim.
+ * Like `execute`, for a runner that returns no promise: that of models, services or programs.
  *
- * @throws SimulationError when the code under test failed
+ * @throws TypeError for any other runner; and as `execute`
  */
-export function runPlan(system: System, plan: Plan, options: ObserverOptions = {}): CheckedRun {
-  const run = simulate(system, plan, options);
-  const { variant, preset, pastContract, seed, scenario } = plan;
-  const { digest, checkpoints, events, coverage } = run;
-  const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
-  const claimResult = withSources(checkClaim(run.history, system.claim), run);
-  return {
-    run,
-    result: {
-      system: plan.system,
-      ...{ variant, preset, pastContract, seed, digest, checkpoints, events, faults, coverage, claimResult },
-      ...(scenario !== undefined && { scenario }),
-    },
-  };
+export function simulate(system: System, plan: Plan, options: SimulateOptions = {}): Run {
+  const output = runnerOf(system).run(plan, { ...options, system });
+  if (output instanceof Promise) throw new TypeError(`${system.name} does not run in the simulation.`);
+  return completeRun(system, plan, output);
+}
+
+/** Like `runPlan`, for a runner that returns no promise. @throws as `simulate` */
+export function simulatePlan(system: System, plan: Plan, options: SimulateOptions = {}): CheckedRun {
+  return checkRun(system, simulate(system, plan, options));
+}
+
+/** Adds the fields that a runner may omit. @throws InvalidTestError for a missing history or an invalid ending */
+export function completeRun({ name, claim }: System, plan: Plan, output: RunOutput): Run {
+  if (!Array.isArray(output?.history?.operations))
+    throw new InvalidTestError(`the runner of ${name} must return { history }, with a history from historyFrom().`);
+  if (output.ending !== undefined && !ENDINGS.includes(output.ending?.type))
+    throw new InvalidTestError(
+      `the runner of ${name} returned an invalid ending; its type must be ${ENDINGS.join(' or ')}.`,
+    );
+  const history = output.isSimulated === true ? output.history : declared(output.history, claim);
+  const { digest = hashHistory(history), events = history.operations.length } = output;
+  const absent = { isSimulated: false, checkpoints: [], coverage: {}, maxima: {}, trace: undefined, choices: [] };
+  return { ...absent, invokedAt: new Map(), ...output, plan, history, digest, events };
+}
+
+function hashHistory({ operations }: History): string {
+  const lines = operations.map((operation) => formatOperation(operation));
+  // Two checksums of 32 bits, so that the digest has the length of the kernel's.
+  return [lines, lines.toReversed()]
+    .map((ordered) => (ordered.reduce((sum, line) => CRC32.str(line, sum), 0) >>> 0).toString(16).padStart(8, '0'))
+    .join('');
 }

@@ -12,6 +12,8 @@ export interface ProcessOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Content of its standard input. */
   readonly input?: string;
+  /** Sends it SIGTERM. Its result is still awaited. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -22,7 +24,7 @@ export interface ProcessOptions {
 export function runProcess(
   program: string,
   args: readonly string[],
-  { environment, input }: ProcessOptions = {},
+  { environment, input, signal }: ProcessOptions = {},
 ): Promise<EndedProcess> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env: { ...process.env, ...environment } });
@@ -30,8 +32,12 @@ export function runProcess(
     const err: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => err.push(chunk));
+    const stop = (): void => void child.kill();
+    if (signal?.aborted === true) stop();
+    signal?.addEventListener('abort', stop);
     child.on('error', reject);
     child.on('close', (code) => {
+      signal?.removeEventListener('abort', stop);
       resolve({ code, out: Buffer.concat(out).toString(), err: Buffer.concat(err).toString() });
     });
     // A process that exits early closes its input; the reason is on its standard error.

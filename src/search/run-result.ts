@@ -19,4 +19,6 @@ export interface RunResult {
   readonly faults: readonly FaultKind[];
   readonly coverage: Readonly<Record<string, number>>;
   readonly claimResult: ClaimResult;
+  /** The folder of the run, if it was saved when it happened. */
+  readonly directory?: string;
 }

@@ -5,7 +5,7 @@ import { show } from '../history/history-error.ts';
 import { StepError } from '../nemesis/follow-script.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 import { SCOPES } from '../nemesis/targets.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { System } from '../system/system.ts';
 import { systemNamed, variantNamed } from '../system/look-up.ts';
 
@@ -40,6 +40,11 @@ export class ScenarioFile {
     const file = new ScenarioFile(path, lines, content);
     file.#checkNames(systems);
     return file;
+  }
+
+  /** The same file with other values in its steps. Errors still have the lines of the original. */
+  with(scenario: Scenario): ScenarioFile {
+    return new ScenarioFile(this.#path, this.#lines, scenario);
   }
 
   /** Adds the line and field of the scenario to an error from drawing a plan. Returns unrelated errors unchanged. */

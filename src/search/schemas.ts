@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Ajv, ValidateFunction } from 'ajv';
-import { packageFile } from '../package-files.ts';
+import { packageFile } from '../support/package-files.ts';
 
 /**
  * Compiles a schema, inline or from `histories/schema`, with the schemas it references. Ajv is loaded lazily: most

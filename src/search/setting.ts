@@ -1,4 +1,4 @@
-import type { PlanRequest } from './plan.ts';
+import type { PlanRequest } from '../system/plan.ts';
 
 /** A request without its seed. */
 export type Setting = Omit<PlanRequest, 'seed'>;
@@ -11,9 +11,6 @@ export interface SeedRange {
 
 /** Maximum number of seeds in a range. */
 export const MAX_SEEDS = 1_000_000;
-
-/** Maximum number of operations per run. */
-export const MAX_OPERATIONS = 100_000;
 
 /** A key that is equal for equal settings, in any order of their fields. */
 export function settingKey(setting: Setting): string {

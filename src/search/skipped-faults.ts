@@ -1,15 +1,15 @@
 import { type SkippedFault, untestedResult } from '../claims/claim-result.ts';
+import { NO_TARGET } from '../nemesis/draw-fault.ts';
 import { definitionOf, type Fault, type FaultKind, isDiskDamage } from '../nemesis/faults/catalogue.ts';
 import { stepOf } from '../nemesis/follow-script.ts';
-import { presetNamed } from '../system/look-up.ts';
+import { presetNamed, whyUnsupported } from '../system/look-up.ts';
+import type { Plan } from '../system/plan.ts';
+import type { Run } from '../system/run.ts';
 import type { System } from '../system/system.ts';
 import { isFields } from '../text/values.ts';
-import type { Plan } from './plan.ts';
-import type { CheckedRun } from './run-plan.ts';
-import type { Run } from './simulate.ts';
+import type { CheckedRun } from './check-run.ts';
 
 export const NO_FAULT = 'none of the requested faults occurred';
-const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
 const NO_PRIMARY = 'no server was a primary (`isPrimary`), so the first server was hit instead';
 
 /** The requested faults that a run lacks. */
@@ -22,23 +22,18 @@ export interface FaultAccount {
 /** Compares the faults in a run with those that its preset or scenario requests. Its plan must come from `drawPlan`. */
 export function accountForFaults(system: System, run: Run): FaultAccount {
   const { plan } = run;
-  const { kinds, rareKinds, liveOnlyKinds = [] } = presetNamed(system, plan.preset);
+  const { kinds, rareKinds } = presetNamed(system, plan.preset);
   const isDrawn = plan.scenario === undefined && plan.pastContract === null;
   const listed = isDrawn ? [...kinds, ...rareKinds] : (plan.scenario?.steps.map(({ fault }) => fault) ?? []);
   const planned = plan.faults.map(({ kind }) => kind);
   const requested = [...new Set([...(isAnyMix(plan) ? [] : listed), ...planned])];
   const skipped = requested.flatMap((kind) => {
-    const reason =
-      system.whyImmune?.(kind) ??
-      whyNoLinks(kind, plan) ??
-      (planned.includes(kind) ? whyWithoutEffect(kind, run) : whyUnplanned(kind, system, plan));
+    const reason = planned.includes(kind)
+      ? whyWithoutEffect(kind, run)
+      : (whyUnsupported(system, kind) ?? whyUnplanned(kind, system, plan));
     return reason === undefined ? [] : [{ kind, reason }];
   });
-  const liveOnly = liveOnlyKinds.map((kind) => ({ kind, reason: 'only `capcheck live` has it' }));
-  return {
-    skipped: [...skipped, ...liveOnly],
-    isUntested: requested.length + liveOnly.length > 0 && skipped.length === requested.length,
-  };
+  return { skipped, isUntested: requested.length > 0 && skipped.length === requested.length };
 }
 
 /** Adds the skipped faults to the result of a run from `drawPlan`. If all were skipped, nothing holds. */
@@ -79,31 +74,32 @@ function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
   return miss?.reason;
 }
 
-function whyNoLinks(kind: FaultKind, { topology }: Plan): string | undefined {
-  return kind === 'partition' && topology.servers.length === 1
-    ? 'a single server has no links to other servers'
-    : undefined;
-}
-
 function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): string {
-  if (!system.claim.contract.faults.includes(kind)) return `not in the fault model of ${system.name}`;
   if (isDiskDamage(kind) && system.claim.contract.disksLost === 0)
     return `the fault model of ${system.name} allows no damaged disk (\`disksLost\` is 0)`;
   if (system.faultTargets?.(kind, topology).length === 0) return NO_TARGET;
+  if (system.turns !== undefined) return 'the time limit is too short for one fault of each kind';
   return 'not drawn; run more seeds, or make faults more frequent';
 }
 
 function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   const { plan, history, coverage } = run;
   const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
-  if (starts.length === 0) return 'planned after the end of the faults';
+  if (starts.length === 0)
+    return run.isSimulated ? 'planned after the end of the faults' : 'the history has no start of it';
   if (starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0)) return NO_TARGET;
   const begun = plan.faults.filter((one) => one.kind === kind && starts.some(({ fault }) => fault === one.id));
   const reasons = begun.map((fault) => whyMissed(fault, run));
   if (reasons.length > 0 && !reasons.includes(undefined)) return reasons[0];
   const { takesEffect } = definitionOf(kind);
-  if (takesEffect !== undefined) return (coverage[takesEffect.mark] ?? 0) > 0 ? undefined : takesEffect.otherwise;
+  if (takesEffect !== undefined && run.isSimulated)
+    return (coverage[takesEffect.mark] ?? 0) > 0 ? undefined : takesEffect.otherwise;
   if (kind !== 'partition') return undefined;
-  const cutsLink = starts.some(({ deaf }) => Object.values(Object(deaf) as object).flat().length > 0);
-  return cutsLink ? undefined : 'no link was cut, since all servers were on one side';
+  // A runner of the user's may record only the id of a fault.
+  const plannedGrudge = (id: unknown) => begun.flatMap((one) => (one.id === id && 'deaf' in one ? [one.deaf] : []))[0];
+  const grudges = starts.map(({ deaf, fault }) => deaf ?? plannedGrudge(fault));
+  if (grudges.some((deaf) => Object.values(Object(deaf) as object).flat().length > 0)) return undefined;
+  return plan.topology.servers.length === 1
+    ? 'a single server has no links to other servers'
+    : 'no link was cut, since all servers were on one side';
 }

@@ -4,7 +4,7 @@ import { type ResultsLine, validateResultsLine } from './campaign/results-line.t
 import { whyIncomplete } from './campaign/summary.ts';
 import { CaseError } from './case-file.ts';
 import type { RunResult } from './run-result.ts';
-import { writeAtomically } from '../write-atomically.ts';
+import { writeAtomically } from '../support/write-atomically.ts';
 
 /** Name of the results file beside a report. */
 export const RESULTS_FILE = 'results.jsonl';

@@ -1,7 +1,7 @@
 import type { Host } from '../simulation/host.ts';
 import type { Node, Place } from '../simulation/node.ts';
 import type { Simulation } from '../simulation/simulation.ts';
-import type { Machine, PreparedNode } from './node-definition.ts';
+import type { Machine, PreparedNode } from '../system/node-definition.ts';
 import { installPlatform } from './platform/install.ts';
 import { assertCanDrain } from './process/drain.ts';
 import { BootedMachine, type Chassis } from './process/machine.ts';

@@ -3,6 +3,9 @@ const MILLION = 1_000_000;
 /** Reading of every clock at the start of a run: not 0, so that it differs from the simulation's own time. */
 export const CLOCK_START_MICROS = 1_000_000_000;
 
+/** The date at which runs of real code start: 1 January 2030, UTC, in microseconds since 1970. */
+export const EPOCH_MICROS = 1_893_456_000_000_000;
+
 /**
  * A node's clock, which faults can shift (offset), speed up or slow down (drift), or freeze. Times are integer
  * microseconds; `trueMicros` is the simulation's time, which programs cannot read.

@@ -1,4 +1,4 @@
-// The `capcheck/simulation` entry point: the API for writing a simulated system.
+// The `capcheck/unstable/simulation` entry point: the API for writing a simulated system.
 export { EVERYDAY_FAULTS, type Fault, type FaultKind, faultsOf, isDiskDamage } from '../nemesis/faults/catalogue.ts';
 export type { Configurable } from '../nemesis/faults/process.ts';
 export type { CustomFaultDefinition } from '../nemesis/faults/custom.ts';
@@ -12,52 +12,12 @@ export type {
   SystemDefinition,
   VariantDefinition,
 } from '../system/definition.ts';
+export type { Settings } from '../system/plan.ts';
 export { defineSystem } from '../system/define-system.ts';
-export {
-  positiveSettings,
-  type Settings,
-  type SmallWorkload,
-  type System,
-  type SystemPlan,
-  type Variant,
-} from '../system/system.ts';
-export {
-  bank,
-  type BankWorkloadOptions,
-  causalReverse,
-  g2,
-  type LevelOptions,
-  longFork,
-} from '../workloads/catalogue/anomalies.ts';
-export {
-  CATALOGUE,
-  type CatalogueEntry,
-  catalogueEntry,
-  type WorkloadOptions,
-} from '../workloads/catalogue/catalogue.ts';
-export { convergent, type ConvergentOptions } from '../workloads/catalogue/convergent.ts';
-export { kafka, type KafkaOptions, queue, type QueueOptions, stream } from '../workloads/catalogue/messaging.ts';
-export {
-  counter,
-  type CounterOptions,
-  echo,
-  lock,
-  set,
-  type SetOptions,
-  uniqueIds,
-} from '../workloads/catalogue/objects.ts';
-export { type Charge, payments, type PaymentsOptions } from '../workloads/catalogue/payments.ts';
-export {
-  casRegister,
-  register,
-  type RegisterOptions,
-  type ReplicaReadOptions,
-  sessions,
-  staleness,
-  type StalenessWorkloadOptions,
-} from '../workloads/catalogue/registers.ts';
-export type { KeyOptions } from '../workloads/rotating-keys.ts';
-export { keyValue, listAppend, rwRegister, type TransactionOptions } from '../workloads/catalogue/transactions.ts';
+export { positiveSettings, type SmallWorkload, type System, type SystemPlan, type Variant } from '../system/system.ts';
+export { causalReverse, g2, longFork } from '../workloads/catalogue/anomalies.ts';
+export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../workloads/catalogue/catalogue.ts';
+export { echo } from '../workloads/catalogue/objects.ts';
 export { addClients, type Client, ClientProgram, type Phases, phasesOf } from '../workloads/client-program.ts';
 export { mix, type Share } from '../workloads/mix.ts';
 export { hasShortTimeout, timeoutOf } from '../workloads/timeouts.ts';

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.generated.ts';
 import type { Kernel } from './kernel.ts';
-import { NANOS_PER_MICRO } from '../units.ts';
+import { NANOS_PER_MICRO } from '../support/units.ts';
 
 /** Records the history of a run. */
 export class Recorder {

@@ -5,7 +5,8 @@ import { isCustomKind } from '../nemesis/faults/custom.ts';
 import { type Preset, PRESETS } from '../nemesis/preset.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import { buildTopology, serverRow } from '../simulation/topology.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { requireFields } from '../support/module-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
 import { addClients, type Phases, phasesOf } from '../workloads/client-program.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
 import { stagger } from '../workloads/stagger.ts';
@@ -22,12 +23,21 @@ const DEFAULT_CONTRACT: Contract = {
   settleMicros: 0,
 };
 
-/** Names become parts of file names and command lines. */
-const NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*$/;
+/** For systems with a runner of their own, which states the faults that it supports. */
+const OPEN_CONTRACT: Contract = {
+  faults: FAULTS.map(({ kind }) => kind),
+  clockOffsetMicros: 500_000,
+  clockDriftPpm: 10_000,
+  disksLost: 1,
+  settleMicros: 0,
+};
+
+/** Names become parts of file names and command lines. A slash precedes the variant of a test. */
+const NAME = /^[a-z0-9]+(?:[-/][a-z0-9]+)*$/;
 
 /**
- * Creates a system from a definition, with defaults for omitted fields. Nothing is registered: pass the result to
- * `drawPlan` and `simulate`, or export it in a list named `systems` for `--module`.
+ * Creates a system from a definition, with defaults for omitted fields. Nothing is registered: export the result
+ * from a file, alone or in a list named `systems`, and pass that file to `capcheck run`.
  *
  * @throws TypeError for an invalid or duplicate name; UnknownNameError for a reference to an unknown guarantee, preset
  *   or fault
@@ -63,6 +73,7 @@ export function defineSystem<Mechanisms extends object = object>(
     mechanismsOf,
     build: (simulation, plan) => addNodes(definition, simulation, plan, phases, mechanismsOf(plan.variant)),
   };
+  checkRunner(system);
   checkNames(system);
   checkReferences(system);
   return system;
@@ -70,8 +81,8 @@ export function defineSystem<Mechanisms extends object = object>(
 
 function claimOf<Mechanisms>(definition: SystemDefinition<Mechanisms>): Claim {
   const { faults = [] } = definition;
-  const claim = 'workload' in definition ? withWorkload(definition.claim, definition.workload) : definition.claim;
-  const contract = { ...DEFAULT_CONTRACT, ...claim.contract };
+  const claim = 'workload' in definition ? withWorkload(definition.claim ?? {}, definition.workload) : definition.claim;
+  const contract = { ...(definition.runner === undefined ? DEFAULT_CONTRACT : OPEN_CONTRACT), ...claim.contract };
   return {
     statement: claim.guarantees.map(({ promise }) => promise).join(' '),
     tradeoffs: [],
@@ -133,6 +144,7 @@ function addNodes<Mechanisms>(
   mechanisms: Mechanisms,
 ): void {
   if ('build' in definition) return definition.build(simulation, plan, mechanisms);
+  if (!('server' in definition)) return;
   const { topology, settings } = plan;
   const servers = topology.servers.map(({ name }) => name);
   const context = { topology, settings, servers, mechanisms };
@@ -141,6 +153,13 @@ function addNodes<Mechanisms>(
   addClients(simulation, plan, phases, (host, { home }) =>
     definition.client(host, { ...context, servers: [home, ...servers.filter((name) => name !== home)] }),
   );
+}
+
+function checkRunner({ name, runner }: System): void {
+  if (runner === undefined) return;
+  requireFields(name, 'runner', runner, { replay: 'string', supports: 'function', run: 'function' });
+  if (!['exact', 'repeat'].includes(runner.replay))
+    throw new UnknownNameError('replay of a runner', runner.replay, ['exact', 'repeat']);
 }
 
 function checkNames({ name: system, variants, presets = [], incidents = [], faults = [] }: System): void {

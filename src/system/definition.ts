@@ -8,12 +8,12 @@ import type { Client } from '../workloads/client-program.ts';
 import type { DrawnOperation } from '../workloads/planned-operation.ts';
 import type { Random } from '../workloads/random.ts';
 import type { Workload } from '../workloads/workload.ts';
-import type { System, SystemPlan, Variant } from './system.ts';
+import type { Runner, System, SystemPlan, Variant } from './system.ts';
 
 /**
  * A claim with defaults: no trade-offs, no `pastContract` faults, and one second to recover. The default fault model
  * allows partitions, crashes, power losses, pauses, and lost, duplicated, reordered and delayed messages; clocks are
- * exact and disks survive.
+ * exact and disks survive. That of a system with a `runner` allows whatever the runner supports.
  */
 export interface ClaimDefinition
   extends
@@ -39,14 +39,15 @@ export interface NodeContext<Mechanisms> extends Pick<SystemPlan, 'topology' | '
   readonly mechanisms: Mechanisms;
 }
 
-/** The nodes of a system: one factory for servers and one for clients, or a function that adds all of them. */
+/** The nodes of a system: one factory for servers and one for clients, a function that adds all of them, or a runner. */
 type Nodes<Mechanisms> =
   | {
       /** Creates a server's program, at its first start and after each crash. */
       server(host: Host<Message>, context: NodeContext<Mechanisms>): Program;
       client(host: Host<Message>, context: NodeContext<Mechanisms>): Client;
     }
-  | { build(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void };
+  | { build(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void }
+  | { readonly runner: Runner };
 
 /** The operations of a system: drawn one at a time, or as a complete schedule. */
 type Operations =
@@ -65,7 +66,7 @@ type Test =
       /** Supplies the operations, their declarations and the first guarantees. Its final operations are marked `final?`. */
       readonly workload: Workload;
       /** Its guarantees are added to the workload's, and its declarations replace those with the same name. */
-      readonly claim: Partial<ClaimDefinition>;
+      readonly claim?: Partial<ClaimDefinition>;
     };
 
 interface Basics<Mechanisms>

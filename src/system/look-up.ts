@@ -1,6 +1,12 @@
+import type { FaultField } from '../nemesis/draw-fault.ts';
+import { resolveFaults } from '../nemesis/fault-names.ts';
+import { FAULT_SEPARATOR } from '../nemesis/fault-separator.ts';
+import type { FaultKind } from '../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../nemesis/preset.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
-import type { System, Variant } from './system.ts';
+import type { Topology } from '../simulation/topology.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { MODEL_RUNNER } from './run-phases.ts';
+import type { Runner, System, Variant } from './system.ts';
 
 /**
  * The item with this name.
@@ -25,32 +31,72 @@ export function variantNamed(system: System, name: string): Variant {
   return findNamed(`${system.name} variant`, system.variants, name);
 }
 
-/** Whether the runs of a system happen in real time, so that none can be repeated. */
-export function isRealTime({ program }: System): boolean {
-  return program?.isExact === false;
+/** The runner of a system. */
+export function runnerOf({ runner = MODEL_RUNNER }: System): Runner {
+  return runner;
 }
+
+/** Whether a plan of a system always gives the same run. */
+export function isExact(system: System): boolean {
+  return runnerOf(system).replay === 'exact';
+}
+
+/** The name of the preset that has a test's own `faults`. */
+export const DEFAULT_PRESET = 'default';
 
 /** The presets from which faults of a system can be drawn. */
-export function presetsOf({ faults = [], presets = [] }: System): readonly Preset[] {
-  const custom = faults.map(({ kind }) => kind);
+export function presetsOf(system: System): readonly Preset[] {
+  const { faults = [], presets: own = [], defaultFaults, faultStyle: style } = system;
+  const customKinds = faults.map(({ kind }) => kind);
   const builtIn = PRESETS.map((preset) =>
-    preset.name === 'everything' ? { ...preset, kinds: [...preset.kinds, ...custom] } : preset,
+    preset.name === 'everything' ? { ...preset, kinds: [...preset.kinds, ...customKinds] } : preset,
   );
-  return [...builtIn, ...presets];
+  const presets = [...builtIn, ...own];
+  if (defaultFaults === undefined) return presets;
+  return [...presets, { ...resolveFaults(defaultFaults, { presets, customKinds, style }), name: DEFAULT_PRESET }];
 }
 
-/** `none`, and the presets with a fault that the system's fault model allows. */
+/** Why a system cannot have a kind of fault in a drawn plan; undefined if it can. */
+export function whyUnsupported(system: System, kind: FaultKind): string | undefined {
+  const support = runnerOf(system).supports(kind);
+  if (support !== true) return support;
+  return system.claim.contract.faults.includes(kind) ? undefined : `not in the fault model of ${system.name}`;
+}
+
+/** Whether a preset has no faults, or some that the system can have. */
+export function isSupported(system: System, { kinds }: Preset): boolean {
+  return kinds.length === 0 || kinds.some((kind) => whyUnsupported(system, kind) === undefined);
+}
+
+/** The presets for which `isSupported` is true. */
 export function supportedPresets(system: System): readonly Preset[] {
-  const { faults } = system.claim.contract;
-  return presetsOf(system).filter(({ name, kinds }) => name === 'none' || kinds.some((kind) => faults.includes(kind)));
+  return presetsOf(system).filter((preset) => isSupported(system, preset));
 }
 
 /**
- * A preset or an incident of a system.
+ * A preset or an incident of a system, or the preset of a list of faults, such as `partition+crash`.
  *
- * @throws UnknownNameError if there is neither
+ * @throws as `resolveFaults`
  */
 export function presetNamed(system: System, name: string): Preset {
-  const incident = system.incidents?.find((known) => known.name === name);
-  return incident === undefined ? findNamed('preset', presetsOf(system), name) : presetOf(incident);
+  const { incidents, faults = [], faultStyle: style } = system;
+  const incident = incidents?.find((known) => known.name === name);
+  if (incident !== undefined) return presetOf(incident);
+  const customKinds = faults.map(({ kind }) => kind);
+  return resolveFaults(name.split(FAULT_SEPARATOR), { presets: presetsOf(system), customKinds, style });
+}
+
+/** The cluster and the fault model for which the faults of a system are drawn. */
+export function faultFieldOf(system: System, topology: Topology): FaultField {
+  const everyServer = topology.servers.map(({ name }) => name);
+  return {
+    contract: system.claim.contract,
+    topology,
+    healMicros: system.phases.healMicros,
+    customFaults: system.faults,
+    turns: system.turns,
+    roles: system.roles,
+    supports: (kind) => runnerOf(system).supports(kind),
+    targetsOf: (kind) => system.faultTargets?.(kind, topology) ?? everyServer,
+  };
 }

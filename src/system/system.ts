@@ -1,18 +1,19 @@
 import type { ExpectedVerdict } from '../claims/expected-verdict.ts';
 import type { Claim } from '../claims/vocabulary.ts';
+import type { FaultField, Turns } from '../nemesis/draw-fault.ts';
+import type { FaultStyle } from '../nemesis/fault-names.ts';
 import type { FaultKind } from '../nemesis/faults/catalogue.ts';
+import type { CustomFaultDefinition } from '../nemesis/faults/custom.ts';
+import type { Preset } from '../nemesis/preset.ts';
+import type { Scenario } from '../nemesis/scenario.generated.ts';
 import type { TimeWindow } from '../simulation/deviations.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Phases } from '../workloads/client-program.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
 import type { Random } from '../workloads/random.ts';
-import type { Scenario } from '../nemesis/scenario.generated.ts';
-import type { CustomFaultDefinition } from '../nemesis/faults/custom.ts';
-import type { Preset } from '../nemesis/preset.ts';
-
-/** Parameters of a model by name, such as quorum sizes and timeouts. Plain data. */
-export type Settings = Readonly<Record<string, number | boolean>>;
+import type { Plan, RecordedOptions, Settings } from './plan.ts';
+import type { RunOptions, RunOutput } from './run.ts';
 
 /**
  * Reads settings that must be positive integers.
@@ -29,18 +30,6 @@ export function positiveSettings<Name extends string>(
     throw new RangeError(`setting "${name}" must be a positive integer, not ${String(value)}`);
   };
   return Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, number>;
-}
-
-/** The options of `capcheck maelstrom`, by their names in camel case. Plain data. */
-export type RecordedOptions = Readonly<Record<string, string | number | readonly string[]>>;
-
-/** Facts about a system whose nodes are external programs. */
-export interface ProgramFacts {
-  readonly options: RecordedOptions;
-  /** Identifies the programs' code. */
-  readonly hash: string;
-  /** False if the programs run in real time, so that a plan gives a different run each time. */
-  readonly isExact: boolean;
 }
 
 /** The same system with one bug. */
@@ -93,7 +82,7 @@ export interface System {
   readonly presets?: readonly Preset[];
   /** Scripts of real outages, which `--scenario NAME` runs. Variants can name them like presets. */
   readonly incidents?: readonly Scenario[];
-  /** For `live --scenario`: the variant that has the same weakness as a setting of the real store, by setting. */
+  /** For `live --scenario`: the variant that has the same weakness as a variant of the real store, by the latter's name. */
   readonly liveVariants?: Readonly<Record<string, string>>;
   /** False for a system that commands run only when it is named. */
   readonly runsByDefault?: boolean;
@@ -103,13 +92,26 @@ export interface System {
   readonly conditions?: readonly Condition[];
   /** The verdict that a test expects. Commands point out the opposite one, and then do not exit with 0. */
   readonly expectedVerdict?: ExpectedVerdict;
-  readonly program?: ProgramFacts;
+  /** Executes its plans. Default: the simulation, with the nodes of `build`. */
+  readonly runner?: Runner;
+  /** For a test: the flags that changed it. Plans record them. */
+  readonly options?: RecordedOptions;
+  /** Identifies code that is not among the sources of its module, such as a compiled program. */
+  readonly codeHash?: string;
+  /** The names of a test's `faults`, which are its preset `default`. */
+  readonly defaultFaults?: readonly string[];
+  /** How faults are drawn that are named by kind. Default: as in most presets, about every 1.5 seconds. */
+  readonly faultStyle?: FaultStyle;
+  /** Set if its runner uses the kernel's network, so that plans with delays can also have link priorities. */
+  readonly usesKernelNetwork?: true;
+  /** Set if faults occur one at a time. */
+  readonly turns?: Turns;
+  /** The servers by role, for scenarios. */
+  readonly roles?: FaultField['roles'];
   /** Start times of the heal, the quiet period and the final operations, and the end. */
   readonly phases: Phases;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */
   faultTargets?(kind: FaultKind, topology: Topology): readonly string[];
-  /** Why a kind of fault cannot affect this system, even in a scenario; undefined if it can. */
-  whyImmune?(kind: FaultKind): string | undefined;
   /** Draws a set of servers that suffices for progress. Default: a majority of the voters and all non-voters. */
   drawCore?(random: Random, topology: Topology): readonly string[];
   drawTopology(random: Random): Topology;
@@ -124,8 +126,31 @@ export interface System {
   ): readonly PlannedOperation[];
   /** All workloads of this size, for systems that are small enough for exhaustive search. */
   smallWorkloads?(servers: number, operations: number): readonly SmallWorkload[];
-  /** Throws if the system is set up wrongly. Commands call it once, so that not every run reports the same error. */
-  tryOut?(): void;
-  /** Adds the nodes, servers and clients, to a simulation that has not started. */
+  /** Adds the nodes, servers and clients, to a simulation that has not started. @throws for an invalid plan */
   build(simulation: Simulation, plan: SystemPlan): void;
+}
+
+/** Executes plans. Planning, seeds, cases, shrinking, pages and reporters work with any runner. */
+export interface Runner {
+  /** Recorded in plans. */
+  readonly name?: string;
+  /**
+   * `exact`: a plan always gives the same run. `repeat`: runs of one plan differ, so each is saved when it happens, runs
+   * don't overlap, and replay and shrinking make several attempts.
+   */
+  readonly replay: 'exact' | 'repeat';
+  /** True if it can inject this kind of fault, otherwise the reason why not. Plans have only supported kinds. */
+  supports(kind: FaultKind): true | string;
+  /**
+   * Executes the plan's operations and faults. The history must have the entries `start-KIND` and `stop-KIND` of the
+   * process `nemesis` for each fault, with the value `{ fault: id }`; a fault without them counts as skipped.
+   */
+  run(plan: Plan, context: RunContext): RunOutput | Promise<RunOutput>;
+  /** Throws if the system does not work even with this plan, which has no faults. Commands call it before the first seed. */
+  tryOut?(plan: Plan, context: RunContext): void;
+}
+
+/** The second argument of `Runner.run`. A runner may ignore any part of it. */
+export interface RunContext extends RunOptions {
+  readonly system: System;
 }

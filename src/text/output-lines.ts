@@ -1,3 +1,5 @@
+import { MICROS_PER_SECOND } from '../support/units.ts';
+
 /** A line that a process wrote. */
 export interface OutputLine {
   readonly micros: number;
@@ -20,4 +22,9 @@ export function outputOf({ annotations }: { readonly annotations: readonly Annot
     const { stream, text } = JSON.parse(value) as Pick<OutputLine, 'stream' | 'text'>;
     return text.split('\n').flatMap((line) => (line === '' ? [] : [{ micros, node, stream, text: line, operation }]));
   });
+}
+
+/** A line of a log file: the time in seconds, and the text. */
+export function formatLogLine({ micros, text }: Pick<OutputLine, 'micros' | 'text'>): string {
+  return `${(micros / MICROS_PER_SECOND).toFixed(6).padStart(10)} ${text}`;
 }

@@ -1,5 +1,5 @@
 import { presentCommand } from './present-command.ts';
-import { MICROS_PER_MILLI, MICROS_PER_SECOND, NANOS_PER_MILLI } from '../units.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND, NANOS_PER_MILLI } from '../support/units.ts';
 /** The reading of all simulated clocks at the start of a run. */
 export const CLOCKS_BEGIN_MICROS = 1_000_000_000;
 const LONG_MILLIS = 120_000;
@@ -133,19 +133,17 @@ export function caseCommand(command: 'replay' | 'shrink' | 'explain', caseFile: 
 
 /**
  * A command for the user to type. It has the `--module` or `--bin` of the present one, without which its system is
- * unknown. A case file has the options of a program's test; other commands need them as `--maelstrom`.
+ * unknown. It also has the flags that change the test, unless a case file records them.
  */
 export function commandLine(
   parts: readonly string[],
   { hasCase = false }: { readonly hasCase?: boolean } = {},
 ): string {
   const module = typeof process === 'undefined' ? undefined : process.env['CAPCHECK_MODULE'];
-  const { bin } = presentCommand;
-  if (bin === undefined)
-    return ['npx capcheck', ...parts, ...(module ? ['--module', shellWord(module)] : [])].join(' ');
-  const test = hasCase ? [] : ['--maelstrom', quoted(bin.testFlags)];
-  const args = bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
-  return ['npx capcheck', ...parts, ...test, '--bin', shellWord(bin.path), ...args].join(' ');
+  const { bin, testFlags = [] } = presentCommand;
+  const args = bin === undefined || bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
+  const code = bin ? ['--bin', shellWord(bin.path), ...args] : module ? ['--module', shellWord(module)] : [];
+  return ['npx capcheck', ...parts, ...(hasCase ? [] : testFlags.map(quoted)), ...code].join(' ');
 }
 
 /** Quotes a path for a POSIX shell if necessary, and keeps it from looking like an option. */
@@ -159,4 +157,21 @@ function quoted(word: string): string {
 
 function inQuotes(word: string): string {
   return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+const HTTP_STATUS = /^\(?[1-5]\d\d[):,.]?$/;
+
+/** A message without the words that contain a digit, such as addresses, ids and durations. An HTTP status stays. */
+export function patternOf(message: string): string {
+  return message.replaceAll(/\S+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '#' : word));
+}
+
+/** The name of a system or a preset as part of a file name. The name of a test's variant has a slash. */
+export function fileNameOf(name: string): string {
+  return name.replaceAll('/', '-');
+}
+
+/** The flag of an option: `--time-limit` for `timeLimit`. */
+export function flagOf(option: string): string {
+  return `--${option.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`;
 }

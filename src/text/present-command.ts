@@ -1,9 +1,11 @@
-/** The programs that the running command tests. The command line sets these fields, and clears them when it ends. */
+/** The test of the running command. The command line sets these fields, and clears them when it ends. */
 interface PresentCommand {
-  /** `--bin` and the arguments after `--` as the user typed them, and the flags of the test. Printed commands repeat them. */
-  bin?: { readonly path: string; readonly args: readonly string[]; readonly testFlags: string } | undefined;
-  /** The hashes and options of all loaded programs, which are part of the code version. */
-  programs?: string | undefined;
+  /** `--bin` and the arguments after `--` as the user typed them. Printed commands repeat them. */
+  bin?: { readonly path: string; readonly args: readonly string[] } | undefined;
+  /** The flags that change or define the test, word by word. Printed commands repeat them. */
+  testFlags?: readonly string[] | undefined;
+  /** Those flags and the hashes of all loaded programs, if there are any. They are part of the code version. */
+  testIdentity?: string | undefined;
 }
 
 export const presentCommand: PresentCommand = {};

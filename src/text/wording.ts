@@ -13,7 +13,7 @@ import { clipped, durationText, words } from './plain-text.ts';
 import { isFields, plainValue, type Units, valueText } from './values.ts';
 import type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from './vocabulary.ts';
 import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invariant.ts';
-import { NANOS_PER_MICRO } from '../units.ts';
+import { NANOS_PER_MICRO } from '../support/units.ts';
 
 const MAX_ERROR_LENGTH = 260;
 const MAX_RESULT_LENGTH = 260;

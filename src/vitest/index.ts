@@ -9,7 +9,6 @@ declare module 'vitest' {
 
 expect.extend(MATCHERS);
 
-export { type CapcheckMatchers, MATCHERS } from './matchers.ts';
-export { testLive } from './test-live.ts';
-export { testService, type TestServiceOptions } from './test-service.ts';
+export type { CapcheckMatchers } from './matchers.ts';
+export { testFile } from './test-file.ts';
 export { simulate } from './simulate.ts';

@@ -1,9 +1,10 @@
 import { test } from 'vitest';
-import type { System } from '../system/system.ts';
-import { type DrawOptions, drawPlan } from '../search/draw-plan.ts';
-import { type Run, simulate as runPlan } from '../search/simulate.ts';
 import { describeSkipped } from '../claims/claim-result.ts';
+import { type DrawOptions, drawPlan } from '../search/draw-plan.ts';
+import { simulate as runPlan } from '../search/run-plan.ts';
 import { accountForFaults, NO_FAULT } from '../search/skipped-faults.ts';
+import type { Run } from '../system/run.ts';
+import type { System } from '../system/system.ts';
 
 /** Options of `simulate`. */
 export interface SimulateTestOptions extends Omit<DrawOptions, 'seed'> {

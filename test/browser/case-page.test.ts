@@ -35,7 +35,7 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   ['a case with observations of servers', LEASES],
   ['a run in full', WHOLE],
   ['an incident with its bug', caseNamed('controller-without-epoch')],
-  ['the same incident after the fix', caseNamed('kafka-correct')],
+  ['the same incident after the fix', caseNamed('kafka-split-brain-2013')],
 ]);
 
 // Layout and colours are independent, so two of the four combinations cover everything.

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { System } from '../../src/system/system.ts';
 import { drawPlan } from '../../src/search/draw-plan.ts';
-import { simulate } from '../../src/search/simulate.ts';
+import { simulate } from '../../src/search/run-plan.ts';
 import type { Node } from '../../src/simulation/node.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
-import { REGISTER } from '../helpers/register-system.ts';
+import type { System } from '../../src/system/system.ts';
 import { ALL_SYSTEMS } from '../helpers/bundled.ts';
+import { REGISTER } from '../helpers/register-system.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 

@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../src/package-files.ts';
+import { packageFile } from '../../src/support/package-files.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 /** Dynamo with settings that throw when its code reads them. A revoked proxy adds no frame of its own to the stack. */
 const BROKEN = `
-import { systemNamed } from 'capcheck';
+import { systemNamed } from 'capcheck/unstable/search';
 import { systems as bundled } from 'capcheck/systems';
 const dynamo = systemNamed(bundled, 'dynamo');
 const { proxy, revoke } = Proxy.revocable({}, {});

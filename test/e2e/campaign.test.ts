@@ -48,7 +48,7 @@ describe('campaign usage errors', () => {
 
 test('where BullMQ is not installed, the message says what to install', async () => {
   const main = copyInstallation({ without: ['bullmq', 'ioredis'] });
-  const worker = startBuilt(['worker', '--engine', 'redis://:secret@127.0.0.1:1'], temporaryFolder(), main);
+  const worker = startBuilt(['worker', '--queue', 'redis://:secret@127.0.0.1:1'], temporaryFolder(), main);
   expect(await worker.ended).toBe(254);
   expect(worker.err()).toBe(
     'capcheck: campaigns over Redis require two packages that are not installed: npm install bullmq ioredis\n',

@@ -33,7 +33,7 @@ describe('- is standard input', () => {
   test('whose violation is reported while it is still open', async () => {
     const { child, ended, says } = startBuilt(CHECK, temporaryFolder());
     child.stdin!.write(FRESH);
-    await says('checking linearizable register online');
+    await says('checking linearizable-register online');
     child.stdin!.write(linesOf('1 invoke write 2', '0 invoke read', '0 ok read'));
     expect(await ended).toBe(1);
   });
@@ -41,7 +41,7 @@ describe('- is standard input', () => {
   test('whose check ends with 130 on Ctrl-C', async () => {
     const { child, ended, says } = startBuilt(CHECK, temporaryFolder());
     child.stdin!.write(FRESH);
-    await says('checking linearizable register online');
+    await says('checking linearizable-register online');
     child.kill('SIGINT');
     expect(await ended).toBe(130);
   });

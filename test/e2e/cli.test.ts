@@ -202,7 +202,7 @@ describe('capcheck check', () => {
     const { code, out } = await runCliIn(cwd, ['check', 'stale.jsonl', '--spec', 'register', '--initial', '0']);
     expect(code).toBe(1);
     expect(out).toMatch(
-      /^stale\.jsonl: stale-read: client 1's read → 0 .*\n {2}on line 4, by client 1\n {2}linearizable register: violated/,
+      /^stale\.jsonl: stale-read: client 1's read → 0 .*\n {2}on line 4, by client 1\n {2}linearizable-register: violated/,
     );
   });
 });

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
  * to bypass the guards.
  */
 const LEAKY = `
-import { systemNamed } from 'capcheck';
+import { systemNamed } from 'capcheck/unstable/search';
 import { systems as bundled } from 'capcheck/systems';
 const DYNAMO = systemNamed(bundled, 'dynamo');
 const readClock = process.hrtime.bigint;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { publicEntries } from '../../src/package-files.ts';
+import { publicEntries } from '../../src/support/package-files.ts';
 import { DOCS_PAGES } from '../helpers/docs-pages.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

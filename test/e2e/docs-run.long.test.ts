@@ -31,6 +31,7 @@ const documents = sequence(['store', document], fetch, fetch, fetch, fetch, fetc
 const PROGRAMS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'tutorials/check-a-history': {},
   'tutorials/writing-a-system': {},
+  'how-to/search-from-code': {},
   'explanation/simulation': {},
   'how-to/writing-a-spec': { 'maxima.jsonl': sequence(['write', 2], ['write', 1], ['read', null, 2]) },
   'reference/linearizability': { 'registers.jsonl': sequence(['write', ['x', 1]], ['read', ['x', null], ['x', 1]]) },
@@ -90,6 +91,7 @@ test.each([
   'README',
   'docs/tutorials/getting-started',
   'docs/tutorials/check-a-history',
+  'docs/how-to/writing-a-runner',
   'docs/reference/convergence',
   'docs/reference/linearizability',
 ])('the commands of %s print what it shows', async (page) => {

@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { packageFile } from '../../src/package-files.ts';
-import type { CheckedRun } from '../../src/search/run-plan.ts';
+import type { CheckedRun } from '../../src/search/check-run.ts';
 import { findAnomaly } from '../../src/search/shrink/signature.ts';
-import { readCase, runPlan, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
+import { packageFile } from '../../src/support/package-files.ts';
 import { variantNamed } from '../../src/system/look-up.ts';
+import { readCase, simulatePlan, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
 
 const FOLDER = fileURLToPath(packageFile('histories/'));
 const SUFFIX = '.case.json';
@@ -35,7 +35,7 @@ test('no case holds results of a run, which would go stale', () => {
 
 test.each(FAILING)('$name shows its anomaly, in the recorded run', ({ name, content: { plan, expected } }) => {
   expect(expected?.guarantee).toBe(variantNamed(systemNamed(plan.system), plan.variant!).guarantee);
-  const { run, result } = runPlan(plan);
+  const { run, result } = simulatePlan(plan);
   expect(findAnomaly(result.claimResult, expected!), `the anomaly ${expected!.kind}`).toBeDefined();
   expect(run.digest, `if the change is intended: npm run cases -- ${plan.system}`).toBe(DIGESTS[name]);
 });
@@ -43,7 +43,7 @@ test.each(FAILING)('$name shows its anomaly, in the recorded run', ({ name, cont
 test.each(FAILING.filter(({ name }) => !name.startsWith('incidents/')))(
   'the correct system passes the plan of $name',
   ({ content: { plan } }) => {
-    expect(violatedIn(runPlan({ ...plan, variant: null }))).toEqual([]);
+    expect(violatedIn(simulatePlan({ ...plan, variant: null }))).toEqual([]);
   },
 );
 
@@ -52,7 +52,7 @@ test.each(CASES.filter(({ content }) => content.plan.variant === null))(
   ({ name, content: { plan } }) => {
     const incident = FAILING.find((failing) => name.startsWith(`${failing.name}-with-`));
     expect({ ...incident?.content.plan, variant: null }).toEqual(plan);
-    const checked = runPlan(plan);
+    const checked = simulatePlan(plan);
     expect(violatedIn(checked)).toEqual([]);
     expect(checked.run.digest, `if the change is intended: npm run cases -- ${plan.system}`).toBe(DIGESTS[name]);
   },

@@ -58,10 +58,12 @@ test('an invariant is reported although its details throw', async () => {
 });
 
 test('the built package names the source of an invariant, also in a process without source maps', () => {
-  const [library, models] = ['dist/index.js', 'dist/models/index.js'].map((path) => pathToFileURL(resolve(path)).href);
-  const program = `const { drawPlan, runPlan } = await import('${library}');
+  const [library, models] = ['dist/search/index.js', 'dist/models/index.js'].map(
+    (path) => pathToFileURL(resolve(path)).href,
+  );
+  const program = `const { drawPlan, simulatePlan } = await import('${library}');
     const spanner = (await import('${models}')).systems.find(({ name }) => name === 'spanner');
-    const { result } = runPlan(spanner, drawPlan(spanner, { seed: 1, variant: 'no-commit-wait', preset: 'none' }));
+    const { result } = simulatePlan(spanner, drawPlan(spanner, { seed: 1, variant: 'no-commit-wait', preset: 'none' }));
     console.log(JSON.stringify(result.claimResult.guarantees.at(-1).verdict.anomalies[0]));`;
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' });
   const { source, message } = JSON.parse(output) as { source: string; message: string };

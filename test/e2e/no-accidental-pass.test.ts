@@ -10,7 +10,7 @@ const SERVER = JSON.stringify(resolve('test/fixtures/services/ids.js'));
 /** A folder with `ids.ts`, the test of a correct service with these further fields. */
 function project(fields: string): string {
   const cwd = temporaryFolder();
-  const source = `import { defineTest, node, post, uniqueIds } from 'capcheck/service';
+  const source = `import { defineTest, node, post, uniqueIds } from 'capcheck';
     export default defineTest({
       nodes: { api: node(${SERVER}, { env: { SAFE: '1' } }) },
       workload: uniqueIds(), faults: ['crash'], clients: 2, operations: 12,

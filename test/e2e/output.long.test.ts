@@ -75,7 +75,7 @@ test('a lock or merged results that cannot be written are named, and leave no pa
   expect(readdirSync(join(cwd, 'kept'))).toEqual([]);
 });
 
-test.each(['--out kept', '--engine porcupine --visualize page.html'])(
+test.each(['--out kept', '--checker porcupine --visualize page.html'])(
   'a page that cannot be written does not lose the verdict: %s',
   async (flags) => {
     const args = ['check', 'history.jsonl', '--spec', 'register', ...flags.split(' ')];

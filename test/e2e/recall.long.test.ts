@@ -13,7 +13,7 @@ describe('capcheck recall --cases', () => {
   let document: RecallDocument;
 
   beforeAll(async () => {
-    const effort = ['--ranges', '1', '--seeds', '50', '--ops', '60', '--clean', '1', '--no-black-box'];
+    const effort = ['--ranges', '1', '--range-size', '50', '--ops', '60', '--clean', '1', '--no-black-box'];
     const { out } = await runBuiltCli(['recall', 'dynamo', ...effort, '--cases', 'kept', '--json'], { cwd });
     document = JSON.parse(out) as RecallDocument;
   });

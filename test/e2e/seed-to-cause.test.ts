@@ -5,7 +5,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const EFFORT: Readonly<Record<string, readonly string[]>> = {
   shrink: ['--workers', '1'],
-  explain: ['--futures', '2', '--steps', '3', '--workers', '1'],
+  explain: ['--futures', '2', '--rerun-steps', '3', '--workers', '1'],
 };
 
 test('from a seed to its cause, each command printed by the one before', async () => {

@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 
 // The command would add a trial run, traces and pages, which cost more than the search. A process ends the threads.
 const PROGRAM = `
-  import { drawPlan, loadCatalog, runPlan, signatureOf } from 'capcheck';
+  import { drawPlan, loadCatalog, simulatePlan, signatureOf } from 'capcheck/unstable/search';
   const [buggy, fixed] = (await loadCatalog(process.argv.slice(1))).systems;
   for (let seed = 1; seed <= 100; seed++) {
     const plan = drawPlan(buggy, { ...buggy.defaults, seed });
-    const signature = signatureOf(runPlan(buggy, plan).result.claimResult, buggy, null);
+    const signature = signatureOf(simulatePlan(buggy, plan).result.claimResult, buggy, null);
     if (signature === undefined) continue;
-    console.log(signature.kind, runPlan(fixed, { ...plan, system: fixed.name }).result.claimResult.verdict);
+    console.log(signature.kind, simulatePlan(fixed, { ...plan, system: fixed.name }).result.claimResult.verdict);
     break;
   }`;
 

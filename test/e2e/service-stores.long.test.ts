@@ -38,7 +38,7 @@ test('every report of a violation names the substitute, and advises the real ser
     expect(await outputOf(...search, '--reporter', reporter, '--out', reporter), reporter).toMatch(advice);
   const caseFile = join('json', 'cases', readdirSync(join(cwd, 'json', 'cases'))[0]!);
   expect(await outputOf('replay', caseFile)).toMatch(advice);
-  const shrunk = await outputOf('shrink', caseFile, '--budget', '1', '--workers', '1');
+  const shrunk = await outputOf('shrink', caseFile, '--max-runs', '1', '--workers', '1');
   expect(shrunk).toMatch(advice);
   const page = readFileSync(resolve(cwd, /^page: (.*)/m.exec(shrunk)![1]!), 'utf8');
   expect(/<header>.*?<\/header>/s.exec(page)?.[0]).toMatch(advice);

@@ -16,7 +16,7 @@ function project(functions: string): string {
   copyFileSync(join(FIXTURES, 'ids.js'), join(cwd, 'server.mjs'));
   writeFileSync(
     join(cwd, 'test.ts'),
-    `import { defineTest, node, post, uniqueIds } from 'capcheck/service';
+    `import { defineTest, node, post, uniqueIds } from 'capcheck';
     export default defineTest({
       nodes: { api: node('./server.mjs') },
       workload: uniqueIds(),
@@ -71,10 +71,10 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   const campaign = await capcheck('campaign', '--seeds', '1..4', '--workers', '1', '--json');
   const [{ caseFile }] = (JSON.parse(campaign.out) as { failures: [{ caseFile: string }] }).failures;
 
-  expect(await capcheck('shrink', caseFile, '--out', 'small.json', '--workers', '1')).toMatchObject({ code: 1 });
+  expect(await capcheck('shrink', caseFile, '--case', 'small.json', '--workers', '1')).toMatchObject({ code: 1 });
   const { plan } = JSON.parse(readFileSync(join(cwd, 'small.json'), 'utf8')) as CaseFile;
   expect([plan.faults.length, plan.operations.length]).toEqual([1, 2]);
-  const explained = await capcheck('explain', 'small.json', '--futures', '2', '--steps', '2', '--workers', '1');
+  const explained = await capcheck('explain', 'small.json', '--futures', '2', '--rerun-steps', '2', '--workers', '1');
   expect(explained.out).toContain('POST /ids');
 
   edit(cwd, 'server.mjs', '++last', 'randomUUID()');
@@ -156,7 +156,7 @@ test('replay --inspect stops at the chosen time, and breakpoints in the service 
 function runInVitest(cwd: string, lines: readonly string[]): readonly (readonly [string, string | undefined])[] {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(resolve('node_modules/vitest'), join(cwd, 'node_modules/vitest'));
-  const source = [`import { simulate, testService } from '${resolve('dist/vitest/index.js')}';`, ...lines].join('\n');
+  const source = [`import { simulate, testFile } from '${resolve('dist/vitest/index.js')}';`, ...lines].join('\n');
   writeFileSync(join(cwd, 'ids.test.mjs'), source);
   const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json'];
   const { stdout } = spawnSync(process.execPath, vitest, { cwd, encoding: 'utf8' });
@@ -164,31 +164,33 @@ function runInVitest(cwd: string, lines: readonly string[]): readonly (readonly 
   return testResults[0]!.assertionResults.map(({ status, failureMessages }) => [status, failureMessages?.[0]]);
 }
 
-test('testService fails for a bug, with a command, and passes for its fix', () => {
-  const calls = ['ids', 'ids-fixed'].map((name) => `testService('${FIXTURES}/${name}.ts', { seeds: [1, 3] });`);
+test('testFile fails for a bug, with a command, and passes for its fix', () => {
+  const calls = ['ids', 'ids-fixed'].map((name) => `testFile('${FIXTURES}/${name}.ts', { seeds: [1, 3] });`);
   expect(runInVitest(temporaryFolder(), calls)).toEqual([
-    ['failed', expect.stringMatching(/repeated-id.*reproduce: npx capcheck run \S+ids.ts --seed \d/s)],
+    ['failed', expect.stringMatching(/repeated-id.*reproduce: npx capcheck replay \S+ --module \S+ids.ts/s)],
     ['passed', undefined],
   ]);
 });
 
-test('testService and simulate honour `expect`, and fail if no requested fault occurred', () => {
+test('testFile and simulate honour `expect`, and fail if no requested fault occurred', () => {
   const cwd = temporaryFolder();
   const declare = (name: string, env: string, fields: string): string => {
-    const source = `import { defineTest, node, post, uniqueIds } from 'capcheck/service';
+    const source = `import { defineTest, node, post, uniqueIds } from 'capcheck';
       export default defineTest({
         nodes: { api: node('${FIXTURES}/ids.js', { env: ${env} }) }, workload: uniqueIds(), clients: 2, operations: 12,
         client: () => ({ generate: () => post('http://api:3000/ids') }), ${fields}
       });`;
     writeFileSync(join(cwd, name), source);
-    return `testService('${name}', { seeds: [1, 3] });`;
+    return `testFile('${name}', { seeds: [1, 3] });`;
   };
   const lines = [
     `import { systems } from '${resolve('dist/models/index.js')}';`,
     declare('found.ts', '{}', "faults: ['crash'], expect: 'violated'"),
     declare('missed.ts', "{ SAFE: '1' }", "faults: ['crash'], expect: 'violated'"),
     declare('skipped.ts', "{ SAFE: '1' }", "faults: ['sync-error']"),
-    "const system = { ...systems.find(({ name }) => name === 'dynamo'), whyImmune: () => 'it is immune' };",
+    `import { simulate as run } from '${resolve('dist/search/index.js')}';`,
+    "const dynamo = systems.find(({ name }) => name === 'dynamo');",
+    "const system = { ...dynamo, runner: { replay: 'exact', supports: () => 'it is immune', run: (plan) => run(dynamo, plan) } };",
     "simulate('immune', { system, preset: 'split-brain', seeds: [1, 1] }, () => undefined);",
   ];
   expect(runInVitest(cwd, lines)).toEqual([

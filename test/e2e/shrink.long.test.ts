@@ -60,7 +60,7 @@ describe('capcheck shrink', () => {
   });
 
   test('keeps the best case when interrupted, and resumes to the same result', async () => {
-    const { code, err } = await runBuiltCli(['shrink', CASE, '--out', 'again.json', '--workers', '1'], {
+    const { code, err } = await runBuiltCli(['shrink', CASE, '--case', 'again.json', '--workers', '1'], {
       cwd,
       onError: (text, interrupt) => {
         if (text.includes(' runs: ')) interrupt();
@@ -71,7 +71,7 @@ describe('capcheck shrink', () => {
     const kept = JSON.parse(readFileSync(join(cwd, 'again.json'), 'utf8')) as Required<CaseFile>;
     expect(kept.shrunk?.end).toBe('interrupted');
     expect(existsSync(join(cwd, 'again.journal'))).toBe(true);
-    const { code: finished } = await runBuiltCli(['shrink', CASE, '--out', 'again.json', '--workers', '1'], { cwd });
+    const { code: finished } = await runBuiltCli(['shrink', CASE, '--case', 'again.json', '--workers', '1'], { cwd });
     expect(finished).toBe(1);
     expect(readFileSync(join(cwd, 'again.json'), 'utf8')).toBe(shrunkText);
   });
@@ -89,7 +89,7 @@ describe('capcheck shrink', () => {
 
 test('Ctrl-C ends an explanation at once and leaves nothing', async () => {
   const cwd = temporaryFolder();
-  const { code } = await runBuiltCli(['explain', EXPLAINED, '--futures', '1000', '--out', 'why.json'], {
+  const { code } = await runBuiltCli(['explain', EXPLAINED, '--futures', '1000', '--explanation', 'why.json'], {
     cwd,
     onError: (text, interrupt) => {
       if (text.includes('100 runs')) interrupt();

@@ -49,13 +49,13 @@ describe('--spec FILE, with the spec of the docs', () => {
     write(`read-${read}.jsonl`, lines.join('\n'));
   }
 
-  test.each(['', ' --engine porcupine', ' --out pages'])(
+  test.each(['', ' --checker porcupine', ' --out pages'])(
     'the greatest value stays, not the last one%s',
     async (more) => {
       expect((await capcheck(`check read-2.jsonl --spec ./max.ts${more}`)).code).toBe(0);
       const { code, out } = await capcheck(`check read-1.jsonl --spec max.ts${more}`);
       expect(code).toBe(1);
-      expect(out).toContain('linearizable max-register');
+      expect(out).toContain('linearizable-max-register');
     },
   );
 });

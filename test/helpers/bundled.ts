@@ -2,9 +2,10 @@
 import { systems } from '../../src/models/index.ts';
 import * as cases from '../../src/search/case-file.ts';
 import * as draw from '../../src/search/draw-plan.ts';
-import type { Plan } from '../../src/search/plan.ts';
-import * as checked from '../../src/search/run-plan.ts';
-import * as run from '../../src/search/simulate.ts';
+import type { Plan } from '../../src/system/plan.ts';
+import type { CheckedRun } from '../../src/search/check-run.ts';
+import * as run from '../../src/search/run-plan.ts';
+import type { Run, SimulateOptions } from '../../src/system/run.ts';
 import * as lookUp from '../../src/system/look-up.ts';
 import type { System } from '../../src/system/system.ts';
 import { type Preset, presetOf, PRESETS } from '../../src/nemesis/preset.ts';
@@ -13,7 +14,7 @@ import type { Catalog } from '../../src/search/catalog.ts';
 export const BUNDLED_MODULE = new URL('../../src/models/index.ts', import.meta.url);
 export const ALL_SYSTEMS = systems;
 export const SYSTEMS = systems.filter(({ runsByDefault }) => runsByDefault !== false);
-export const CATALOG: Catalog = { systems, defaults: SYSTEMS, modules: [BUNDLED_MODULE.href] };
+export const CATALOG: Catalog = { systems, defaults: SYSTEMS, variants: new Map(), modules: [BUNDLED_MODULE.href] };
 export const SCENARIOS = [...new Set(systems.flatMap(({ incidents = [] }) => incidents))];
 
 export function systemNamed(name: string): System {
@@ -24,12 +25,12 @@ export function drawPlan(request: draw.DrawOptions & { readonly system: string }
   return draw.drawPlan(systemNamed(request.system), request);
 }
 
-export function simulate(plan: Plan, options?: run.SimulateOptions): run.Run {
+export function simulate(plan: Plan, options?: SimulateOptions): Run {
   return run.simulate(systemNamed(plan.system), plan, options);
 }
 
-export function runPlan(plan: Plan, options?: Pick<run.SimulateOptions, 'trace'>): checked.CheckedRun {
-  return checked.runPlan(systemNamed(plan.system), plan, options);
+export function simulatePlan(plan: Plan, options?: Pick<SimulateOptions, 'trace'>): CheckedRun {
+  return run.simulatePlan(systemNamed(plan.system), plan, options);
 }
 
 export function readCase(path: string): cases.CaseFile {

@@ -1,6 +1,6 @@
 // A valid history for each workload and spec, in which every value matters: whatever is written is also read.
 import type { SpecName } from '../../src/checkers/linearizability/specs/catalog.ts';
-import type { CheckOptions } from '../../src/cli/check-types.ts';
+import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import type { OperationRecord } from '../../src/history/read.ts';
 import { calls } from './calls.ts';
 
@@ -72,6 +72,7 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, Sample>> = {
   'lin-kv': sample("write ['x',1]", "cas ['x',[1,2]]", "read ['x',null] → ['x',2]"),
   lock,
   set: sample('add 1', 'read → [1]', 'broadcast 2', 'read final → [1,2]'),
+  broadcast: sample('broadcast 1', 'read → [1]', 'broadcast 2', 'read final → [1,2]'),
   counter,
   'g-counter': counter,
   'pn-counter': counter,

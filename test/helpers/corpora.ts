@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
-import { packageFile } from '../../src/package-files.ts';
+import { packageFile } from '../../src/support/package-files.ts';
 
 /** Where histories with known verdicts are: CAPCHECK_CORPORA, or `../shared/corpora` from the project's root. */
 const corpora: string = process.env['CAPCHECK_CORPORA'] ?? fileURLToPath(packageFile('../shared/corpora'));

@@ -1,5 +1,12 @@
-import type { Guarantee } from 'capcheck/checkers';
-import type { CustomFaultDefinition, Host, Message, Program, Request, SystemDefinition } from 'capcheck/simulation';
+import type { Guarantee } from 'capcheck/unstable/checkers';
+import type {
+  CustomFaultDefinition,
+  Host,
+  Message,
+  Program,
+  Request,
+  SystemDefinition,
+} from 'capcheck/unstable/simulation';
 
 type Increment = Message<'increment', number>;
 

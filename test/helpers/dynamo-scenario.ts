@@ -1,13 +1,12 @@
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { DYNAMO } from '../../src/models/dynamo/dynamo.ts';
 import { DEFAULT_CONFIG } from '../../src/models/dynamo/config.ts';
+import { DYNAMO } from '../../src/models/dynamo/dynamo.ts';
 import { HashRing } from '../../src/models/parts/hash-ring.ts';
-import type { Settings } from '../../src/system/system.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
-import type { Plan } from '../../src/search/plan.ts';
-import type { Run } from '../../src/search/simulate.ts';
 import { hashText } from '../../src/simulation/hash.ts';
 import type { Topology } from '../../src/simulation/topology.ts';
+import type { Plan, Settings } from '../../src/system/plan.ts';
+import type { Run } from '../../src/system/run.ts';
 import type { PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { Random } from '../../src/workloads/random.ts';
 import { simulate } from './bundled.ts';

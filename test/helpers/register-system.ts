@@ -8,7 +8,7 @@ import { type Client, ClientProgram, type Phases } from '../../src/workloads/cli
 import type { Completion, PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { topologyOf } from './topology.ts';
 import { defineSystem } from '../../src/system/define-system.ts';
-import { LINEARIZABLE_REGISTERS } from '../../src/checkers/linearizability/linearizable-registers.ts';
+import { linearizableRegisters } from '../../src/checkers/linearizability/linearizable-registers.ts';
 
 type RegisterMessage = Message<'read', number | null> | (Message<'write', number | null> & { value: number | null });
 
@@ -72,7 +72,7 @@ export const REGISTER = defineSystem({
     cap: 'CP',
     statement: 'A register on one server is linearizable, and refuses whom it cannot hear.',
     operations: { read: { access: 'read' }, write: { access: 'write' } },
-    guarantees: [LINEARIZABLE_REGISTERS],
+    guarantees: [linearizableRegisters()],
     tradeoffs: [],
     contract: {
       faults: ['partition', 'crash', 'power-loss', 'pause'],

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Cluster } from '../../src/service/cluster.ts';
-import type { PreparedNode } from '../../src/service/node-definition.ts';
+import type { PreparedNode } from '../../src/system/node-definition.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { zonePlace } from '../../src/simulation/topology.ts';
 

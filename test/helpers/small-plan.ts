@@ -1,5 +1,5 @@
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
-import type { Plan } from '../../src/search/plan.ts';
+import type { Plan } from '../../src/system/plan.ts';
 import type { Best } from '../../src/search/shrink/pass.ts';
 import type { PlannedOperation } from '../../src/workloads/planned-operation.ts';
 
@@ -44,5 +44,5 @@ export function bestOf(plan: Plan, tookMicros = 0): Best {
       return [id, { startMicros, endMicros: startMicros + tookMicros, lines: [2 * position, 2 * position + 1] }];
     }),
   );
-  return { plan, timing, witness: [], observedFaults: [] };
+  return { plan, timing, witness: [], observedFaults: [], isSimulated: true };
 }

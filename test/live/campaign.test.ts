@@ -17,7 +17,7 @@ describe.skipIf(NO_REDIS !== undefined)('a campaign over Redis workers (needs re
   beforeAll(async () => {
     const folder = temporaryFolder(afterAll);
     redis = await startRedis(folder);
-    workers = [1, 2].map(() => startBuilt(['worker', '--engine', redis.url, '--workers', '1'], folder));
+    workers = [1, 2].map(() => startBuilt(['worker', '--queue', redis.url, '--workers', '1'], folder));
     await Promise.all(workers.map(({ says }) => says('waiting for jobs from ')));
   });
   afterAll(() => {
@@ -27,8 +27,8 @@ describe.skipIf(NO_REDIS !== undefined)('a campaign over Redis workers (needs re
 
   testCampaigns(
     (args, cwd) =>
-      runBuiltCli(['campaign', ...args, '--out', 'whole', '--json'], { cwd, env: { CAPCHECK_ENGINE: redis.url } }),
-    () => ['--engine', redis.url],
+      runBuiltCli(['campaign', ...args, '--out', 'whole', '--json'], { cwd, env: { CAPCHECK_QUEUE: redis.url } }),
+    () => ['--queue', redis.url],
   );
 
   test('workers exit with 0 on SIGTERM, and never print the password', async () => {
@@ -61,7 +61,7 @@ describe.skipIf(NO_REDIS !== undefined)('Redis workers (needs redis-server)', ()
   test('one of two is killed while it works: all runs are done, none twice, with the same results', async () => {
     const cwd = temporaryFolder();
     const args = ['dynamo', '--faults', 'everything', '--seeds', '1..64', '--ops', '60'];
-    const start = (): BuiltProcess => startBuilt(['worker', '--engine', server.url, '--workers', '1'], cwd);
+    const start = (): BuiltProcess => startBuilt(['worker', '--queue', server.url, '--workers', '1'], cwd);
     const connection = new Redis(server.url, { maxRetriesPerRequest: null });
     const victim = start();
     await victim.says('waiting for jobs from ');
@@ -72,7 +72,7 @@ describe.skipIf(NO_REDIS !== undefined)('Redis workers (needs redis-server)', ()
     const stalled: string[] = [];
     events.on('stalled', ({ jobId }) => stalled.push(jobId));
     await events.waitUntilReady();
-    const campaign = startBuilt(['campaign', ...args, '--out', 'whole', '--engine', server.url], cwd);
+    const campaign = startBuilt(['campaign', ...args, '--out', 'whole', '--queue', server.url], cwd);
     await campaign.says(' of 64 runs');
     await stopAtWork(victim, queue);
     const survivor = start();
@@ -95,11 +95,11 @@ describe.skipIf(NO_REDIS !== undefined)('Redis workers (needs redis-server)', ()
 
   test('a worker of another code version ignores the job, and one of the same version runs it', async () => {
     const cwd = temporaryFolder();
-    const stranger = startBuilt(['worker', '--engine', server.url], cwd, copyInstallation({ change: true }));
+    const stranger = startBuilt(['worker', '--queue', server.url], cwd, copyInstallation({ change: true }));
     await stranger.says('waiting for jobs from ');
-    const campaign = startBuilt(['campaign', ...SETTING, '--engine', server.url], cwd);
+    const campaign = startBuilt(['campaign', ...SETTING, '--queue', server.url], cwd);
     await campaign.says('no worker with code version ');
-    const worker = startBuilt(['worker', '--engine', server.url], cwd);
+    const worker = startBuilt(['worker', '--queue', server.url], cwd);
     expect(await campaign.ended).toBe(0);
     worker.child.kill('SIGTERM');
     await worker.ended;
@@ -113,15 +113,15 @@ describe.skipIf(NO_REDIS !== undefined)('Redis workers (needs redis-server)', ()
   test('a wrong password, a missing database, and an unreachable server', async () => {
     const wrong = server.url.replace(REDIS_PASSWORD, 'guess');
     const shown = server.url.replace(REDIS_PASSWORD, '***');
-    const refused = await runBuiltCli(['campaign', ...SETTING, '--engine', wrong], { cwd: temporaryFolder() });
+    const refused = await runBuiltCli(['campaign', ...SETTING, '--queue', wrong], { cwd: temporaryFolder() });
     expect(refused.code).toBe(254);
     expect(refused.err).toMatch(`capcheck: cannot use Redis at ${shown}: WRONGPASS`);
-    const missing = await runBuiltCli(['campaign', ...SETTING, '--engine', `${server.url}/99`], {
+    const missing = await runBuiltCli(['campaign', ...SETTING, '--queue', `${server.url}/99`], {
       cwd: temporaryFolder(),
     });
     expect(missing).toMatchObject({ code: 254, out: '', err: expect.stringContaining('DB index is out of range') });
     const nobody = 'redis://:guess@127.0.0.1:1';
-    expect(await runBuiltCli(['worker', '--engine', nobody], { cwd: temporaryFolder() })).toEqual({
+    expect(await runBuiltCli(['worker', '--queue', nobody], { cwd: temporaryFolder() })).toEqual({
       code: 254,
       out: '',
       err: 'capcheck: cannot use Redis at redis://:***@127.0.0.1:1: connect ECONNREFUSED 127.0.0.1:1.\n',

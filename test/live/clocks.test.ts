@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
 import { Clocks, whyClockIsFixed, writeGoOverlay } from '../../src/live/clocks.ts';
-import { hasProgram } from '../../src/live/machine.ts';
-import { treeOf } from '../../src/live/processes.ts';
+import { hasProgram } from '../../src/support/machine.ts';
+import { treeOf } from '../../src/support/processes.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const HOUR = 3_600_000;

@@ -1,16 +1,19 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
+import { Worker } from 'node:worker_threads';
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { obstacleTo } from '../../src/service/stores/lockstep/workspace.ts';
-import { redis } from '../../src/service/stores/redis.ts';
-import { embeddedRedis } from '../../src/service/stores/redis/embedded.ts';
-import type { RedisEngine } from '../../src/service/stores/redis/engine.ts';
-import { realRedis, REDIS_SERVER } from '../../src/service/stores/redis/server.ts';
+import { obstacleTo } from '../../src/stores/lockstep/workspace.ts';
+import { redis } from '../../src/stores/redis/redis.ts';
+import { embeddedRedis } from '../../src/stores/redis/embedded.ts';
+import type { RedisEngine } from '../../src/stores/redis/engine.ts';
+import { REDIS_SERVER } from '../../src/stores/redis/connection.ts';
+import { realRedis } from '../../src/stores/redis/server.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 import { compareRedis } from '../helpers/stores/compare-redis.ts';
 import { connectRedis, testRedis } from '../helpers/stores/redis-behavior.ts';
 import { testRedisCommands } from '../helpers/stores/redis-commands.ts';
+import { withRedis } from '../helpers/stores/redis-connection.ts';
 import { randomSequence } from '../helpers/stores/redis-sequences.ts';
 import { testRedisVerdicts } from '../helpers/stores/redis-verdicts.ts';
 import { prepare, runClient } from '../helpers/stores/run-client.ts';
@@ -48,6 +51,21 @@ describe('Redis in lockstep', () => {
     afterAll(() => real?.close?.());
 
     testRedisCommands(engine);
+
+    it('see a closed connection at once, even while another thread starts processes', async () => {
+      const spawner = new Worker("for (;;) require('node:child_process').spawnSync('true');", { eval: true });
+      onTestFinished(async () => void (await spawner.terminate()));
+      await withRedis(engine(), async (server) => {
+        const observer = server.connect();
+        for (let i = 0; i < 100; i++) {
+          const subscriber = server.connect();
+          await subscriber.send(['subscribe', 'news']);
+          subscriber.close();
+          await server.sleep(0);
+          expect(await observer.send(['pubsub', 'numsub', 'news'])).toEqual([['news', ':0']]);
+        }
+      });
+    });
 
     // `npm run soak -- redis` runs more sequences, and shrinks those that differ.
     it('have the same replies and effects on the embedded engine, in random sequences', async () => {

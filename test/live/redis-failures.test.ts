@@ -24,8 +24,8 @@ describe.skipIf(NO_REDIS !== undefined)('Redis failures (needs redis-server)', (
     redis.stop();
   });
 
-  const campaign = (out: string, engine = redis.url) =>
-    runCliHere('campaign', 'dynamo', '--faults', 'none', '--seeds', '1..96', '--engine', engine, '--out', out);
+  const campaign = (out: string, queue = redis.url) =>
+    runCliHere('campaign', 'dynamo', '--faults', 'none', '--seeds', '1..96', '--queue', queue, '--out', out);
 
   test('runs that got a foreign result are left for --resume', async () => {
     const stranger = new Worker(queueName(), () => Promise.resolve('hello'), { connection });

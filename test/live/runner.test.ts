@@ -1,22 +1,22 @@
 // No test waits for a time: a fault lasts until its effect shows, and the test then stops the run.
-import { existsSync, readFileSync, symlinkSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, type TestContext } from 'vitest';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { missingFor, unsupportedFaults } from '../../src/live/doctor.ts';
-import { LIVE_KINDS, type LiveKind } from '../../src/live/fault-kinds.ts';
-import type { LiveRun } from '../../src/live/live-run.ts';
-import { loadLiveTests } from '../../src/live/live-test.ts';
-import { hasProgram, whyNoNamespaces } from '../../src/live/machine.ts';
-import { planLive } from '../../src/live/plan-live.ts';
-import { runLive } from '../../src/live/run-live.ts';
+import { LIVE_KINDS, type LiveKind, missingFor, whyNotLive } from '../../src/live/doctor.ts';
+import { liveSystem } from '../../src/live/live-system.ts';
 import type { Scenario } from '../../src/nemesis/scenario.generated.ts';
+import { drawPlan } from '../../src/search/draw-plan.ts';
+import { execute } from '../../src/search/run-plan.ts';
+import { hasProgram, whyNoNamespaces } from '../../src/support/machine.ts';
+import { loadTest, loadTests } from '../../src/system/load-test.ts';
+import type { Run } from '../../src/system/run.ts';
 import { killLive, STAGES } from '../helpers/live/kill-live.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const FILE = fileURLToPath(new URL('../fixtures/live/probe.ts', import.meta.url));
-const SETTINGS = await loadLiveTests(FILE);
+const VARIANTS = await loadTests(FILE);
 const NO_NAMESPACES = whyNoNamespaces();
 const FOREVER_MILLIS = 600_000;
 
@@ -30,30 +30,30 @@ interface Script {
   readonly until?: (entry: Operation) => boolean;
 }
 
-async function run(context: TestContext, setting: string, script: Script = {}): Promise<LiveRun> {
+async function run(context: TestContext, variant: string, script: Script = {}): Promise<Run> {
   const { faults = [], proxies = false, until, directory = temporaryFolder(context.onTestFinished) } = script;
-  const live = SETTINGS.find((one) => one.setting === setting)!;
-  const unsupported = unsupportedFaults(live, proxies);
+  const timeLimitMillis = until ? FOREVER_MILLIS : 300 * faults.length + 1;
+  const live = await loadTest({ ...VARIANTS.get(variant)!, overrides: { proxies, timeLimitMillis } });
   const reasons = [
     proxies ? [] : (NO_NAMESPACES ?? []),
     missingFor(live),
-    faults.flatMap(([kind]) => unsupported.get(kind) ?? []),
+    faults.flatMap(([kind]) => whyNotLive(kind, live) ?? []),
   ].flat();
   context.skip(reasons.length > 0, reasons.join('; '));
   const steps = faults.map(([fault, servers, amounts = {}], i) => {
     return { at: `${300 * i}ms`, for: `${until ? FOREVER_MILLIS : 200}ms`, fault, target: { servers }, with: amounts };
   });
   const scenario = { format: 'capcheck-scenario/1', name: 'probe', description: '', steps } as unknown as Scenario;
-  const plan = planLive(live, { seed: 1, scenario, durationMillis: until ? FOREVER_MILLIS : 300 * faults.length + 1 });
+  const system = liveSystem(live);
+  const plan = drawPlan(system, { seed: 1, preset: 'none', scenario });
   const found = new AbortController();
   let hasBegun = faults.length === 0;
   const onOperation = (entry: Operation): void => {
     hasBegun ||= entry.f.startsWith('start-');
     if (hasBegun && until?.(entry) === true) found.abort();
   };
-  return runLive(live, plan, {
+  return execute(system, plan, {
     directory,
-    proxies,
     signal: AbortSignal.any([found.signal, context.signal]),
     onOperation,
   });
@@ -61,7 +61,7 @@ async function run(context: TestContext, setting: string, script: Script = {}): 
 
 const fails = (f: string, pattern: RegExp) => (entry: Operation) => entry.f === f && pattern.test(String(entry.error));
 const returns = (f: string, value: unknown) => (entry: Operation) => entry.f === f && entry.value === value;
-const resultsOf = ({ history }: LiveRun, f: string): readonly Operation[] =>
+const resultsOf = ({ history }: Run, f: string): readonly Operation[] =>
   history.operations.filter((entry) => entry.f === f && entry.type === 'ok');
 
 const ALWAYS = { perMillion: 1_000_000 };
@@ -84,18 +84,18 @@ const OTHERS: typeof NETWORK = [
 describe.for([false, true])('with proxies: %s', (proxies) => {
   test.for(proxies ? NETWORK : [...NETWORK, ...OTHERS])(
     '%j has its effect',
-    async ([fault, setting, until], context) => {
-      const { ending } = await run(context, setting, { faults: [fault], proxies, ...(until && { until }) });
+    async ([fault, variant, until], context) => {
+      const { ending } = await run(context, variant, { faults: [fault], proxies, ...(until && { until }) });
       expect(ending).toEqual({ type: 'stopped' });
     },
   );
 
   test('every fault ends, and the final operations succeed', async (context) => {
-    const unsupported = unsupportedFaults(SETTINGS[0]!, proxies);
-    const faults = LIVE_KINDS.filter((kind) => !unsupported.has(kind)).map((kind): FaultStep => [kind, ['front']]);
+    const kinds = LIVE_KINDS.filter((kind) => whyNotLive(kind, { nodes: {}, live: { proxies } }) === undefined);
+    const faults = kinds.map((kind): FaultStep => [kind, ['front']]);
     const directory = temporaryFolder();
     const ran = await run(context, 'chain', { faults, proxies, directory });
-    expect(ran.ending).toEqual({ type: 'completed' });
+    expect(ran.ending).toBeUndefined();
     const { operations } = ran.history;
     expect(operations.filter(({ f }) => f.startsWith('stop-'))).toHaveLength(faults.length);
     const final = operations.slice(operations.findIndex(({ f }) => f === 'final'));
@@ -103,9 +103,9 @@ describe.for([false, true])('with proxies: %s', (proxies) => {
     expect(resultsOf(ran, 'minutes-ahead').at(-1)!.value).toBe(0);
     expect(new Set(resultsOf(ran, 'started').map(({ value }) => value)).size, 'a restart').toBeGreaterThan(1);
     expect([resultsOf(ran, 'started')[0]!['node'], resultsOf(ran, 'relay')[0]!['node']]).toEqual(['front', undefined]);
-    expect(ran.logs.findLast(({ text }) => text === 'front starts')!.micros).toBeGreaterThan(0);
+    expect(ran.output!.findLast(({ text }) => text === 'front starts')!.micros).toBeGreaterThan(0);
     expect(readFileSync(join(directory, 'history.jsonl'), 'utf8').trim().split('\n')).toHaveLength(operations.length);
-    expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{3} {2}back starts$/m);
+    expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{6} back starts$/m);
   });
 });
 
@@ -119,7 +119,7 @@ test("a host's writes to the folder of the test go to its own disk", async (cont
 
 test('postgres() and redis() behave as in the simulation, also after a crash', async (context) => {
   const ran = await run(context, 'stores', { faults: [['crash', ['db', 'cache']]] });
-  expect(ran.ending).toEqual({ type: 'completed' });
+  expect(ran.ending).toBeUndefined();
   expect(resultsOf(ran, 'charges').at(-1)!.value).toBe(0);
   const [before, after] = [0, -1].map((i) => resultsOf(ran, 'first-run').at(i)!.value as Record<string, string>);
   expect(after!['first']).toBe(before!['current']);
@@ -129,7 +129,7 @@ test('postgres() and redis() behave as in the simulation, also after a crash', a
 test('a client with close is created again after an error', async (context) => {
   const ran = await run(context, 'closing');
   expect(new Set(resultsOf(ran, 'note').map(({ value }) => value))).toEqual(new Set([1, 2]));
-  expect(ran.logs.map(({ node, text }) => `${node}: ${text}`)).toContain('clients: closed 1 after 3');
+  expect(ran.output!.map(({ node, text }) => `${node}: ${text}`)).toContain('clients: closed 1 after 3');
 });
 
 test('a bug in a final operation is an error of the test, not a service that does not recover', async (context) => {
@@ -140,9 +140,9 @@ test('a bug in a final operation is an error of the test, not a service that doe
 test.for([
   ['notes', 'info'],
   ['single-requests', 'fail'],
-] as const)('the setting %s records a refused connection as %s', async ([setting, type], context) => {
+] as const)('the variant %s records a refused connection as %s', async ([variant, type], context) => {
   const until = fails('note', /ECONNREFUSED/);
-  const { history } = await run(context, setting, { faults: [['crash', ['api']]], until });
+  const { history } = await run(context, variant, { faults: [['crash', ['api']]], until });
   expect(history.operations.find(until)!.type).toBe(type);
 });
 
@@ -167,33 +167,36 @@ describe('the evidence survives', () => {
     const directory = temporaryFolder();
     mkdirSync(join(directory, 'logs'));
     symlinkSync('/dev/full', join(directory, 'logs', 'api1.log'));
-    const { ending, logs } = await run(context, 'notes', { directory, until: () => false });
+    const { ending, output } = await run(context, 'notes', { directory, until: () => false });
     expect(ending).toEqual({ type: 'failed', message: expect.stringContaining('api1.log: the disk is full') });
-    expect(logs.map(({ text }) => text)).toContain('api1 starts');
+    expect(output!.map(({ text }) => text)).toContain('api1 starts');
   });
 });
 
 test.for([
   ['missing-program', /^api exited 3 times in a row, last with code 127.*no-such-program: not found/s],
   ['typo', /does not work even without faults: note threw TypeError: .*hots is not a function at .*probe\.ts/],
-] as const)('the setting %s fails to start', async ([setting, message], context) => {
-  const { ending } = await run(context, setting);
-  expect(ending).toEqual({ type: 'failed-to-start', message: expect.stringMatching(message) });
+] as const)('the variant %s fails to start', async ([variant, message], context) => {
+  const { ending } = await run(context, variant);
+  expect(ending).toEqual({ type: 'failed', message: expect.stringMatching(message) });
 });
 
 test.for([
   [STAGES[1], []],
   [STAGES[2], ['--faults', 'pause', '--proxies']],
 ] as const)('a run that is killed after "%s" leaves nothing behind, with %j', async ([stage, flags]) => {
-  const killed = await killLive([FILE, '--setting', 'chain', ...flags], temporaryFolder(), { stage, millis: 0 });
+  const killed = await killLive([FILE, '--variant', 'chain', ...flags], temporaryFolder(), { stage, millis: 0 });
   expect(killed.processes).toBeGreaterThan(1);
   expect(killed.remains).toEqual([]);
 });
 
 test('the Python example charges twice when a reply of the bank is lost', async (context) => {
   context.skip(NO_NAMESPACES !== undefined || !hasProgram('python3'), NO_NAMESPACES ?? 'python3 is not installed');
-  const [example] = await loadLiveTests(fileURLToPath(new URL('../../examples/python/charges.ts', import.meta.url)));
-  const plan = planLive(example!, { seed: 1, faults: [], durationMillis: FOREVER_MILLIS });
+  const file = fileURLToPath(new URL('../../examples/python/charges.ts', import.meta.url));
+  const system = liveSystem(
+    await loadTest({ file, exportName: 'default', overrides: { timeLimitMillis: FOREVER_MILLIS } }),
+  );
+  const plan = drawPlan(system, { seed: 1, preset: 'none' });
   const timing = { id: 1, atMicros: 0, durationMicros: 1000 * FOREVER_MILLIS };
   const faults = [{ kind: 'lost-reply', ...timing, targets: ['bank'], perMillion: 300_000, micros: 0 }] as const;
   const directory = temporaryFolder();
@@ -206,6 +209,6 @@ test('the Python example charges twice when a reply of the bank is lost', async 
     if (new Set(chargedKeys()).size < chargedKeys().length) found.abort();
   };
   const signal = AbortSignal.any([found.signal, context.signal]);
-  const { ending } = await runLive(example!, { ...plan, faults }, { directory, signal, onOperation });
+  const { ending } = await execute(system, { ...plan, faults }, { directory, signal, onOperation });
   expect(ending).toEqual({ type: 'stopped' });
 });

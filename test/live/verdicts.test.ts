@@ -3,26 +3,29 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, test } from 'vitest';
-import type { LiveResult } from '../../src/live-search/live-result.ts';
-import { openTest } from '../../src/live-search/open-test.ts';
 import { missingFor } from '../../src/live/doctor.ts';
-import { readLiveCase } from '../../src/search/case-file.ts';
-import { testLive } from '../../src/vitest/test-live.ts';
+import type { RunDocument } from '../../src/reporters/json.ts';
+import { readCaseFile } from '../../src/search/case-file.ts';
+import { loadTests } from '../../src/system/load-test.ts';
+import type * as integration from '../../src/vitest/index.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
+
+// It starts the command of its own installation, which must be the built one.
+const { testFile } = (await import(new URL('../../dist/vitest/index.js', import.meta.url).href)) as typeof integration;
 
 const fixture = (name: string): string => fileURLToPath(new URL(`../fixtures/live/${name}`, import.meta.url));
 const REGISTER = fixture('register.ts');
 
-/** The working directory of all commands. Each setting has its own folder of reports. */
+/** The working directory of all commands. Each variant has its own folder of reports. */
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-verdicts-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-function live(setting: string, ...flags: readonly string[]): Promise<Finished> {
-  return runBuiltCli(['live', REGISTER, '--setting', setting, ...flags], { cwd });
+function live(variant: string, ...flags: readonly string[]): Promise<Finished> {
+  return runBuiltCli(['live', REGISTER, '--variant', variant, ...flags], { cwd });
 }
 
 function read(folder: string, file: RegExp): string {
-  const directory = join(cwd, 'reports', 'live', folder);
+  const directory = join(cwd, 'reports', 'runs', folder);
   const name = readdirSync(directory).find((known) => file.test(known));
   return readFileSync(join(directory, name ?? `${file.source} is missing`), 'utf8');
 }
@@ -37,24 +40,23 @@ describe.concurrent('live runs', () => {
     expect(read('register-no-recovery/seed-1', /\.html$/)).toMatch(/Server output.*cannot read the state file/s);
     expect(readFileSync(join(cwd, 'results.xml'), 'utf8')).toContain('message="recovery violated, no-recovery"');
 
-    const caseFile = 'reports/live/register-no-recovery/seed-1/case.json';
+    const caseFile = 'reports/runs/register-no-recovery/seed-1/case.json';
     expect(out).toContain(`reproduce: npx capcheck replay ${caseFile} --module `);
     const [replayed, shrunk] = await Promise.all([
       runBuiltCli(['replay', caseFile, '--module', REGISTER, '--attempts', '2'], { cwd }),
       runBuiltCli(['shrink', caseFile, '--module', REGISTER, '--attempts', '1'], { cwd }),
     ]);
     expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('2 of 2 attempts violated') });
-    expect(shrunk).toMatchObject({ code: 1, out: expect.stringMatching(/^from 2 faults .* to 1 fault /) });
-    expect(readLiveCase(join(cwd, caseFile.replace('.json', '.shrunk.json')))?.plan.faults).toMatchObject([
+    expect(shrunk).toMatchObject({ code: 1, out: expect.stringMatching(/^from 2 faults, .*\nto 1 fault, /) });
+    expect(readCaseFile(join(cwd, caseFile.replace('.json', '.shrunk.json'))).plan.faults).toMatchObject([
       { kind: 'crash' },
     ]);
   });
 
   test('a test whose writes all fail does not pass, and the error is shown', async ({ expect }) => {
-    const { code, out } = await live('wrong-path');
+    const { code, err } = await live('wrong-path');
     expect(code).toBe(254);
-    expect(out).toContain('write never succeeded');
-    expect(out).toMatch(/client error, [\d,]+ ×: POST \/\d+ returned 404/);
+    expect(err).toMatch(/write never succeeded.*POST \/\d+ returned 404/);
     expect(read('register-wrong-path/seed-1', /\.html$/)).toContain('returned 404');
   });
 
@@ -66,9 +68,10 @@ describe.concurrent('live runs', () => {
   });
 
   test('a long run stops at its first violation, and the page names no node that is not known', async ({ expect }) => {
-    const { code, out, err } = await live('strings', '--time', '1h', '--json');
+    const { code, out, err } = await live('strings', '--time-limit', '1h', '--json');
     expect(code, err).toBe(1);
-    expect(JSON.parse(out)).toMatchObject({ verdict: 'violated', runs: [{ ending: { type: 'stopped' } }] });
+    expect(JSON.parse(out)).toMatchObject({ verdict: 'violated' });
+    expect(err).toContain('is violated; stopping');
     expect(read('register-strings/seed-1', /\.html$/)).not.toContain('served by');
   });
 
@@ -80,19 +83,20 @@ describe.concurrent('live runs', () => {
       '--clients',
       '2',
       '--pace',
-      '5',
+      '5ms',
       '--json',
     );
     expect(err).toMatch(/\d s {2}Processes on n3 pause/);
-    const { runs } = JSON.parse(out) as LiveResult;
-    expect(runs).toMatchObject([{ ending: { type: 'completed' }, faults: [{ kind: 'pause', count: 1 }] }]);
+    const { results, lastRun } = JSON.parse(out) as RunDocument;
+    expect(results).toMatchObject([{ faultEffects: [{ kind: 'pause', count: 1 }] }]);
+    expect(err).toContain('final operations');
     expect(err).toContain('2 clients run');
-    expect(readLiveCase(join(cwd, runs[0]!.caseFile!))?.plan.live.paceMicros).toBe(5_000);
+    expect(readCaseFile(join(cwd, lastRun!.directory, 'case.json')).plan.options).toMatchObject({ pace: '5ms' });
   });
 
   test('Ctrl-C keeps the history, the logs and a page', async ({ expect }) => {
     const onError = (err: string, interrupt: () => void): void => void (err.includes('Process killed') && interrupt());
-    const { code, out } = await runBuiltCli(['live', REGISTER, '--time', '1h'], { cwd, onError });
+    const { code, out } = await runBuiltCli(['live', REGISTER, '--time-limit', '1h'], { cwd, onError });
     expect(code).toBe(130);
     expect(out).toContain('the run was stopped');
     expect(read('register/seed-1', /history\.jsonl/)).toContain('"start-crash"');
@@ -101,13 +105,18 @@ describe.concurrent('live runs', () => {
   });
 
   test('an `error` event of pg is logged, and the run continues', async ({ expect, skip }) => {
-    const missing = missingFor(await openTest(fixture('numbers.ts'), undefined));
+    const missing = missingFor((await loadTests(fixture('numbers.ts'))).get('default')!);
     skip(missing.length > 0, `needs ${missing.join(', ')}`);
     const { code, out } = await runBuiltCli(['live', fixture('numbers.ts')], { cwd });
     expect(code, out).toBe(0);
-    expect(out).toContain('survived: 1 crash');
+    expect(out).toContain('injected 1 crash');
     expect(read('numbers/seed-1/logs', /^clients\.log/)).toContain('uncaught');
   });
 
-  testLive(REGISTER, { directory: join(cwd, 'vitest') });
+  test('a command() cannot be simulated', async ({ expect }) => {
+    const refusal = { code: 254, err: expect.stringContaining('Run this test with "capcheck live"') };
+    expect(await runBuiltCli(['run', REGISTER], { cwd })).toMatchObject(refusal);
+  });
+
+  testFile(REGISTER, { live: true, out: join(cwd, 'vitest') });
 });

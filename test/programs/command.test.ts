@@ -2,6 +2,7 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { readCaseFile } from '../../src/search/case-file.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -38,12 +39,12 @@ describe('under the supervisor', () => {
     expect(out).toContain('messages: 2.00 per operation');
     expect(out).toContain('Engine: supervisor.');
     expect(err).toMatch(/\d n0 \| the last words\n/);
-    const read = (label: string, file = ''): string =>
-      readFileSync(join(folder, new RegExp(`^${label}: (.*)$`, 'm').exec(err)![1]!, file), 'utf8');
-    expect(JSON.parse(read('case'))).toMatchObject({ verdict: 'holds', plan: { program: { timeLimit: 2 } } });
-    expect(read('case')).not.toContain('echo.sh');
-    expect(read('page')).toContain('the last words');
-    expect(read('logs', 'n0.log')).toMatch(/^ *\d+\.\d{6} the last words\n$/);
+    const saved = /^its history and logs: (.*)$/m.exec(out)![1]!;
+    const read = (file: string): string => readFileSync(join(folder, saved, file), 'utf8');
+    expect(JSON.parse(read('case.json'))).toMatchObject({ verdict: 'holds', plan: { options: { timeLimit: '2' } } });
+    expect(read('case.json')).not.toContain('echo.sh');
+    expect(read('case.html')).toContain('the last words');
+    expect(read('logs/n0.log')).toMatch(/^ *\d+\.\d+ +the last words\n$/);
     await expectCleanUp(folder);
   });
 
@@ -69,11 +70,27 @@ describe('under the supervisor', () => {
     });
   });
 
+  test.for([
+    ['', ['n1', 'n2', 'n3', 'n4', 'n5'], 10],
+    ['--node-count 2 --concurrency 4n', ['n0', 'n1'], 8],
+    ['-n a --node b --concurrency 3', ['a', 'b'], 3],
+  ] as const)(
+    "the flags '%s' have Maelstrom's meaning, and a case records them",
+    async ([flags, ids, clients], context) => {
+      requireSupervisor(context);
+      const { folder, capcheck } = workspace();
+      await capcheck(`maelstrom -w echo --time-limit 1 --latency 0.5 ${flags} --bin ./echo.sh`);
+      const caseFile = 'reports/runs/maelstrom-echo/seed-1/case.json';
+      const { topology } = readCaseFile(join(folder, caseFile)).plan;
+      expect([topology.servers.map(({ name }) => name), topology.clients.length]).toEqual([ids, clients]);
+      expect((await capcheck(`replay ${caseFile} --bin ./echo.sh`)).out).toContain('identical to the previous run');
+    },
+  );
+
   test('a campaign is not resumed with a changed program', async (context) => {
     requireSupervisor(context);
     const { folder, capcheck } = workspace();
-    const campaign =
-      "campaign --bin ./echo.sh --maelstrom '-w echo --node-count 1 --time-limit 2' --seeds 1..3 --resume";
+    const campaign = 'campaign --bin ./echo.sh -w echo --node-count 1 --time-limit 2 --seeds 1..3 --resume';
     expect((await capcheck(campaign)).out).toContain('maelstrom-echo: 3 runs');
     writeFileSync(join(folder, 'echo.sh'), '\n', { flag: 'a' });
     expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('another program') });
@@ -84,12 +101,13 @@ describe('under the supervisor', () => {
     const { folder, capcheck } = workspace();
     writeFileSync(
       join(folder, 'ids.ts'),
-      `import { defineTest, program, uniqueIds } from 'capcheck/program';
+      `import { defineTest, program, uniqueIds } from 'capcheck';
       export default defineTest({
         nodes: { a: program('./echo.sh'), b: program('sh', { args: ['echo.sh'], count: 2 }) },
         workload: uniqueIds(),
         messages: { generate: { request: () => ({ type: 'echo', echo: 'same' }), result: (reply) => reply['echo'] } },
-        timeLimit: 2,
+        timeLimitMillis: 2_000,
+        faults: [],
       });`,
     );
     const { code, out, err } = await capcheck('run ./ids.ts --seed 1');
@@ -99,14 +117,14 @@ describe('under the supervisor', () => {
     const engine: unknown = expect.stringMatching(/^supervisor [0-9a-f]{16}$/);
     expect(recorded).toMatchObject({
       engines: { a: engine, b: engine },
-      plan: { program: { nodes: ['a', 'b1', 'b2'] } },
+      plan: { topology: { servers: ['a', 'b1', 'b2'].map((name) => ({ name })) } },
     });
     expect((await capcheck(suggested('reproduce', out))).out).toContain('identical to the previous run');
   });
 });
 
 test.skipIf(process.platform === 'win32')(
-  'a failure in real time is saved as it happened, and not shrunk',
+  'a failure in real time is saved as it happened, and shrink reports that it does not recur',
   async () => {
     const { folder, capcheck } = workspace();
     // Fails only in the second process, after the trial. A repetition would pass.
@@ -115,9 +133,10 @@ test.skipIf(process.platform === 'win32')(
     expect(code, err).toBe(1);
     expect(out).toContain('Runs cannot be replayed exactly');
     expect(existsSync(join(folder, '2'))).toBe(true);
-    expect(readFileSync(join(folder, `${CASE}.json`), 'utf8')).toContain('n0 exited with code 7');
-    const shrunk = await capcheck(`shrink ${CASE}.json --bin ./echo.sh`);
-    expect(shrunk).toMatchObject({ code: 254, err: expect.stringContaining('needs an exact engine') });
+    const caseFile = 'reports/runs/maelstrom-echo/seed-1/case.json';
+    expect(readFileSync(join(folder, caseFile), 'utf8')).toContain('n0 exited with code 7');
+    const shrunk = await capcheck(`shrink ${caseFile} --attempts 1 --bin ./echo.sh -- '${once}' 1`);
+    expect(shrunk).toMatchObject({ code: 2, err: expect.stringContaining('did not violate protocol again') });
   },
 );
 

@@ -2,19 +2,17 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
-import { parseTestFlags } from '../../src/cli/maelstrom-options.ts';
-import type { BinTest } from '../../src/program/bin-test.ts';
-import { systemsFor } from '../../src/program/systems-for.ts';
+import { createLoader } from '../../src/cli/load-systems.ts';
 import { drawPlan } from '../../src/search/draw-plan.ts';
-import type { Plan } from '../../src/search/plan.ts';
-import { runPlan } from '../../src/search/run-plan.ts';
+import { simulatePlan } from '../../src/search/run-plan.ts';
 import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
 import { signaturesOf } from '../../src/search/shrink/signature.ts';
+import type { Plan } from '../../src/system/plan.ts';
 import type { System } from '../../src/system/system.ts';
 import { exampleNode, requireSupervisor, requireTools } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const ONE_BUSY_NODE = '--node-count 1 --concurrency 8 --rate 500 --time-limit 0.4';
+const ONE_BUSY_NODE = '--node-count 1 --clients 8 --rate 500 --time-limit 0.4';
 const ALL_FAULTS = 'network,kill,pause,clock,power-loss,mid-write-power-loss,slow-disk,stalled-disk';
 
 /** The node with its arguments, and the flags of its test. */
@@ -25,7 +23,7 @@ const CORRECT = [
   ['rust/pn_counter.rs', '-w pn-counter --node-count 3 --time-limit 5 --recovery 2 --nemesis network'],
   ['rust/lin_kv.rs', `-w lin-kv ${ONE_BUSY_NODE}`],
   ['python/g_set.py', '-w g-set --node-count 2 --time-limit 5 --recovery 2 --nemesis partition,pause'],
-  ['js/list-append.mjs', '-w txn-list-append --node-count 1 --concurrency 4 --time-limit 1 --rate 50 --latency 5'],
+  ['js/list-append.mjs', '-w txn-list-append --node-count 1 --clients 4 --time-limit 1 --rate 50 --latency 5'],
 ] as const;
 
 /** The node, the guarantee that it violates, and the flags of its test. */
@@ -42,7 +40,7 @@ const BUGGY = [
   [
     'python/rw_register_no_isolation.py',
     'strict-serializable',
-    '-w txn-rw-register --node-count 1 --concurrency 4 --time-limit 0.4 --rate 100 --latency 10 --key-count 2',
+    '-w txn-rw-register --node-count 1 --clients 4 --time-limit 0.4 --rate 100 --latency 10 --key-count 2',
   ],
   ['js/list-append-cached.mjs', 'strict-serializable', '-w txn-list-append --node-count 2 --time-limit 4'],
 ] as const;
@@ -50,21 +48,26 @@ const BUGGY = [
 /** The runs of a seed depend on the versions of compilers and interpreters, so no seed is known to fail. */
 const MAX_SEEDS = 200;
 
-function systemOf(context: TestContext, node: string, flags: string): System {
+/** Loads a node as `capcheck maelstrom` does. */
+async function load(context: TestContext, node: string, flags: string): Promise<System> {
   const [name, ...args] = node.split(' ');
   if (/(^|\/)go(\/|$)/.test(node)) requireTools(context, 'go');
   else requireSupervisor(context);
   requireTools(context, ...(node.endsWith('.rs') ? ['rustc'] : node.endsWith('.py') ? ['python3'] : []));
-  const program = { path: exampleNode(name!), args };
-  const binTest: BinTest = { name: 'example', program, directory: '/', options: parseTestFlags(flags).options };
-  return systemsFor(new URLSearchParams({ test: JSON.stringify(binTest) }))[0]!;
+  const pairs = [...flags.replace('-w', '--workload').matchAll(/--(\S+) (\S+)/g)];
+  const { nemesis = 'none', ...typed } = Object.fromEntries(
+    pairs.map(([, flag, value]) => [flag!.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()), value!]),
+  );
+  const code = { bundled: new URL(import.meta.url), names: [], programArgs: args };
+  const [system] = (await createLoader({ ...typed, bin: exampleNode(name!) }, code)()).systems;
+  return { ...system!, defaults: { ...system!.defaults!, preset: nemesis.replaceAll(',', '+') } };
 }
 
 const planOf = (system: System, seed: number): Plan => drawPlan(system, { ...system.defaults, seed });
 
-test.for(CORRECT)('%s passes, and ten runs of a seed have one digest', ([node, flags], context) => {
-  const system = systemOf(context, node, flags);
-  const run = (seed: number) => runPlan(system, planOf(system, seed)).result;
+test.for(CORRECT)('%s passes, and ten runs of a seed have one digest', async ([node, flags], context) => {
+  const system = await load(context, node, flags);
+  const run = (seed: number) => simulatePlan(system, planOf(system, seed)).result;
   // Under many faults, an operation may never succeed.
   let seed = 1;
   while (seed < MAX_SEEDS && run(seed).claimResult.verdict === 'vacuous') seed++;
@@ -74,11 +77,11 @@ test.for(CORRECT)('%s passes, and ten runs of a seed have one digest', ([node, f
 });
 
 test.for(BUGGY)('%s violates %s, in 12 operations and 2 faults', async ([node, guarantee, flags], context) => {
-  const system = systemOf(context, node, flags);
+  const system = await load(context, node, flags);
   const isSmall = ({ operations, faults }: Plan): boolean => operations.length <= 12 && faults.length <= 2;
   for (let seed = 1; seed <= MAX_SEEDS; seed++) {
     const plan = planOf(system, seed);
-    const [signature] = signaturesOf(runPlan(system, plan).result.claimResult);
+    const [signature] = signaturesOf(simulatePlan(system, plan).result.claimResult);
     if (signature === undefined) continue;
     expect([signature.guarantee, isSmall(plan)]).toEqual([guarantee, false]);
     const search = new AbortController();
@@ -93,26 +96,28 @@ test.for(BUGGY)('%s violates %s, in 12 operations and 2 faults', async ([node, g
   expect.unreachable(`no failure in ${MAX_SEEDS} seeds`);
 });
 
-test('the first node of the Python tutorial fails under partitions, and the second passes', (context) => {
+test('the first node of the Python tutorial fails under partitions, and the second passes', async (context) => {
   const page = readFileSync('docs/tutorials/maelstrom-python.md', 'utf8');
-  const verdicts = [...page.matchAll(/^```python\n(.*?)^```$/gms)].map(([, code]) => {
+  const verdicts: string[] = [];
+  for (const [, code] of page.matchAll(/^```python\n(.*?)^```$/gms)) {
     const path = join(temporaryFolder(), 'node.py');
     writeFileSync(path, code!);
-    const system = systemOf(context, path, '-w g-counter --node-count 3 --time-limit 20 --nemesis partition');
-    return runPlan(system, planOf(system, 1)).result.claimResult.verdict;
-  });
+    const system = await load(context, path, '-w g-counter --node-count 3 --time-limit 20 --nemesis partition');
+    verdicts.push(simulatePlan(system, planOf(system, 1)).result.claimResult.verdict);
+  }
   expect(verdicts).toEqual(['violated', 'holds']);
 });
 
-test('the node of the Go tutorial fails under partitions, and passes with its second file', (context) => {
+test('the node of the Go tutorial fails under partitions, and passes with its second file', async (context) => {
   const page = readFileSync('docs/tutorials/maelstrom-go.md', 'utf8');
   const folder = join(temporaryFolder(), 'go');
   mkdirSync(folder);
   writeFileSync(join(folder, 'go.mod'), 'module gossip\ngo 1.21');
-  const verdicts = [...page.matchAll(/^<!-- file: (\S+) -->\n\n```go\n(.*?)^```$/gms)].map(([, name, code]) => {
+  const verdicts: string[] = [];
+  for (const [, name, code] of page.matchAll(/^<!-- file: (\S+) -->\n\n```go\n(.*?)^```$/gms)) {
     writeFileSync(join(folder, name!), code!);
-    const system = systemOf(context, folder, '-w broadcast --node-count 3 --time-limit 10 --nemesis partition');
-    return runPlan(system, planOf(system, 1)).result.claimResult.verdict;
-  });
+    const system = await load(context, folder, '-w broadcast --node-count 3 --time-limit 10 --nemesis partition');
+    verdicts.push(simulatePlan(system, planOf(system, 1)).result.claimResult.verdict);
+  }
   expect(verdicts).toEqual(['violated', 'holds']);
 });

@@ -60,8 +60,8 @@ describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
       engine.start({ seed: 1, folder: () => ${JSON.stringify(folder)} }).step({ monotonicMicros: 0, wallMicros: 0 }, '');
       setInterval(() => {}, 1000);`;
     const file = join(temporaryFolder(), 'capcheck.mjs');
-    // The bundle stands in for a file at the top of `dist`.
-    const define = { 'import.meta.url': JSON.stringify(pathToFileURL(resolve('dist/index.js'))) };
+    // The bundle stands in for a chunk, which is one folder below `dist`.
+    const define = { 'import.meta.url': JSON.stringify(pathToFileURL(resolve('dist/chunks/bundle.js'))) };
     const { outputFiles } = buildSync({
       stdin: { contents: script, resolveDir: '.' },
       bundle: true,

@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as packageFiles from '../../src/package-files.ts';
+import * as packageFiles from '../../src/support/package-files.ts';
 import { type Engine, type ProgramDisk, ProgramFailure, type Step } from '../../src/program/engines/engine.ts';
 import { buildGoPackage } from '../../src/program/engines/wasi/build-go-package.ts';
 import { patchGoModule } from '../../src/program/engines/wasi/patch-go-module.ts';

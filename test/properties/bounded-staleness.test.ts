@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { entry } from '../../src/checkers/accesses.ts';
-import { checkStaleness, measureStaleness } from '../../src/checkers/staleness/check-staleness.ts';
+import { checkStaleness, staleReads } from '../../src/checkers/staleness/check-staleness.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { recordAccesses, type TimedAccess, timedAccesses } from '../helpers/timed-accesses.ts';
 
@@ -48,7 +48,7 @@ test('the measure of stale reads agrees with a comparison of all triples of oper
         return dueWrites(drawn, read, 0).some(({ from }) => !source || (source.type === 'ok' && source.until < from));
       });
       total += stale.length;
-      expect(measureStaleness(recordAccesses(all), { operations })).toMatchObject({
+      expect(staleReads({ operations }).measure(recordAccesses(all))).toMatchObject({
         observed: stale.length,
         of: checked.length,
       });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkExternalConsistency } from '../../src/checkers/external-consistency/check-external-consistency.ts';
+import { checkExternalConsistency } from '../../src/checkers/timestamps/check-timestamps.ts';
 import { timeline, type Step } from '../helpers/timeline.ts';
 import { scaled } from '../helpers/scale.ts';
 

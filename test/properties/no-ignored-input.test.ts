@@ -4,8 +4,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { OperationMonitor } from '../../src/checkers/online/monitor.ts';
-import type { Check, CheckOptions } from '../../src/cli/check-types.ts';
-import { chooseCheck } from '../../src/cli/choose-check.ts';
+import { checkGuarantees } from '../../src/claims/check-claim.ts';
+import type { CheckOptions } from '../../src/cli/check/check-options.ts';
+import type { Check } from '../../src/cli/check/check-types.ts';
+import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import { HistoryError } from '../../src/history/history-error.ts';
 import type { History } from '../../src/history/history.ts';
 import { type OperationRecord, readHistory } from '../../src/history/read.ts';
@@ -53,7 +55,10 @@ const ANNOTATIONS: Readonly<Record<string, (place: Place) => boolean>> = {
 
 const checks: readonly (readonly [check: string, sample: Sample, options: CheckOptions])[] = [
   ...specNames.map((spec) => [`--spec ${spec}`, SPEC_SAMPLES[spec], { spec }] as const),
-  ...CATALOGUE.map(({ name }) => [`--workload ${name}`, WORKLOAD_SAMPLES[name]!, { workload: name }] as const),
+  // A health check has no values.
+  ...CATALOGUE.filter(({ name }) => name !== 'health-check').map(
+    ({ name }) => [`--workload ${name}`, WORKLOAD_SAMPLES[name]!, { workload: name }] as const,
+  ),
 ];
 
 function valueAt(value: unknown, path: Path): unknown {
@@ -106,13 +111,14 @@ async function resultOf(check: Check, records: readonly OperationRecord[]): Prom
     if (!(error instanceof HistoryError)) throw error;
     return REFUSED;
   }
-  const result = refusedOr(() => check.evaluate(history).map(({ verdict }) => ({ ...verdict, certificate: null })));
-  if (check.online !== undefined) {
+  const result = refusedOr(() =>
+    checkGuarantees(history, check.claim).map(({ verdict }) => ({ ...verdict, certificate: null })),
+  );
+  if (check.claim.guarantees.every(({ online }) => online !== undefined)) {
     const online = refusedOr(() =>
-      check.online!.guarantees.map((guarantee) => {
+      check.claim.guarantees.map((guarantee) => {
         const monitor = new OperationMonitor(guarantee.online!.start());
-        for (const operation of history.operations)
-          if (check.online!.admits?.(operation) !== false) monitor.add(operation);
+        for (const operation of history.operations) monitor.add(operation);
         return monitor.end();
       }),
     );

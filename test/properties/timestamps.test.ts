@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkTimestamps } from '../../src/checkers/timestamps/check-timestamps.ts';
+import { checkExternalConsistency, checkTimestamps } from '../../src/checkers/timestamps/check-timestamps.ts';
 import { TimestampMonitor } from '../../src/checkers/timestamps/timestamp-monitor.ts';
-import { checkExternalConsistency } from '../../src/checkers/external-consistency/check-external-consistency.ts';
 import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';

@@ -3,7 +3,7 @@ import { checkGuarantees } from '../../src/claims/check-claim.ts';
 import type { Anomaly } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { catalogueEntry } from '../../src/workloads/catalogue/catalogue.ts';
+import { workloadNamed } from '../../src/workloads/catalogue/catalogue.ts';
 import { Random } from '../helpers/linearizability/random.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
@@ -62,7 +62,7 @@ function historyOf({ update, read, query }: Store, seed: number, isLossy: boolea
 }
 
 function anomaliesOf(workload: string, history: History): readonly Anomaly[] {
-  return checkGuarantees(history, catalogueEntry(workload).create({})).flatMap(({ verdict }) =>
+  return checkGuarantees(history, workloadNamed(workload)).flatMap(({ verdict }) =>
     verdict.verdict === 'violated' ? verdict.anomalies : [],
   );
 }

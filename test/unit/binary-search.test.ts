@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { partitionPoint } from '../../src/binary-search.ts';
+import { partitionPoint } from '../../src/support/binary-search.ts';
 
 const SORTED = [1, 3, 3, 7];
 

@@ -2,8 +2,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readTopology } from '../../src/checkers/cluster/topology.ts';
 import { History } from '../../src/history/history.ts';
-import type { CheckedRun } from '../../src/search/run-plan.ts';
-import { drawPlan, runPlan, SYSTEMS } from '../helpers/bundled.ts';
+import type { CheckedRun } from '../../src/search/check-run.ts';
+import { drawPlan, simulatePlan, SYSTEMS } from '../helpers/bundled.ts';
 import { findUnreadFields } from '../helpers/models/unread-fields.ts';
 
 const SEEDS = 60;
@@ -29,7 +29,7 @@ function fieldsOf(operations: readonly string[], field: string, reason: string):
 }
 
 describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
-  const run = (seed: number): CheckedRun => runPlan(drawPlan({ system, seed, preset: 'everything' }));
+  const run = (seed: number): CheckedRun => simulatePlan(drawPlan({ system, seed, preset: 'everything' }));
   let runs: readonly CheckedRun[];
 
   beforeAll(() => {

@@ -3,7 +3,7 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packageFile } from '../../../src/package-files.ts';
+import { packageFile } from '../../../src/support/package-files.ts';
 import { formatHistoryLine, type ModelHistory } from './history-line.ts';
 
 /** Porcupine's result for one history. */

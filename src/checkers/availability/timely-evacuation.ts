@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { classOf } from '../../history/declarations.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
 import type { History } from '../../history/history.ts';

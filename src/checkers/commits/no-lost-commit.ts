@@ -2,7 +2,7 @@ import { cite, sentence } from '../../text/sentence.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { microsOf, pairOf, resultOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';

@@ -1,6 +1,6 @@
 // Selects the reads that must agree.
-import { partitionPoint } from '../../binary-search.ts';
-import { groupBy } from '../../group-by.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';

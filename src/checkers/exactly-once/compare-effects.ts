@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Sentence } from '../../text/sentence.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { identityOf, isPlainObject, sameValue } from '../../history/canonical.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';

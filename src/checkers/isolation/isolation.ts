@@ -1,5 +1,6 @@
 import type { Guarantee } from '../guarantee.ts';
-import { checkIsolation, type IsolationOptions } from './check-isolation.ts';
+import { checkIsolation, checkTransactions, type IsolationOptions } from './check-isolation.ts';
+import { TransactionsBuilder } from './read-transactions.ts';
 import { SERIALIZABILITY_ANOMALIES } from './strict-serializability.ts';
 
 /** The anomalies of all levels and kinds of transactions. */
@@ -22,6 +23,14 @@ export function isolation(options: IsolationOptions): Guarantee {
     evidence: 'black-box',
     isPrefixClosed: true,
     anomalies: ISOLATION_ANOMALIES,
+    reading: { isClientIrrelevant: options.level === 'strict-serializable' },
     check: (history) => checkIsolation(history, options),
+    async checkFile(file) {
+      // The keys of a range are known only at the end of the history.
+      if (options.workload === 'key-value') return checkIsolation(await file.history(), options);
+      const builder = new TransactionsBuilder(options.workload, options.initial);
+      const { hasRealTime } = await file.operations((operation) => builder.push(operation));
+      return checkTransactions(builder.finish(hasRealTime), options);
+    },
   };
 }

@@ -27,7 +27,10 @@ export interface RegisterNames {
   readonly ignore?: readonly string[];
 }
 
-/** Linearizability of read/write registers, each key separately. */
+/**
+ * Linearizability of read/write registers, each key separately. Unlike {@link linearizable}, it takes the system's own
+ * names, and is vacuous unless a read overlapped a write.
+ */
 export function linearizableRegisters({ read = 'read', write = 'write', ignore = [] }: RegisterNames = {}): Guarantee {
   const isOfRegister = (operation: Operation): boolean => {
     if (typeof operation.process === 'string') return false;
@@ -53,6 +56,3 @@ export function linearizableRegisters({ read = 'read', write = 'write', ignore =
       }),
   };
 }
-
-/** {@link linearizableRegisters} for a system whose only operations are `read` and `write`. */
-export const LINEARIZABLE_REGISTERS: Guarantee = linearizableRegisters();

@@ -1,7 +1,20 @@
+import { HistoryError } from '../../history/history-error.ts';
+import { type History, NO_REAL_TIME } from '../../history/history.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Guarantee } from '../guarantee.ts';
-import { checkLinearizability, type LinearizabilityOptions } from './check-linearizability.ts';
+import {
+  checkLinearizability,
+  checkLinearizabilityOfColumns,
+  type LinearizabilityOptions,
+} from './check-linearizability.ts';
 import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
 import { onlineLinearizability } from './online/online-linearizability.ts';
+import { rejectionsOf } from './rejections.ts';
+import { specOf } from './specs/catalog.ts';
+
+/** The options of {@link linearizable} that workloads pass on. */
+export const LINEARIZABLE_OPTIONS = ['initial', 'rejections', 'fs', 'stepBudget', 'memoryBytes'] as const;
+export type LinearizableOptions = Pick<LinearizabilityOptions, (typeof LINEARIZABLE_OPTIONS)[number]>;
 
 const ANOMALIES: Guarantee['anomalies'] = {
   ...REGISTER_ANOMALIES,
@@ -21,17 +34,43 @@ const ANOMALIES: Guarantee['anomalies'] = {
   'duplicate-version': 'Two writes got the same version.',
 };
 
-/** {@link checkLinearizability} as a guarantee, named `linearizable-SPEC`. */
+/**
+ * The guarantee that operations are linearizable with respect to a sequential spec, as in
+ * `linearizable({ spec: 'cas-register' })`. Its name is `linearizable-` and the name of the spec. It has an online form.
+ * Its check is {@link checkLinearizability}, which throws a HistoryError for an operation that the spec does not know.
+ *
+ * @param options.spec the name of a built-in spec, or a {@link Spec}
+ * @param options.independent operations have the value `[key, value]`, and each key is a separate object
+ */
 export function linearizable(options: LinearizabilityOptions & { readonly independent?: boolean }): Guarantee {
-  const { spec } = options;
+  const { spec: given, independent = false, fs = [], rejections } = options;
+  const spec = typeof given === 'string' ? specOf(given) : given;
+  const unknown = fs.find((f) => !spec.operations.includes(f));
+  if (unknown !== undefined) throw new UnknownNameError(`${spec.name} operation`, unknown, spec.operations);
+  // Reports an unknown condition before a history is read.
+  rejectionsOf(spec, spec.initial, options);
   return {
-    name: `linearizable-${typeof spec === 'string' ? spec : spec.name}`,
+    name: `linearizable-${spec.name}`,
     promise: 'Each operation behaves as if it took effect at one instant between its call and its return.',
     evidence: 'black-box',
     // Every read must be as current as a final one.
     fields: ['final?'],
     anomalies: ANOMALIES,
-    check: (history) => checkLinearizability(history, options),
+    linearizability: { ...options, spec },
+    reading: { isClientIrrelevant: spec.byProcess !== true, definiteErrors: Object.keys(rejections || {}) },
+    check: (history) => checkLinearizability(requireRealTime(history), options),
+    async checkFile(file) {
+      const columns = await file.columns(independent);
+      return typeof given === 'string'
+        ? file.checkInParts(columns, { ...options, spec: given })
+        : checkLinearizabilityOfColumns(columns, options);
+    },
     online: onlineLinearizability(options),
   };
+}
+
+/** @throws HistoryError if the history does not record which operations overlapped */
+export function requireRealTime(history: History): History {
+  if (!history.hasRealTime) throw new HistoryError(NO_REAL_TIME);
+  return history;
 }

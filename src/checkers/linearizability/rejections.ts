@@ -5,7 +5,7 @@ import { errorName } from '../../history/error-names.ts';
 import { OK } from '../../history/operation.ts';
 import { clipped } from '../../text/plain-text.ts';
 import { type Sentence, sentence } from '../../text/sentence.ts';
-import { UnknownNameError } from '../../unknown-name-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Rejections } from './certificate.ts';
 import { inapplicable } from './fast/fast-checker.ts';
 import type { Call, Spec } from './spec.ts';

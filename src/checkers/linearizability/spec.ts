@@ -128,6 +128,8 @@ export interface InitialStates<State = unknown> {
   readonly expected: string;
   /** Converts a value from the user to a state; `undefined` if it is not valid. */
   from(given: unknown): State | undefined;
+  /** The words with which an explanation introduces the initial state. Default: `initially`. */
+  readonly when?: string;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../text/sentence.ts';
 import { finalInvocations } from '../cluster/final-phase.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { declarationsIn, type OperationClass } from '../../history/declarations.ts';
 import { errorName } from '../../history/error-names.ts';
 import { faultEventOf } from '../../history/fault-event.ts';

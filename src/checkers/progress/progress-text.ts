@@ -1,6 +1,6 @@
 import { countOf, countText, durationText, instantText, listText, words } from '../../text/plain-text.ts';
 import type { FaultProgress, OperationProgress, OutcomeCounts, Progress, Recovery } from './measure-progress.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
 
 const MAX_NAMED = 3;
 

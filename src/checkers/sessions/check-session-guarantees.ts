@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../binary-search.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';

@@ -8,7 +8,7 @@ import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { listOf, resultOf, withOtherType } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf, type Violated } from '../verdict.ts';
-import { NANOS_PER_MILLI } from '../../units.ts';
+import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 
 const MAX_LISTED = 5;

@@ -1,6 +1,6 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
-import { NANOS_PER_MILLI } from '../../units.ts';
+import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { listOf, resultOf } from '../values.ts';
 
 /**

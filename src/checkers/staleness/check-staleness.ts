@@ -3,7 +3,7 @@ import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { withEvidence } from '../evidence.ts';
 import { Findings } from '../findings.ts';
-import type { Guarantee, Measure, Tradeoff } from '../guarantee.ts';
+import type { Guarantee, Tradeoff } from '../guarantee.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { findStaleReads, type StalenessBound, type StaleRead, type VersionOptions } from './stale-reads.ts';
 
@@ -67,29 +67,27 @@ export function checkStaleness(history: History, options: StalenessOptions): Ver
   );
 }
 
-/** {@link measureStaleness} as a trade-off for a claim. */
-export function staleReads(options: VersionOptions | ((history: History) => VersionOptions) = {}): Tradeoff {
+/**
+ * The trade-off `stale-reads`, which counts the reads that miss a write that was acknowledged before they began.
+ *
+ * @param options how to read the history, or a function that derives this from it
+ * @param outOf the denominator: the reads after such a write (`checked`), or all `reads`
+ */
+export function staleReads(
+  options: VersionOptions | ((history: History) => VersionOptions) = {},
+  outOf: 'checked' | 'reads' = 'checked',
+): Tradeoff {
   return {
     name: 'stale-reads',
-    meaning: 'reads that miss an update acknowledged before they began, out of all reads after such an update',
-    measure: (history) => measureStaleness(history, typeof options === 'function' ? options(history) : options),
+    meaning: `reads that miss an update acknowledged before they began, out of all reads${outOf === 'checked' ? ' after such an update' : ''}`,
+    measure(history) {
+      const versions = typeof options === 'function' ? options(history) : options;
+      const { stale, [outOf]: of } = findStaleReads(history, { versions: 0 }, versions, 'acknowledgement');
+      const [first] = stale;
+      const observed = new Set(stale.map(({ read }) => read.operation)).size;
+      return { observed, of, example: first && describe(history, first, versions) };
+    },
   };
-}
-
-/**
- * Counts the reads that miss a write that was acknowledged before they began.
- *
- * @param outOf the denominator: the reads after such a write, or all reads
- */
-export function measureStaleness(
-  history: History,
-  options: VersionOptions,
-  outOf: 'checked' | 'reads' = 'checked',
-): Measure {
-  const { stale, [outOf]: of } = findStaleReads(history, { versions: 0 }, options, 'acknowledgement');
-  const [first] = stale;
-  const observed = new Set(stale.map(({ read }) => read.operation)).size;
-  return { observed, of, example: first && describe(history, first, options) };
 }
 
 function validate(history: History, bound: StalenessBound): void {

@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../binary-search.ts';
-import { groupBy } from '../../group-by.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';

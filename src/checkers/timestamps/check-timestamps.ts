@@ -1,25 +1,12 @@
-import {
-  isPlainlyConsistent,
-  TimestampedBuilder,
-  type TimestampedColumns,
-} from '../external-consistency/plain-order.ts';
-import { readTimestamped, type TimestampedOperation, Writers } from '../external-consistency/timestamped.ts';
-import { Findings } from '../findings.ts';
-import { identityOf } from '../../history/canonical.ts';
-import {
-  compareEvents,
-  eventsOf,
-  type Floor,
-  Floors,
-  NO_FLOOR,
-  parseTimestampLevel,
-  type TimestampLevel,
-  TimestampSweep,
-} from './timestamp-sweep.ts';
-import { type Exercised, type Holds, type Verdict, verdictOf } from '../verdict.ts';
 import type { History } from '../../history/history.ts';
-
-const NO_TIMESTAMPS = 'no acknowledged transaction has a commitTimestamp or a readTimestamp';
+import { Findings } from '../findings.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { checkFloor, findFloors } from './floors.ts';
+import { UnknownCommits } from './key-state.ts';
+import { externalLevel, parseTimestampLevel, type TimestampLevel } from './level.ts';
+import { isPlainlyConsistent, TimestampedBuilder, type TimestampedColumns } from './plain-order.ts';
+import { compareEvents, listEvents, Sweep, type TimestampEvent } from './sweep.ts';
+import { readTimestamped, Writers } from './timestamped.ts';
 
 /**
  * Checks serializability or snapshot isolation, including their session and real-time forms, of transactions that
@@ -30,72 +17,72 @@ const NO_TIMESTAMPS = 'no acknowledged transaction has a commitTimestamp or a re
  * @throws IsolationError for any other level; HistoryError if a timestamp is not an integer or a start is missing
  */
 export function checkTimestamps(history: History, options: { readonly level: string }): Verdict {
-  const level = parseTimestampLevel(options.level);
-  if (level.base === 'serializable') {
-    const builder = new TimestampedBuilder();
-    for (let position = 0; position < history.operations.length; position++)
-      builder.push(history.operations[position]!);
-    const plain = quickVerdict(builder.finish(), level);
-    if (plain !== undefined) return plain;
-  }
-  const operations = readTimestamped(history, new Set());
-  const exercised = countExercised(operations);
-  if (exercised['commits'] === 0 && exercised['snapshots'] === 0)
-    return { verdict: 'vacuous', exercised, reason: NO_TIMESTAMPS };
-  const findings = new Findings();
-  const floors = floorsOf(operations, new Floors(level.order));
-  const sweep = new TimestampSweep(level, new Writers(operations), ({ number }) => floors[number]!, findings);
-  const acknowledged = operations.filter(({ outcome }) => outcome === 'ok');
-  const events = acknowledged.flatMap((operation) => eventsOf(operation, level)).sort(compareEvents);
-  for (const event of events) sweep.take(event);
-  const verdict = verdictOf(findings.all(), exercised);
-  if (verdict.verdict === 'holds') return { ...verdict, ...placed(level) };
-  return {
-    ...verdict,
-    levels: { requested: level.name, strongest: [], refuted: [level.name] },
-    assumed: ['timestamps'],
-  };
+  return checkLevel(history, parseTimestampLevel(options.level));
+}
+
+export interface ExternalConsistencyOptions {
+  /**
+   * Names of read-only operations that must respect real time. Others with a `readTimestamp` may be stale. Default:
+   * read, txn.
+   */
+  readonly strongReads?: readonly string[];
 }
 
 /**
- * The verdict on a serializable level if the columns suffice for it: the history is vacuous, or even the strictest of
- * those levels holds. Otherwise undefined.
+ * Checks external consistency (Corbett et al., Spanner, OSDI 2012) of operations that report timestamps on their ok
+ * completion, in integer microseconds: `commitTimestamp` for read-write operations, `readTimestamp` for read-only ones.
+ * An operation that follows another in real time has the higher timestamp; commits that share a key have distinct ones;
+ * and every read sees exactly the commits below its own. A write of unknown outcome may have any commit timestamp that
+ * no read rules out. O(n log n).
  *
- * @param columns from a builder that counts every read as strong
+ * @throws HistoryError if a timestamp is not an integer
+ */
+export function checkExternalConsistency(history: History, options: ExternalConsistencyOptions = {}): Verdict {
+  return checkLevel(history, externalLevel(options.strongReads));
+}
+
+/** @throws HistoryError if a timestamp is not an integer, or one that the level needs is missing */
+export function checkLevel(history: History, level: TimestampLevel): Verdict {
+  const builder = new TimestampedBuilder(level);
+  for (let position = 0; position < history.operations.length; position++) builder.push(history.operations[position]!);
+  const columns = builder.finish();
+  return quickVerdict(columns, level) ?? buildVerdict(findAnomalies(history, level), columns, level);
+}
+
+/**
+ * The verdict if the columns suffice for it: the history is vacuous, or the level is serializable and the history is
+ * plainly consistent. Otherwise undefined.
  */
 export function quickVerdict(columns: TimestampedColumns, level: TimestampLevel): Verdict | undefined {
-  const { commits = 0, strongReads = 0, unknownOutcomes = 0, reads = 0, keys = 0 } = columns.exercised;
-  const exercised = { commits, snapshots: strongReads, unknownOutcomes, reads, keys };
-  if (columns.count === 0) return { verdict: 'vacuous', exercised, reason: NO_TIMESTAMPS };
-  return isPlainlyConsistent(columns) ? { verdict: 'holds', exercised, ...placed(level) } : undefined;
+  if (columns.count === 0)
+    return verdictOf([], columns.exercised, 'no acknowledged operation has a commitTimestamp or a readTimestamp');
+  return level.base === 'serializable' && isPlainlyConsistent(columns) ? buildVerdict([], columns, level) : undefined;
 }
 
-function placed({ name }: TimestampLevel): Pick<Holds, 'levels' | 'assumed'> {
-  return { levels: { requested: name, strongest: [name], refuted: [] }, assumed: ['timestamps'] };
+function findAnomalies(history: History, level: TimestampLevel): readonly Anomaly[] {
+  const operations = readTimestamped(history, level);
+  const events: TimestampEvent[] = [];
+  for (const operation of operations)
+    if (operation.outcome === 'ok') for (const event of listEvents(operation, level)) events.push(event);
+  const findings = new Findings();
+  let floors = findFloors(operations, level.order);
+  const sweep = new Sweep(new Writers(operations), new UnknownCommits(({ number }) => floors[number]), findings);
+  const newestSeen = new Float64Array(operations.length);
+  for (const event of events.toSorted(compareEvents)) newestSeen[event.operation.number] = sweep.take(event);
+  // Only the sweep shows which commits each read saw, so the floors are checked after it.
+  if (level.name === 'external-consistency') floors = findFloors(operations, level.order, newestSeen);
+  for (const event of events) checkFloor(event, floors[event.operation.number], level.order, findings);
+  return findings.all();
 }
 
-function floorsOf(operations: readonly TimestampedOperation[], floors: Floors): readonly Floor[] {
-  const completions = operations
-    .filter(({ outcome }) => outcome === 'ok')
-    .sort((a, b) => a.completedAt - b.completedAt);
-  let next = 0;
-  return operations.map(({ invokedAt, invoke }) => {
-    for (; next < completions.length && completions[next]!.completedAt < invokedAt; next++)
-      floors.complete(completions[next]!);
-    return next === 0 ? NO_FLOOR : floors.now(invoke.process);
-  });
-}
-
-function countExercised(operations: readonly TimestampedOperation[]): Exercised {
-  const counts = { commits: 0, snapshots: 0, unknownOutcomes: 0, reads: 0 };
-  const keys = new Set<unknown>();
-  for (const { outcome, kind, accesses } of operations) {
-    if (outcome === 'info') counts.unknownOutcomes++;
-    for (const [f, key] of accesses) {
-      keys.add(identityOf(key));
-      if (f === 'r' && outcome === 'ok') counts.reads++;
-    }
-    if (outcome === 'ok') counts[kind === 'read-write' ? 'commits' : 'snapshots']++;
-  }
-  return { ...counts, keys: keys.size };
+function buildVerdict(
+  anomalies: readonly Anomaly[],
+  { exercised }: TimestampedColumns,
+  { name }: TimestampLevel,
+): Verdict {
+  const verdict = verdictOf(anomalies, exercised);
+  // External consistency is a promise about the timestamps themselves, and is not in the lattice of isolation levels.
+  if (name === 'external-consistency') return verdict;
+  const [strongest, refuted] = verdict.verdict === 'holds' ? [[name], []] : [[], [name]];
+  return { ...verdict, levels: { requested: name, strongest, refuted }, assumed: ['timestamps'] };
 }

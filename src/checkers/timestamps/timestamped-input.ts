@@ -2,7 +2,7 @@ import { sameValue } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../text/plain-text.ts';
-import { accessesOf } from '../external-consistency/timestamped.ts';
+import { accessesOf } from './timestamped.ts';
 import {
   assertSameMicroOperations,
   microOperations,

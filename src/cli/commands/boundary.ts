@@ -1,53 +1,26 @@
-import type { Command } from 'commander';
-import { groupBy } from '../../group-by.ts';
 import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/boundary.ts';
-import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
-import { MAX_OPERATIONS } from '../../search/setting.ts';
-import type { Terminal } from '../terminal.ts';
-import { type LoadCatalog, selectSystems } from '../../search/catalog.ts';
+import { selectSystems } from '../../search/catalog.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { DEFAULT_OPERATIONS } from '../../system/plan.ts';
+import type { CommandDefinition } from '../command.ts';
 
-interface BoundaryOptions {
-  readonly seeds: string;
-  readonly ops: string;
-  readonly markdown?: true;
-  readonly json?: true;
-}
-
-const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--seeds <a..b>', help: 'inclusive range of seeds', byDefault: '1..20' },
-  {
-    flags: '--ops <count>',
-    help: 'number of operations planned during faults; blocked clients perform fewer',
-    byDefault: '200',
+export const BOUNDARY: CommandDefinition<'seeds' | 'ops'> = {
+  description:
+    'Runs each system within its fault model, then outside it with each fault that its claim lists, and counts the runs ' +
+    'that violate each guarantee. Exits with 0 if every guarantee holds within the fault model and the listed guarantees ' +
+    'break outside it, otherwise with 1.',
+  argument: ['[system...]', 'system names (default: all)'],
+  options: ['seeds', 'ops', 'markdown', 'json', 'module'],
+  defaults: { seeds: '1..20', ops: String(DEFAULT_OPERATIONS) },
+  examples: ['capcheck boundary SYSTEM --seeds 1..5'],
+  async run({ args, flags, load, terminal }) {
+    const rows = await measureBoundary(selectSystems(await load(), args), flags.seeds, flags.ops);
+    if (flags.markdown !== undefined) writeAtomically(flags.markdown, formatMarkdown(rows));
+    terminal.out(flags.json === true ? `${JSON.stringify(rows, undefined, 2)}\n` : formatLines(rows));
+    return rows.every(isAsClaimed) ? 0 : 1;
   },
-  { flags: '--markdown', help: 'print the tables of docs/systems/boundary.md' },
-  { flags: '--json', help: 'print the result as JSON' },
-];
-
-export function addBoundary(
-  program: Command,
-  terminal: Terminal,
-  exit: (code: number) => void,
-  load: LoadCatalog,
-): void {
-  const command = program
-    .command('boundary')
-    .summary('find the faults that break each guarantee')
-    .description(
-      'Runs each system within its fault model, then outside it with each fault that its claim lists, and counts ' +
-        'the runs that violate each guarantee. Exits with 0 if every guarantee holds within the fault model and ' +
-        'the listed guarantees break outside it, otherwise with 1.',
-    )
-    .argument('[system...]', 'system names (default: all)');
-  addOptions(command, OPTIONS).action(async (names: readonly string[], options: BoundaryOptions) => {
-    const systems = selectSystems(await load(), names);
-    const operations = parseCount('--ops', options.ops, MAX_OPERATIONS);
-    const rows = measureBoundary(systems, parseSeeds('--seeds', options.seeds), operations);
-    if (options.json === true) terminal.out(`${JSON.stringify(rows, undefined, 2)}\n`);
-    else terminal.out(options.markdown === true ? formatMarkdown(rows) : formatLines(rows));
-    exit(rows.every(isAsClaimed) ? 0 : 1);
-  });
-}
+};
 
 function formatLines(rows: readonly BoundaryRow[]): string {
   return rows

@@ -1,71 +1,73 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
-import type { Command } from 'commander';
-import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
 import type { Guarantee } from '../../checkers/guarantee.ts';
-import { overallVerdict, type VerdictKind } from '../../checkers/verdict.ts';
-import { labelFindings, labelSource } from '../../claims/labels.ts';
-import type { History } from '../../history/history.ts';
-import { type AssumedTimeUnit, type TimeUnit } from '../../history/clock.ts';
-import { stringifyDocument } from '../../history/json/exact-json.ts';
-import { STANDARD_INPUT } from '../../history/source.ts';
-import { locateInFile, readHistory } from '../../history/read.ts';
-import { SAMPLE_RECORDS } from '../../history/input.ts';
-import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
-import { historyFile } from '../history-file.ts';
-import { loadSpec } from '../load-spec.ts';
-import { inferCheck } from '../infer-check.ts';
-import { chooseCheck, isCustomSpec } from '../choose-check.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
-import { addOptions, UsageError } from '../arguments.ts';
-import type { ExplainedFindings } from '../circumstances.ts';
-import { formatFindings } from '../findings-text.ts';
-import { withProgressLines } from '../still-working.ts';
-import { WriteError, writingTo } from '../../write-atomically.ts';
-import type { LoadCatalog } from '../../search/catalog.ts';
-import type { Check, CheckOptions, Finding } from '../check-types.ts';
-import { formatProgress, outageOption, progressGuarantees } from '../progress-check.ts';
+import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
+import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import { type Progress, progressOf } from '../../checkers/progress/measure-progress.ts';
-import { OutcomeLog } from '../../history/outcome-log.ts';
-import { groupBy } from '../../group-by.ts';
+import { overallVerdict, type VerdictKind } from '../../checkers/verdict.ts';
+import { checkGuarantees, resultOf } from '../../claims/check-claim.ts';
+import { labelFindings, labelSource } from '../../claims/labels.ts';
+import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { locate } from '../../history/history-error.ts';
-import { CHECK_OPTIONS } from '../check-options.ts';
-import type { Stop } from '../online/check-online.ts';
-import { type FollowFlags, type LiveInput, liveInputOf } from '../online/live-input.ts';
-import type { RecentEntries } from '../online/recent-entries.ts';
+import { History } from '../../history/history.ts';
+import { SAMPLE_RECORDS } from '../../history/input.ts';
+import { stringifyDocument } from '../../history/json/exact-json.ts';
+import { OutcomeLog } from '../../history/outcome-log.ts';
+import { locateInFile } from '../../history/read.ts';
+import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
+import { STANDARD_INPUT } from '../../history/source.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { WriteError, writingTo } from '../../support/write-atomically.ts';
+import { UsageError } from '../arguments.ts';
+import type { Stop } from '../check/check-online.ts';
+import type { CheckOptions } from '../check/check-options.ts';
+import type { Check, Finding } from '../check/check-types.ts';
+import { chooseCheck, isCustomSpec } from '../check/choose-check.ts';
+import { formatFindings } from '../check/findings-text.ts';
+import { historyFile } from '../check/history-file.ts';
+import { inferCheck } from '../check/infer-check.ts';
+import { type LiveInput, openLiveInput } from '../check/live-input.ts';
+import { loadSpec } from '../check/load-spec.ts';
+import { formatProgress, outageOption, progressGuarantees } from '../check/progress-check.ts';
+import type { RecentEntries } from '../check/recent-entries.ts';
+import type { ExplainedFindings } from '../circumstances.ts';
+import type { CommandDefinition } from '../command.ts';
+import type { LoadCatalog } from '../load-systems.ts';
+import { CHECK_OPTIONS } from '../options/check-options.ts';
+import { optionNames } from '../options/option.ts';
+import { withProgressLines } from '../still-working.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
 
-export function addCheck(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('check')
-    .summary('check recorded histories')
-    .description(
-      'Checks histories recorded by capcheck or other tools (JSON lines, JSON, EDN, Jepsen logs) against a ' +
-        "sequential specification, an isolation level, a workload's guarantees, or a system's claim.",
-    )
-    .argument(
-      '<file...>',
-      'history files, or directories of Jepsen runs, Maelstrom runs or etcd robustness reports; .gz files are ' +
-        'decompressed, and - is standard input, which is checked as it arrives',
-    );
-  addOptions(command, CHECK_OPTIONS).action(async (files: readonly string[], options: CheckCommandOptions) => {
+export const CHECK: CommandDefinition = {
+  description:
+    "Checks histories recorded by capcheck or other tools (JSON lines, JSON, EDN, Jepsen logs) against a workload's " +
+    "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes a page for each.",
+  argument: [
+    '<file...>',
+    'history files, or directories of Jepsen runs, Maelstrom runs or etcd robustness reports; .gz files are ' +
+      'decompressed, and - is standard input, which is checked as it arrives',
+  ],
+  options: ['workload', ...optionNames(CHECK_OPTIONS), 'workers', 'out', 'json', 'module'],
+  examples: [
+    'capcheck check run.jsonl --workload lin-kv',
+    'capcheck check run.jsonl --spec register           is it linearizable?',
+    'capcheck check store/latest --isolation serializable --workload list-append',
+    'capcheck check run.jsonl --claim SYSTEM --out pages',
+  ],
+  run({ args: files, given, load, terminal }) {
+    const options = given as CheckOptions;
     const paths = files
       .map((file) => (file === '-' ? STANDARD_INPUT : options.follow ? file : resolveHistoryPath(file)))
       // All client files of an etcd report resolve to the same history.
       .filter((path, i, all) => all.indexOf(path) === i || !isEtcdReport(path));
     const hasSteps = (options.spec ?? options.isolation) !== undefined;
     const text = hasSteps ? 'still checking; --steps limits the search' : 'still checking';
+    // The steps of a custom spec may be arbitrarily slow.
     const isLarge = options.follow ?? (mayBeLarge(paths) || isCustomSpec(options.spec ?? ''));
-    exit(
-      await withProgressLines({ text, isLarge }, (status) =>
-        check(load, paths, options, terminal, liveInputOf(paths, options, status)),
-      ),
+    return withProgressLines({ text, isLarge }, (status) =>
+      check(load, paths, options, terminal, openLiveInput(paths, options, status)),
     );
-  });
-}
-
-interface CheckCommandOptions extends CheckOptions, FollowFlags {
-  readonly out?: string;
-  readonly json?: true;
-}
+  },
+};
 
 /** The findings on one file. */
 interface FileResult {
@@ -94,11 +96,12 @@ interface Job extends Check {
   readonly file: string;
   /** Valid after the file has been read. */
   readonly assumed: () => readonly string[];
-  /** The progress of the history, and the findings on it. Valid after the file has been read. */
+  /** The outcomes and the progress of the history. Valid after the file has been read. */
+  readonly outcomes: () => OutcomeLog;
   readonly progress: () => Progress;
-  readonly checkProgress: () => readonly Finding[];
-  /** Names of the guarantees about progress. */
-  readonly required: readonly string[];
+  readonly progressGuarantees: readonly ProgressGuarantee[];
+  /** The files that the check has produced, by path. */
+  readonly files: ReadonlyMap<string, string>;
 }
 
 const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
@@ -124,42 +127,48 @@ async function prepareJob(
   };
   const fields = new Set<string>();
   let outcomes = new OutcomeLog();
-  const onOutcomes = (read: OutcomeLog): void => {
-    outcomes = read;
-  };
-  const onEarlyVerdict = (text: string): void => terminal.err(`${file}: ${text}\n`);
+  const files = new Map<string, string>();
   const chosen = await chooseCheck({ ...options, ...inferred?.options }, load, {
     onAssumedTimeUnit,
     onOtherField: (name) => fields.add(name),
-    onOutcomes,
+    onOutcomes: (read) => (outcomes = read),
     ...outageOption(options),
-    onEarlyVerdict,
+    onEarlyVerdict: (text) => terminal.err(`${file}: ${text}\n`),
+    onFile: (path, text) => files.set(path, text),
     loadSpec,
     ...(input && { live: () => input.take() }),
   });
-  const { claim, rejections = [] } = chosen;
+  const { claim, rejections } = chosen;
   const counted = {
     ...(options.only && { fs: options.only }),
     expectedErrors: [...rejections, ...(options.expectedError ?? [])],
     operations: claim.operations,
   };
-  const required = await progressGuarantees(options, counted, claim.guarantees.length === 0);
   return {
     ...chosen,
-    claim: { ...claim, guarantees: [...claim.guarantees, ...required] },
     file,
+    files,
     // The guarantees of a system may read any field that it records.
     assumed: () => [...assumed, ...(options.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
     progress: () => progressOf(outcomes, counted),
-    checkProgress() {
-      try {
-        return required.map(({ name, checkLog }) => ({ name, verdict: checkLog(outcomes) }));
-      } catch (error) {
-        throw locate(error, { file });
-      }
-    },
-    required: required.map(({ name }) => name),
+    outcomes: () => outcomes,
+    progressGuarantees: await progressGuarantees(options, counted, claim.guarantees.length === 0),
   };
+}
+
+/** The findings on progress. It is undecided if the input was not read to its end. */
+async function checkProgress(job: Job, stopped: Stop | undefined): Promise<readonly Finding[]> {
+  const unknown = stopped && (await import('../check/check-online.ts')).undecided(stopped);
+  try {
+    return job.progressGuarantees.map(({ name, checkLog }) => ({ name, verdict: unknown ?? checkLog(job.outcomes()) }));
+  } catch (error) {
+    throw locate(error, { file: job.file });
+  }
+}
+
+/** The job's guarantees, including those about progress, and the wording of its operations. */
+function fullClaim({ claim, progressGuarantees }: Job): Check['claim'] {
+  return { ...claim, guarantees: [...claim.guarantees, ...progressGuarantees] };
 }
 
 /** Names the fields of operations that none of the guarantees reads, so that a misspelt `final?` does not go unnoticed. */
@@ -170,30 +179,16 @@ function describeAnnotations(fields: ReadonlySet<string>, guarantees: readonly G
   return [`these fields are annotations, which the check does not read: ${names}`];
 }
 
-/** Writes the report page of a history and returns its path. */
-async function writePage(
-  directory: string,
-  { file, spec, claim, progress }: Job,
-  history: History,
-  guarantees: readonly Finding[],
-): Promise<string> {
-  const { writeHistoryPage } = await import('../../report/write-report.ts');
-  return writeHistoryPage(directory, {
-    name: file,
-    history,
-    guarantees,
-    ...(spec === undefined ? {} : { spec }),
-    claim,
-    progress: progress(),
-  });
-}
-
-/** The verdict on a file. Progress is no evidence of safety, nor the reverse, so each must hold by itself. */
-function verdictOfFile(findings: readonly Finding[], { required }: Job): VerdictKind {
-  const groups = groupBy(findings, ({ name }) => (required.includes(name) ? name : ''));
-  const verdicts = [...groups.values()].map((group) => overallVerdict(group.map(({ verdict }) => verdict.verdict)));
+/** The verdict on parts that must each hold by themselves, so that one that holds does not hide a vacuous one. */
+function verdictOnAll(verdicts: readonly VerdictKind[]): VerdictKind {
   const overall = overallVerdict(verdicts);
   return overall === 'holds' && verdicts.includes('vacuous') ? 'vacuous' : overall;
+}
+
+/** Progress is no evidence of safety, nor the reverse. */
+function verdictOnFile(findings: readonly Finding[], job: Job): VerdictKind {
+  const groups = groupBy(findings, ({ name }) => job.progressGuarantees.find((one) => one.name === name));
+  return verdictOnAll([...groups.values()].map((group) => overallVerdict(group.map(({ verdict }) => verdict.verdict))));
 }
 
 /** Writes the first reported cycle as a graph, or reports that there is none. */
@@ -220,7 +215,7 @@ function mayBeLarge(files: readonly string[]): boolean {
 async function check(
   load: LoadCatalog,
   files: readonly string[],
-  options: CheckCommandOptions,
+  options: CheckOptions,
   terminal: Terminal,
   input: LiveInput | undefined,
 ): Promise<number> {
@@ -229,6 +224,7 @@ async function check(
   if (options.dot !== undefined && files.length > 1) throw new UsageError('--dot requires a single history.');
   if (options.visualize !== undefined && files.length > 1)
     throw new UsageError('--visualize requires a single history.');
+  const threads = options.workers === undefined ? undefined : Number(options.workers);
   if (options.out !== undefined) {
     const { prepareDirectory } = await import('../campaign-options.ts');
     prepareDirectory(options.out);
@@ -245,69 +241,85 @@ async function check(
     texts.push(formatFindings(job.file, findings, headline), ...assumed.map((one) => `  assumed: ${one}\n`));
     if (stopped?.reason === 'violation') texts.push(STOPPED_NOTE);
     const progress = job.progress();
-    texts.push(formatProgress(progress, options.progress === true));
+    texts.push(formatProgress(progress, options['progress'] === true));
     results.push({
       file: job.file,
-      verdict: verdictOfFile(findings, job),
+      verdict: verdictOnFile(findings, job),
       guarantees: findings,
       progress,
       ...(assumed.length === 0 ? {} : { assumed }),
       ...(stopped && { stopped }),
     });
   }
-  const verdict = overallVerdict(results.map((result) => result.verdict));
-  if (options.json === true) terminal.out(`${stringifyDocument({ verdict, results })}\n`);
+  const verdict = verdictOnAll(results.map((result) => result.verdict));
+  if (options['json'] === true) terminal.out(`${stringifyDocument({ verdict, results })}\n`);
   else terminal.out(texts.join(''));
   for (const page of pages) terminal.err(`page: ${page}\n`);
   if (unwritten[0] !== undefined) throw unwritten[0];
   return results[0]?.stopped?.reason === 'interrupt' ? EXIT_INTERRUPTED : exitCodeOf(verdict);
 
-  async function explain({ file, read, claim }: Job, { findings, recent }: Checked): Promise<ExplainedFindings> {
+  async function explain(job: Job, { findings, recent }: Checked): Promise<ExplainedFindings> {
     if (findings.every((finding) => finding.verdict.verdict !== 'violated')) return { findings };
     const { explainFindings } = await import('../circumstances.ts');
-    return explainFindings(file, read, findings, claim, recent);
+    return explainFindings(job.file, job.read, findings, fullClaim(job), recent);
   }
 
-  /** Checks a file. Errors that name an operation by position get its line number. */
+  /** Checks a complete file. Errors that name an operation by position get its line number. */
   async function checkOne(job: Job): Promise<Checked> {
-    const { file, read, checkFile } = job;
+    const { file, read, claim } = job;
+    const source = historyFile(file, read, threads);
+    const [guarantee, ...others] = claim.guarantees;
+    const isStreamed = guarantee === undefined || (guarantee.checkFile !== undefined && others.length === 0);
     try {
-      const isHistoryNeeded = options.dot !== undefined || options.out !== undefined;
-      if (isHistoryNeeded || checkFile === undefined)
-        return { findings: await checkInMemory(job, await readHistory(file, read)) };
-      return { findings: [...(await checkFile(historyFile(file))), ...job.checkProgress()] };
+      if (!isStreamed || job.needsHistory || (options.dot ?? options.out) !== undefined) {
+        const history = await source.history();
+        return { findings: await finish(job, history, checkGuarantees(history, claim)) };
+      }
+      if (guarantee === undefined) await source.operations(() => undefined);
+      const findings = guarantee === undefined ? [] : [resultOf(guarantee, await guarantee.checkFile!(source))];
+      const reports = new History(job.outcomes().brokenInvariants, { approximateTime: true });
+      const invariants = checkGuarantees(reports, { guarantees: [] });
+      return { findings: [...findings, ...invariants, ...(await checkProgress(job, undefined))] };
     } catch (error) {
       throw await locateInFile(error, file, read);
     }
   }
 
   async function checkLive(job: Job, live: LiveInput): Promise<Checked> {
-    const { checkOnline, expectWholeHistory, undecided } = await import('../online/check-online.ts');
-    if (job.online === undefined || options.sort === true) {
-      await expectWholeHistory(job.file, job, live, terminal);
+    const { checkOnline, expectWholeHistory } = await import('../check/check-online.ts');
+    const { guarantees } = job.claim;
+    const isOnline = guarantees.length > 0 && guarantees.every(({ online }) => online !== undefined);
+    if (!isOnline || job.needsHistory || options.sort === true) {
+      await expectWholeHistory(job.file, fullClaim(job), live, terminal);
       return checkOne(job);
     }
     const { recent, findings, stopped } = await checkOnline(job.file, job, live, terminal);
-    const online: Job = {
-      ...job,
-      ...(findings && { evaluate: () => findings }),
-      ...(stopped && { checkProgress: () => job.required.map((name) => ({ name, verdict: undecided(stopped) })) }),
-    };
     try {
-      return { findings: await checkInMemory(online, recent.history()), recent, ...(stopped && { stopped }) };
+      const history = recent.history();
+      const all = await finish(job, history, findings ?? checkGuarantees(history, job.claim), stopped);
+      return { findings: all, recent, ...(stopped && { stopped }) };
     } catch (error) {
       throw recent.locateByPosition(error, job.file);
     }
   }
 
-  async function checkInMemory(job: Job, history: History): Promise<readonly Finding[]> {
-    const made = new Map<string, string>();
-    const checked = job.evaluate(history, (path, text) => made.set(path, text));
-    const findings = labelFindings([...checked, ...job.checkProgress()], labelSource(history));
+  /** Adds the findings on progress, and writes the files that the flags ask for. */
+  async function finish(
+    job: Job,
+    history: History,
+    checked: readonly Finding[],
+    stopped?: Stop,
+  ): Promise<readonly Finding[]> {
+    const findings = labelFindings([...checked, ...(await checkProgress(job, stopped))], labelSource(history));
     try {
-      for (const [path, text] of made) writingTo(path, () => writeFileSync(path, text));
+      for (const [path, text] of job.files) writingTo(path, () => writeFileSync(path, text));
       if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
-      if (options.out !== undefined) pages.push(await writePage(options.out, job, history, findings));
+      if (options.out !== undefined) {
+        const { writeHistoryPage } = await import('../../report/write-report.ts');
+        const { file: name, spec } = job;
+        const content = { name, history, guarantees: findings, claim: fullClaim(job), progress: job.progress() };
+        pages.push(await writeHistoryPage(options.out, { ...content, ...(spec && { spec }) }));
+      }
     } catch (error) {
       // Print the verdicts first.
       if (!(error instanceof WriteError)) throw error;

@@ -1,74 +1,49 @@
-import type { Command } from 'commander';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { groupBy } from '../../group-by.ts';
-import { type Nondeterminism, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
-import type { PlanRequest } from '../../search/plan.ts';
-import { EXIT_INTERNAL, type Terminal } from '../terminal.ts';
-import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
 import { describeNondeterminism } from '../../reporters/text/determinism-text.ts';
-import { MAX_OPERATIONS } from '../../search/setting.ts';
 import { replayCommand } from '../../reporters/text/reproduce.ts';
-import { type Catalog, type LoadCatalog, selectSystems } from '../../search/catalog.ts';
-import type { System } from '../../system/system.ts';
-import { presetNamed } from '../../system/look-up.ts';
-
-interface DeterminismOptions {
-  readonly seeds: string;
-  readonly faults: string;
-  readonly ops: string;
-  readonly node?: string;
-  readonly json?: true;
-}
+import { type Nondeterminism, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { isExact, systemNamed } from '../../system/look-up.ts';
+import type { PlanRequest } from '../../system/plan.ts';
+import { UsageError } from '../arguments.ts';
+import type { CommandDefinition, CommandInput } from '../command.ts';
+import { optionNames } from '../options/option.ts';
+import { PLAN_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
+import { TEST_NAMES } from '../options/table.ts';
+import { chooseSeeds, chooseSettings } from '../plan-options.ts';
+import { EXIT_INTERNAL, type Terminal } from '../terminal.ts';
 
 /** Common names of installed Node versions with long-term support. */
 const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
 
-const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--seeds <a..b>', help: 'inclusive range of seeds', byDefault: '1..20' },
-  { flags: '--faults <preset>', help: 'fault preset', byDefault: 'everything' },
-  {
-    flags: '--ops <count>',
-    help: 'number of operations planned during faults; blocked clients perform fewer',
-    byDefault: '200',
-  },
-  {
-    flags: '--node <path>',
-    help: 'Node executable for the second process (default: this one, then each of node20, node22 … on the PATH)',
-  },
-  { flags: '--json', help: 'print the result as JSON' },
-];
+export const DETERMINISM: CommandDefinition<'seeds'> = {
+  description:
+    'Runs each plan in two fresh processes that differ in time zone, locale, V8 seeds and plan order, and compares ' +
+    'digests of all events. A difference is an internal error (exit 255); the first differing event is shown with its ' +
+    "context in both processes. The default faults are a test's own, or the preset `everything`.",
+  argument: ['[system...]', 'the path of a test file, or names of systems (default: all)'],
+  options: [...optionNames(SEED_OPTIONS), ...optionNames(PLAN_OPTIONS), 'nodeBinary', 'json', ...TEST_NAMES],
+  defaults: { seeds: '1..20' },
+  examples: ['capcheck determinism SYSTEM --seeds 1..5'],
+  run: prove,
+};
 
-export function addDeterminism(
-  program: Command,
-  terminal: Terminal,
-  exit: (code: number) => void,
-  load: LoadCatalog,
-): void {
-  const command = program
-    .command('determinism')
-    .summary('verify that runs are deterministic')
-    .description(
-      'Runs each plan in two fresh processes that differ in time zone, locale, V8 seeds and plan order, and ' +
-        'compares digests of all events. A difference is an internal error (exit 255); the first differing event ' +
-        'is shown with its context in both processes.',
-    )
-    .argument('[system...]', 'system names (default: all)');
-  addOptions(command, OPTIONS).action(async (systems: readonly string[], options: DeterminismOptions) => {
-    exit(await prove(await load(), systems, options, terminal));
-  });
-}
-
-async function prove(
-  catalog: Catalog,
-  names: readonly string[],
-  options: DeterminismOptions,
-  terminal: Terminal,
-): Promise<number> {
-  const requests = chooseRequests(selectSystems(catalog, names), options);
-  const others = options.node === undefined ? findOtherNodes(process.env['PATH'] ?? '') : [];
+async function prove(input: CommandInput<'seeds'>): Promise<number> {
+  const { args, flags, load, terminal } = input;
+  const { first, last } = chooseSeeds(input);
+  const catalog = await load();
+  const hasFaults =
+    (flags.scenario ?? flags.pastContract ?? flags.variant ?? catalog.defaults[0]?.defaults) !== undefined;
+  const settings = chooseSettings(catalog, args, hasFaults ? flags : { faults: 'everything', ...flags });
+  const inexact = settings.find(({ system }) => !isExact(systemNamed(catalog.systems, system)));
+  if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);
+  const requests = settings.flatMap((setting) =>
+    Array.from({ length: last - first + 1 }, (_, i) => ({ ...setting, seed: first + i })),
+  );
+  const others = flags.nodeBinary === undefined ? findOtherNodes(process.env['PATH'] ?? '') : [];
   const found: Nondeterminism[] = [];
-  for (const other of [options.node ?? process.execPath, ...others]) {
+  for (const other of [flags.nodeBinary ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;
     const differing = await proveDeterminism(requests, {
       modules: catalog.modules,
@@ -76,10 +51,10 @@ async function prove(
       nodeFlags: process.execArgv,
     });
     found.push(...differing);
-    if (options.json !== true) print(requests, differing, others.includes(other) ? other : undefined, terminal);
+    if (flags.json !== true) print(requests, differing, others.includes(other) ? other : undefined, terminal);
   }
-  const tried = options.node === undefined ? others : [options.node];
-  if (options.json === true)
+  const tried = flags.nodeBinary === undefined ? others : [flags.nodeBinary];
+  if (flags.json === true)
     terminal.out(`${JSON.stringify({ runs: requests.length, otherNodes: tried, found }, undefined, 2)}\n`);
   else if (tried.length === 0)
     terminal.out(`no other Node found on the PATH (${OTHER_NODES.join(', ')}): tested with ${process.version} only\n`);
@@ -93,20 +68,6 @@ function findOtherNodes(path: string): readonly string[] {
     const places = folders.map((folder) => join(folder, name));
     return places.find((place) => existsSync(place)) ?? [];
   });
-}
-
-function chooseRequests(
-  systems: readonly System[],
-  { seeds, faults, ops }: DeterminismOptions,
-): readonly PlanRequest[] {
-  const { first, last } = parseSeeds('--seeds', seeds);
-  const operations = parseCount('--ops', ops, MAX_OPERATIONS);
-  return systems.flatMap((system) =>
-    Array.from({ length: last - first + 1 }, (_, i): PlanRequest => {
-      const preset = presetNamed(system, faults).name;
-      return { system: system.name, variant: null, seed: first + i, preset, pastContract: null, operations };
-    }),
-  );
 }
 
 function print(

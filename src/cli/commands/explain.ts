@@ -1,5 +1,3 @@
-import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
 import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-view.ts';
 import {
   changeClause,
@@ -9,131 +7,77 @@ import {
   testedFactors,
 } from '../../report/case/explanation-text.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
-import { clipped, instantText } from '../../text/plain-text.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { noteLines } from '../../reporters/text/scorecard.ts';
 import { count } from '../../reporters/text/words.ts';
 import { DEFAULT_LIKELIHOOD, explainPlan } from '../../search/explain/explain-plan.ts';
 import { type Explanation, explanationPath, type NearestPassing } from '../../search/explain/explanation.ts';
-import { inPlaceProber, threadProber } from '../../search/shrink/prober.ts';
-import { writeAtomically } from '../../write-atomically.ts';
-import { addOptions, type OptionEntry, parseCount, UsageError } from '../arguments.ts';
-import { type FailingCase, type FailingCaseOptions, openFailingCase, loadFailureCase } from '../failing-case.ts';
-import { exitCodeOf, type Terminal } from '../terminal.ts';
-import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { isExact } from '../../system/look-up.ts';
+import { clipped, instantText } from '../../text/plain-text.ts';
+import { UsageError } from '../arguments.ts';
+import type { CommandDefinition, CommandInput } from '../command.ts';
+import { chooseProber } from '../engine-options.ts';
+import { canExplain, chooseFailure, loadFailureCase, openCase } from '../failing-case.ts';
+import { exitCodeOf } from '../terminal.ts';
 
-interface ExplainCommandOptions extends FailingCaseOptions {
-  readonly futures: string;
-  readonly steps: string;
-  readonly workers: string;
-  readonly out?: string;
-  readonly json?: true;
-}
-
-const MAX_FUTURES = 10_000;
-const MAX_STEPS = 1000;
-const MAX_WORKERS = 256;
 const RUNS_PER_LINE = 100;
 
-const OPTIONS: readonly OptionEntry[] = [
-  {
-    flags: '--guarantee <name>',
-    help: 'explain the failure of this guarantee (default: the one that the variant breaks)',
-  },
-  {
-    flags: '--futures <n>',
-    help: 'number of reruns after each step, each with new random choices',
-    byDefault: String(DEFAULT_LIKELIHOOD.futures),
-  },
-  { flags: '--steps <n>', help: 'maximum number of steps to rerun from', byDefault: String(DEFAULT_LIKELIHOOD.steps) },
-  {
-    flags: '--out <file>',
-    help: 'output file for the JSON explanation (default: next to CASE, with .explain in its name)',
-  },
-  {
-    flags: '--workers <n>',
-    help: 'number of threads; does not affect the result',
-    byDefault: String(availableParallelism()),
-  },
-  { flags: '--json', help: 'print JSON instead of text' },
-];
+export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
+  description:
+    'Finds the faults, operations and conditions that a failure requires by rerunning the case without each one. Also ' +
+    'shows the step at which the failure became likely, the messages that led to the wrong response, and how the ' +
+    'nearest passing run differs. Requires an exact simulation, and works best on a case minimized by `capcheck shrink`.',
+  argument: ['<case>', 'path of a case file'],
+  options: ['guarantee', 'futures', 'rerunSteps', 'explanation', 'workers', 'json', 'module', 'bin'],
+  defaults: { futures: String(DEFAULT_LIKELIHOOD.futures), rerunSteps: String(DEFAULT_LIKELIHOOD.steps) },
+  examples: ['capcheck explain reports/cases/CASE.shrunk.json'],
+  run: explain,
+};
 
-export function addExplain(
-  program: Command,
-  terminal: Terminal,
-  exit: (code: number) => void,
-  load: LoadCatalog,
-): void {
-  const command = program
-    .command('explain')
-    .summary('explain why a case fails')
-    .description(
-      'Finds the faults, operations and conditions that a failure requires by rerunning the case without each ' +
-        'one. Also shows the step at which the failure became likely, the messages that led to the wrong response, ' +
-        'and how the nearest passing run differs. Works best on a case minimized by `capcheck shrink`.',
-    )
-    .argument('<case>', 'path of a case file');
-  addOptions(command, OPTIONS).action(async (path: string, options: ExplainCommandOptions) => {
-    exit(await explain(await load(), path, options, terminal));
-  });
-}
-
-async function explain(
-  catalog: Catalog,
-  path: string,
-  options: ExplainCommandOptions,
-  terminal: Terminal,
-): Promise<number> {
-  const effort = {
-    futures: parseCount('--futures', options.futures, MAX_FUTURES),
-    steps: parseCount('--steps', options.steps, MAX_STEPS),
-    workers: parseCount('--workers', options.workers, MAX_WORKERS),
-  };
-  const failing = openFailingCase(catalog.systems, path, options);
-  const { system } = failing;
-  const explanation = await search(catalog, failing, effort, terminal);
-  if (explanation === undefined) throw new UsageError(`${path} fails differently on each run.`);
-  const text = `${JSON.stringify(explanation, undefined, 1)}\n`;
-  const file = options.out ?? explanationPath(path);
-  writeAtomically(file, text);
-  const reported = { ...loadFailureCase(system, path, failing.recorded), explanation };
-  const page = writeCasePage(file, reported, system);
-  const headline = [failureHeadline(reported, system), ...noteLines(reported.result.claimResult.caveats)].join('\n');
-  const view = caseViewOf(reported, system);
-  const words = `${headline}\n${formatExplanation(explanation, view)}explanation: ${file}\npage: ${page}\n`;
-  terminal.out(options.json === true ? text : words);
-  return exitCodeOf(reported.result.claimResult.verdict);
-}
-
-interface ExplainBudget {
-  readonly futures: number;
-  readonly steps: number;
-  readonly workers: number;
-}
-
-async function search(
-  { modules }: Catalog,
-  { system, recorded, signature }: FailingCase,
-  { futures, steps, workers }: ExplainBudget,
-  terminal: Terminal,
-): Promise<Explanation | undefined> {
-  const prober = workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
+async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<number> {
+  const {
+    args: [path = ''],
+    flags,
+    terminal,
+  } = input;
+  const opened = await openCase(input, path);
+  const { system, catalog, recorded } = opened;
+  const failure = isExact(system) ? await loadFailureCase(opened) : undefined;
+  if (failure === undefined || !canExplain(system, failure.run))
+    throw new UsageError(
+      `${path} is not an exact run of a model, a service or a program, which \`explain\` needs; use \`replay\` and \`shrink\`.`,
+    );
+  const signature = await chooseFailure(opened, flags);
+  const prober = chooseProber(catalog, system, flags);
   const onRun = (runs: number): void => {
     if (runs % RUNS_PER_LINE === 0) terminal.err(`${runs} runs\n`);
   };
+  const options = {
+    signature,
+    prober,
+    futures: flags.futures,
+    steps: flags.rerunSteps,
+    shrunk: recorded.shrunk,
+    onRun,
+  };
+  let explanation;
   try {
-    return await explainPlan(system, recorded.plan, {
-      signature,
-      prober,
-      futures,
-      steps,
-      shrunk: recorded.shrunk,
-      onRun,
-    });
+    explanation = await explainPlan(system, recorded.plan, options);
   } finally {
     await prober.close();
   }
+  if (explanation === undefined) throw new UsageError(`${path} fails differently on each run.`);
+  const text = `${JSON.stringify(explanation, undefined, 1)}\n`;
+  const file = flags.explanation ?? explanationPath(path);
+  writeAtomically(file, text);
+  const reported = { ...failure, explanation };
+  const page = writeCasePage(file, reported, system);
+  const headline = [failureHeadline(reported, system), ...noteLines(reported.result.claimResult.caveats)].join('\n');
+  const words = `${headline}\n${formatExplanation(explanation, caseViewOf(reported, system))}explanation: ${file}\npage: ${page}\n`;
+  terminal.out(flags.json === true ? text : words);
+  return exitCodeOf(reported.result.claimResult.verdict);
 }
 
 const LONGEST_BAR = 20;

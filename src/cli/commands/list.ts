@@ -1,38 +1,42 @@
-import type { Command } from 'commander';
-import type { System } from '../../system/system.ts';
+import { FAULT_NAMES, resolveFaults } from '../../nemesis/fault-names.ts';
+import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
-import { termsText } from '../../text/guarantee-terms.ts';
-import { addOptions, parseName } from '../arguments.ts';
-import { formatTable, wrapLine } from '../../reporters/text/table.ts';
-import type { Terminal } from '../terminal.ts';
-import type { LoadCatalog } from '../../search/catalog.ts';
-import { presetsOf, systemNamed } from '../../system/look-up.ts';
-import { groupBy } from '../../group-by.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import { withCap } from '../../reporters/text/words.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { presetsOf, systemNamed, whyUnsupported } from '../../system/look-up.ts';
+import type { System } from '../../system/system.ts';
+import { termsText } from '../../text/guarantee-terms.ts';
+import { parseName } from '../arguments.ts';
+import type { CommandDefinition } from '../command.ts';
+import { isSourceFile } from '../load-systems.ts';
 
-export function addList(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('list')
-    .summary('list systems, fault presets and incidents')
-    .description(
-      'Lists the available systems, fault presets and incidents. For a named system, shows its guarantees, the ' +
-        'faults it tolerates and the bugs that can be injected; for a preset or an incident, shows what it does.',
-    )
-    .argument('[name...]', 'show details of these systems, fault presets or incidents');
-  addOptions(command, [{ flags: '--json', help: 'print the result as JSON' }]).action(
-    async (names: readonly string[], { json }: { readonly json?: true }) => {
-      const { systems: all, defaults } = await load();
-      const known = [...all, ...allPresets(all), ...allIncidents(all)].map(({ name }) => name);
-      for (const name of names) parseName('system, fault preset or incident', name, known);
-      const systems = names.length === 0 ? defaults : all.filter(({ name }) => names.includes(name));
-      if (json === true) terminal.out(`${JSON.stringify(describeAll(systems, all), undefined, 2)}\n`);
-      else if (names.length === 0) terminal.out(formatOverview(systems));
-      else terminal.out(names.map((name) => `${formatDetails(all, name, terminal.columns).join('\n')}\n`).join('\n'));
-      exit(0);
-    },
-  );
-}
+export const LIST: CommandDefinition = {
+  description:
+    'Lists the available systems, faults and incidents. For a named system, shows its guarantees, the faults it ' +
+    'tolerates and its variants; for a preset, a kind of fault or an incident, shows what it does.',
+  argument: ['[system...]', 'show details of these systems, test files, faults or incidents'],
+  options: ['json', 'module'],
+  examples: [
+    'capcheck list SYSTEM',
+    'capcheck list ./shop.ts',
+    'capcheck list split-brain',
+    'capcheck list power-loss',
+  ],
+  async run({ args, flags, load, terminal }) {
+    const { systems: all, defaults, variants } = await load();
+    const exported = [...new Set([...defaults, ...variants.values()])];
+    const names = args.flatMap((name) => (isSourceFile(name) ? exported.map((system) => system.name) : [name]));
+    const known = [...[...all, ...allPresets(all), ...allIncidents(all)].map(({ name }) => name), ...FAULT_NAMES];
+    for (const name of names) parseName('system, fault or incident', name, [...new Set(known)]);
+    const systems = names.length === 0 ? exported : all.filter(({ name }) => names.includes(name));
+    if (flags.json === true) terminal.out(`${JSON.stringify(describeAll(systems, all), undefined, 2)}\n`);
+    else if (names.length === 0) terminal.out(formatOverview(systems));
+    else terminal.out(names.map((name) => `${formatDetails(all, name, terminal.columns).join('\n')}\n`).join('\n'));
+    return 0;
+  },
+};
 
 function allPresets(systems: readonly System[]): readonly Preset[] {
   return distinct([...PRESETS, ...systems.flatMap(presetsOf)]);
@@ -68,15 +72,16 @@ function formatOverview(systems: readonly System[]): string {
     ...formatTable(rows, '  ', SCREEN_COLUMNS),
     ...names('--faults', allPresets(systems)),
     ...names('--scenario', allIncidents(systems)),
-    'For details: capcheck list NAME',
+    'For details: capcheck list NAME. For all kinds of faults: list everything',
     '',
   ].join('\n');
 }
 
 function formatDetails(systems: readonly System[], name: string, columns = Infinity): readonly string[] {
   const incident = allIncidents(systems).find((known) => known.name === name);
-  const preset = incident === undefined ? allPresets(systems).find((known) => known.name === name) : presetOf(incident);
-  if (preset === undefined) return formatSystem(systemNamed(systems, name), columns);
+  if (systems.some((system) => system.name === name)) return formatSystem(systemNamed(systems, name), columns);
+  const preset = incident === undefined ? resolveFaults([name], { presets: allPresets(systems) }) : presetOf(incident);
+  const effect = preset.description === name ? FAULTS.find(({ kind }) => kind === name)?.effect : undefined;
   const owners = systems.filter(({ incidents }) => incidents?.some((known) => known.name === name));
   const choice = [
     owners.map((owner) => owner.name).join(' ') || 'SYSTEM',
@@ -89,15 +94,17 @@ function formatDetails(systems: readonly System[], name: string, columns = Infin
     ['Source', incident?.source ?? ''],
     ['Run it', `capcheck run ${choice.join(' ')}`],
   ].filter(([, text]) => text !== '');
-  return [...wrapLine(`${name}: ${preset.description}`, columns, 2), ...formatTable(rows, '  ', columns)];
+  return [...wrapLine(`${name}: ${effect ?? preset.description}`, columns, 2), ...formatTable(rows, '  ', columns)];
 }
 
-function formatSystem({ name, title, claim, variants }: System, columns: number): readonly string[] {
+function formatSystem(system: System, columns: number): readonly string[] {
+  const { name, title, claim, variants } = system;
+  const tolerated = claim.contract.faults.filter((kind) => whyUnsupported(system, kind) === undefined);
   const section = (heading: string, rows: readonly (readonly string[])[]): readonly string[] =>
     rows.length === 0 ? [] : ['', ...wrapLine(`  ${heading}`, columns, 2), ...formatTable(rows, '    ', columns)];
   return [
     `${withCap(name, claim.cap)}: ${title}`,
-    ...wrapLine(`  ${claim.statement}`, columns, 2),
+    ...(claim.statement === title ? [] : wrapLine(`  ${claim.statement}`, columns, 2)),
     ...section(
       'Guarantees (black-box: checked from client operations alone; white-box: needs observations from servers)',
       claim.guarantees.map((guarantee) => [guarantee.name, `${guarantee.promise} [${termsText(guarantee)}]`]),
@@ -114,6 +121,6 @@ function formatSystem({ name, title, claim, variants }: System, columns: number)
       'Outside the fault model (--past-contract): faults it does not tolerate, and the guarantees they break',
       claim.pastContract.map((step) => [step.name, `${step.description} (${step.breaks})`]),
     ),
-    ...section('Tolerated faults', [[claim.contract.faults.join(', ')]]),
+    ...section('Tolerated faults', [[tolerated.join(', ')]]),
   ];
 }

@@ -1,251 +1,268 @@
-import { caseCommand } from '../../text/plain-text.ts';
-import type { Command } from 'commander';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import { writeHistory } from '../../history/write.ts';
-import type { ReportedFailure } from '../../report/case/case-view.ts';
+import { isViolated } from '../../report/report-view.ts';
 import type { ResultEntry } from '../../reporters/json.ts';
 import { describeFailure } from '../../reporters/text/failure-text.ts';
 import { nameSetting } from '../../reporters/text/reproduce.ts';
 import { formatScore } from '../../reporters/text/scorecard.ts';
-import type { Breakpoint } from '../../search/breakpoint.ts';
-import {
-  CaseError,
-  type CaseFile,
-  caseOf,
-  hasRecording,
-  isEdited,
-  readLiveCase,
-  writeCase,
-} from '../../search/case-file.ts';
+import { CaseError, type CaseFile, caseOf, hasRecording, isEdited, writeCase } from '../../search/case-file.ts';
+import type { CheckedRun } from '../../search/check-run.ts';
 import { codeVersion } from '../../search/code-version.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
 import { countMarks } from '../../search/mark-counts.ts';
 import { findDivergence, type Trail } from '../../search/replay.ts';
-import { type CheckedRun, type ObserverOptions, runPlan } from '../../search/run-plan.ts';
-import type { ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
-import { findAnomaly, type Signature } from '../../search/shrink/signature.ts';
-import { isHosted, type Run } from '../../search/simulate.ts';
-import { writeAtomically } from '../../write-atomically.ts';
-import { addOptions, type OptionEntry, parseSeed, UsageError } from '../arguments.ts';
-import { isSourceFile } from '../source-file.ts';
-import { changedEngines, openCase, requireFlagsFor, runCase } from '../failing-case.ts';
-import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from '../plan-options.ts';
-import { EXIT_INTERNAL, exitCodeOf, type Terminal } from '../terminal.ts';
-import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
-import type { System } from '../../system/system.ts';
-import { isRealTime, systemNamed } from '../../system/look-up.ts';
+import { runPlan } from '../../search/run-plan.ts';
+import type { RunResult } from '../../search/run-result.ts';
+import { runAndSave, saveRun } from '../../search/saved-run.ts';
+import { findAnomaly } from '../../search/shrink/signature.ts';
 import { withSkippedFaults } from '../../search/skipped-faults.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { isExact, systemNamed } from '../../system/look-up.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { Run, SimulateOptions } from '../../system/run.ts';
+import type { System } from '../../system/system.ts';
+import { caseCommand, countOf } from '../../text/plain-text.ts';
+import { UsageError } from '../arguments.ts';
+import { ATTEMPTS_FOLDER, type CommandDefinition, DEFAULT_DIRECTORY, type CommandInput } from '../command.ts';
+import { canExplain, changedEngines, openCase, type OpenedCase, runCase } from '../failing-case.ts';
+import { isSourceFile } from '../load-systems.ts';
+import { optionNames } from '../options/option.ts';
+import { PLAN_OPTIONS } from '../options/run-options.ts';
+import { refuseFlags, TEST_NAMES } from '../options/table.ts';
+import { PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
+import { chooseSettings } from '../plan-options.ts';
+import { narrateRuns } from '../progress.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf } from '../terminal.ts';
 
-interface ReplayOptions extends PlanOptions {
-  readonly seed?: string;
-  readonly history?: string;
-  readonly case?: string;
-  readonly trace?: string;
-  readonly inspect?: string;
-  readonly attempts?: string;
-  readonly json?: true;
-}
+export const REPLAY: CommandDefinition<'attempts' | 'out'> = {
+  description:
+    'Replays a case and compares every event with the recording; a seed, or a case without digests, is run twice. If ' +
+    'the runs diverge, reports where. Divergence is an internal error (exit 255), unless the case was recorded by a ' +
+    'different code version or its plan was edited. A run in real time cannot be repeated exactly: its plan is run in ' +
+    'several attempts, which are saved in --out, and the failing ones are counted.',
+  argument: ['<case|system>', 'path of a case file, or a system name or test file with --seed'],
+  options: [
+    'case',
+    'history',
+    'trace',
+    'inspect',
+    'attempts',
+    'out',
+    'json',
+    'seed',
+    ...optionNames(PLAN_OPTIONS),
+    ...TEST_NAMES,
+  ],
+  defaults: { attempts: '3', out: DEFAULT_DIRECTORY },
+  examples: [
+    'capcheck replay reports/cases/CASE.json',
+    'capcheck replay reports/cases/CASE.json --case reports/cases/CASE.json    record it again',
+    'capcheck replay SYSTEM --seed 7 --faults partition --history run.jsonl',
+  ],
+  run: replay,
+};
 
-const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--seed <n>', help: 'run a system with this seed instead of replaying a case file' },
-  ...PLAN_OPTIONS,
-  {
-    flags: '--case <file>',
-    help: 'save the run as a case file for `capcheck shrink` and `explain`; pass the path of CASE to re-record it',
-  },
-  { flags: '--history <file>', help: 'write the history, one operation per line' },
-  {
-    flags: '--trace <file>',
-    help: 'write every message as a JSON line, with the times at which it was sent and delivered or lost',
-  },
-  {
-    flags: '--inspect <ms>',
-    help: 'wait for a debugger, and stop before the first event at or after this time, in milliseconds as on the page',
-  },
-  { flags: '--attempts <n>', help: 'for the case of a live run: number of runs (default: 3)' },
-  { flags: '--json', help: 'print the result as JSON' },
-];
+type ReplayInput = CommandInput<'attempts' | 'out'>;
 
-export function addReplay(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('replay')
-    .summary('replay a case or a seed')
-    .description(
-      'Replays a case and compares every event with the recording; a seed, or a case without digests, is run ' +
-        'twice. If the runs diverge, reports where. Divergence is an internal error (exit 255), unless the case ' +
-        'was recorded by a different code version or its plan was edited. The case of a live run cannot be repeated ' +
-        'exactly: its faults are injected again in several attempts, and the failing ones are counted.',
-    )
-    .argument('<case|system>', 'path of a case file, or a system name or test file with --seed');
-  addOptions(command, OPTIONS).action(async (subject: string, options: ReplayOptions) => {
-    const live = readLiveCase(subject);
-    requireFlagsFor(live, command, ['attempts']);
-    if (live !== undefined)
-      exit(await (await import('../live-case.ts')).replayLiveCase(subject, live, options, terminal));
-    else exit(await replay(await load(), subject, options, terminal));
-  });
-}
-
-/** A plan to run again, with the recorded digests. */
+/** A plan to run again. */
 interface Subject {
   readonly system: System;
-  readonly run: (options: ObserverOptions) => CheckedRun;
-  readonly expected: Trail;
-  /** Why the run may differ from the recorded one, as a sentence. */
-  readonly explainMismatch?: (run: Run) => string | undefined;
-  /** The anomaly that the case expects. */
-  readonly anomaly?: Signature | undefined;
-  /** The record of shrinking, if the case was shrunk. */
-  readonly shrunk?: ShrunkFrom | undefined;
+  readonly plan: Plan;
+  /** Undefined for a seed. */
+  readonly opened?: OpenedCase;
 }
 
-function shrunkOf(shrunk: ShrunkFrom | undefined): { readonly shrunk?: ShrunkFrom } {
-  return shrunk === undefined ? {} : { shrunk };
+/** The runs of a replay. */
+interface Replayed {
+  readonly runs: readonly RunResult[];
+  /** The first failing run, or else the last. */
+  readonly shown: CheckedRun;
+  readonly isSame: boolean;
+  /** The last line of the output. */
+  readonly conclusion: string;
+  /** Set if the replay itself went wrong. */
+  readonly code?: number;
 }
 
-async function replay(catalog: Catalog, name: string, options: ReplayOptions, terminal: Terminal): Promise<number> {
-  const breakpoint = options.inspect === undefined ? undefined : parseBreakpoint(options.inspect);
-  const { system, run, expected, explainMismatch, anomaly, shrunk } =
-    options.seed === undefined ? fromCase(catalog, name, options) : fromSeed(catalog, name, options.seed, options);
-  const checked = run({ trace: options.trace !== undefined, ...(breakpoint && { breakpoint }) });
-  const divergence = findDivergence(expected, checked.run);
-  if (options.case !== undefined) writeCase(options.case, { ...caseOf(checked), ...shrunkOf(shrunk) });
-  if (options.history !== undefined) await writeHistory(options.history, checked.run.history);
-  if (options.trace !== undefined) writeTrace(options.trace, checked);
-  if (divergence !== undefined) {
-    const { firstEvent, lastEvent } = divergence;
-    const mismatchReason = isRealTime(system)
-      ? 'The program runs in real time, so each run differs.'
-      : explainMismatch?.(checked.run);
-    if (options.seed === undefined && checked.run.digest === expected.digest && checked.run.events !== expected.events)
-      throw new CaseError(
-        name,
-        `field "events" is ${expected.events}, but the run with this digest has ${checked.run.events}.`,
-      );
-    terminal.err(
-      `capcheck: the run differs from the recorded one (digest ${checked.run.digest}, not ${expected.digest}): ` +
-        `the first difference is among events ${firstEvent} to ${lastEvent}.${mismatchReason === undefined ? '' : ` ${mismatchReason}`}\n`,
-    );
-    if (mismatchReason === undefined) return EXIT_INTERNAL;
-  }
-  if (anomaly !== undefined && findAnomaly(checked.result.claimResult, anomaly) === undefined)
-    terminal.err(`capcheck: the run does not show the expected anomaly ${anomaly.kind} of ${anomaly.guarantee}.\n`);
-  const known = options.seed === undefined ? explanationBeside(name) : {};
-  print(system, { ...checked, ...shrunkOf(shrunk), ...known }, options, divergence === undefined, terminal);
-  const kept = options.case ?? (options.seed === undefined ? name : undefined);
-  if (
-    options.json !== true &&
-    checked.result.claimResult.verdict === 'violated' &&
-    kept !== undefined &&
-    !isRealTime(system)
-  )
-    terminal.out(`${nextStep(kept, shrunk)}\n`);
-  return exitCodeOf(checked.result.claimResult.verdict);
+async function replay(input: ReplayInput): Promise<number> {
+  const { flags, terminal } = input;
+  const subject = await (flags.seed === undefined ? fromCase(input) : fromSeed(input, flags.seed));
+  const { system, opened } = subject;
+  const replayed = await (isExact(system) ? replayExactly(subject, input) : repeat(subject, input));
+  if (replayed === undefined) return EXIT_INTERRUPTED;
+  const { shown } = replayed;
+  const { expected, shrunk } = opened?.recorded ?? {};
+  if (flags.case !== undefined && isExact(system))
+    writeCase(flags.case, { ...caseOf(shown), ...(shrunk && { shrunk }) });
+  else if (flags.case !== undefined) await saveRun(system, flags.case, shown, shrunk);
+  if (flags.history !== undefined) await writeHistory(flags.history, shown.run.history);
+  if (flags.trace !== undefined) writeTrace(flags.trace, shown.run);
+  if (replayed.code === EXIT_INTERNAL) return replayed.code;
+  if (expected !== undefined && findAnomaly(shown.result.claimResult, expected) === undefined)
+    terminal.err(`capcheck: the run does not show the expected anomaly ${expected.kind} of ${expected.guarantee}.\n`);
+  const score = scoreRuns(replayed.runs);
+  terminal.out(
+    flags.json === true ? formatDocument(replayed, score) : formatText(subject, replayed, score, flags.case),
+  );
+  return replayed.code ?? exitCodeOf(score.verdict);
 }
 
-function parseBreakpoint(millis: string): Breakpoint {
-  if (!/^\d[\d,]*(\.\d+)?$/.test(millis))
-    throw new UsageError(`--inspect expects a time in milliseconds, such as 1520.25, not "${millis}".`);
-  return { atMicros: Math.round(Number(millis.replaceAll(',', '')) * 1000), port: process.debugPort };
-}
-
-/** The next command for a failing case: `shrink`, then `explain`. */
-function nextStep(path: string, shrunk: ShrunkFrom | undefined): string {
-  const command = shrunk === undefined ? 'shrink' : 'explain';
-  return `${command}: ${caseCommand(command, path)}`;
-}
-
-function fromCase({ systems }: Catalog, path: string, options: ReplayOptions): Subject {
-  if (isSourceFile(path) || systems.some(({ name }) => name === path))
+async function fromCase(input: CommandInput): Promise<Subject> {
+  const {
+    args: [path = ''],
+    given,
+    load,
+  } = input;
+  if (isSourceFile(path) || (!existsSync(path) && (await load()).systems.some(({ name }) => name === path)))
     throw new UsageError(`replaying ${path} requires a seed, as in: capcheck replay ${path} --seed 1.`);
-  const given = [
-    ['--variant', options.variant],
-    ['--faults', options.faults],
-    ['--scenario', options.scenario],
-    ['--ops', options.ops],
-    ['--past-contract', options.pastContract],
-  ];
-  const [flag] = given.find(([, value]) => value !== undefined) ?? [];
-  if (typeof flag === 'string') throw new UsageError(`${flag} requires --seed; a case file has its own plan.`);
-  const recorded = openCase(systems, path);
-  const system = systemNamed(systems, recorded.plan.system);
-  const subject = {
-    system,
-    run: runCase.bind(undefined, system, path, recorded),
-    anomaly: recorded.expected,
-    shrunk: recorded.shrunk,
-  };
-  return hasRecording(recorded)
-    ? { ...subject, expected: recorded, explainMismatch: (run) => mismatchReasonOf(system, recorded, run) }
-    : { ...subject, expected: subject.run().run };
+  const planned = [...optionNames(PLAN_OPTIONS), ...optionNames(TEST_OPTIONS), ...optionNames(PROGRAM_OPTIONS)];
+  refuseFlags(given, planned, 'requires --seed; a case file has its own plan');
+  const opened = await openCase(input, path);
+  return { system: opened.system, plan: opened.recorded.plan, opened };
 }
 
-function mismatchReasonOf(system: System, recorded: CaseFile, run: Run): string | undefined {
+async function fromSeed({ args, flags, load }: CommandInput, seed: number): Promise<Subject> {
+  const catalog = await load();
+  const [setting, ...others] = chooseSettings(catalog, args, flags);
+  if (setting === undefined || others.length > 0)
+    throw new UsageError('replaying a seed requires --faults (see `capcheck list`) or --past-contract.');
+  const system = systemNamed(catalog.systems, setting.system);
+  return { system, plan: drawPlan(system, { ...setting, seed }) };
+}
+
+/** Compares a run with the recording or, without one, with another run. */
+async function replayExactly(
+  { system, plan, opened }: Subject,
+  { flags, given, terminal }: CommandInput,
+): Promise<Replayed> {
+  refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
+  const perform = async (options: SimulateOptions): Promise<CheckedRun> =>
+    opened ? runCase(opened, options) : withSkippedFaults(system, await runPlan(system, plan, options));
+  const recording = opened && hasRecording(opened.recorded) ? opened.recorded : undefined;
+  const expected: Trail = recording ?? (await perform({})).run;
+  const breakpoint = flags.inspect === undefined ? undefined : { atMicros: flags.inspect, port: process.debugPort };
+  const shown = await perform({ trace: flags.trace !== undefined, ...(breakpoint && { breakpoint }) });
+  const { digest, events, isSimulated } = shown.run;
+  if (breakpoint !== undefined && !isSimulated) throw new UsageError('--inspect applies only to simulated runs.');
+  const divergence = findDivergence(expected, shown.run);
+  const past = plan.pastContract === null ? '' : " This run is outside the system's fault model.";
+  const same = divergence === undefined ? 'identical to the previous run' : 'different from the previous run';
+  const conclusion = `${same}: ${events} events, digest ${digest}.${past}`;
+  const replayed = { runs: [shown.result], shown, isSame: divergence === undefined, conclusion };
+  if (divergence === undefined) return replayed;
+  if (opened !== undefined && digest === expected.digest && events !== expected.events)
+    throw new CaseError(
+      opened.path,
+      `field "events" is ${expected.events}, but the run with this digest has ${events}.`,
+    );
+  const reason = recording && explainMismatch(recording, shown.run);
+  terminal.err(
+    `capcheck: the run differs from the recorded one (digest ${digest}, not ${expected.digest}): ` +
+      `the first difference is among events ${divergence.firstEvent} to ${divergence.lastEvent}.${reason === undefined ? '' : ` ${reason}`}\n`,
+  );
+  return reason === undefined ? { ...replayed, code: EXIT_INTERNAL } : replayed;
+}
+
+/** Why a run may differ from the recorded one, as a sentence; undefined if it must not. */
+function explainMismatch(recorded: CaseFile, run: Run): string | undefined {
   const [changed] = changedEngines(recorded, run);
   if (changed !== undefined) return `${changed.role} was recorded with ${changed.before}, but is now ${changed.now}.`;
   if (recorded.codeVersion !== codeVersion())
     return `It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion()}.`;
   if (isEdited(recorded) === true) return 'Its plan was edited.';
   // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
-  if (system.program !== undefined)
+  if (recorded.plan.runner === 'program')
     return 'The program depends on something outside the simulation, such as a library or a file that has changed.';
-  return isHosted(system) ? 'A service, a package or Node has probably changed since.' : undefined;
+  return recorded.plan.runner === 'service' ? 'A service, a package or Node has probably changed since.' : undefined;
 }
 
-/** Runs the plan twice and compares both runs, since there is no recorded one. */
-function fromSeed(catalog: Catalog, name: string, seed: string, options: ReplayOptions): Subject {
-  const [setting, ...others] = chooseSettings(catalog, [name], options);
-  if (setting === undefined || others.length > 0)
-    throw new UsageError('replaying a seed requires --faults PRESET (see `capcheck list`) or --past-contract.');
-  const system = systemNamed(catalog.systems, setting.system);
-  const plan = drawPlan(system, { ...setting, seed: parseSeed('--seed', seed) });
-  return {
-    system,
-    run: (how) => withSkippedFaults(system, runPlan(system, plan, how)),
-    expected: runPlan(system, plan).run,
+/** Runs a plan several times, since the same faults do not always cause the same failure. Undefined if none began. */
+async function repeat(
+  { system, plan, opened }: Subject,
+  { flags, given, terminal }: ReplayInput,
+): Promise<Replayed | undefined> {
+  refuseFlags(given, ['inspect'], 'applies only to exact replays');
+  if (system.usesKernelNetwork !== true) refuseFlags(given, ['trace'], 'applies only to simulated runs');
+  const { signal } = terminal;
+  const monitored = system.claim.guarantees.map(({ name }) => name);
+  const saving = {
+    ...narrateRuns(terminal),
+    directory: join(flags.out, ATTEMPTS_FOLDER),
+    signal,
+    monitored,
+    isDrawn: !opened,
   };
-}
-
-function writeTrace(path: string, { run }: CheckedRun): void {
-  writeAtomically(path, (run.trace?.messages ?? []).map((message) => `${JSON.stringify(message)}\n`).join(''));
-}
-
-function print(
-  system: System,
-  checked: ReportedFailure & CheckedRun,
-  options: ReplayOptions,
-  isSame: boolean,
-  terminal: Terminal,
-): void {
-  const { result, run } = checked;
-  const score = scoreRuns([result]);
-  if (options.json === true) {
-    terminal.out(`${JSON.stringify(composeReplay(checked, score, isSame), undefined, 2)}\n`);
-    return;
+  const runs: RunResult[] = [];
+  let shown: CheckedRun | undefined;
+  while (runs.length < flags.attempts && !signal.aborted) {
+    const checked = await runAndSave(system, plan, saving);
+    runs.push(checked.result);
+    terminal.err(`attempt ${runs.length} of ${flags.attempts}: ${checked.result.claimResult.verdict}\n`);
+    if (shown === undefined || !isViolated(shown.result)) shown = checked;
+    // Gives signal handlers a chance to run.
+    await setImmediate();
   }
-  const past = result.pastContract === null ? '' : " This run is outside the system's fault model.";
-  terminal.out(`${formatScore(`${nameSetting(result)}, seed ${result.seed}`, score)}\n`);
-  if (result.claimResult.verdict === 'violated') terminal.out(`${describeFailure(checked, system)}\n`);
-  const same = isSame ? 'identical to the previous run' : 'different from the previous run';
-  terminal.out(`${same}: ${run.events} events, digest ${run.digest}.${past}\n`);
+  if (shown === undefined) return undefined;
+  const { directory } = shown.result;
+  const count = `${runs.filter(isViolated).length} of ${countOf(runs.length, 'attempt')} violated a guarantee.`;
+  const conclusion = directory === undefined ? count : `${count}\nhistory and logs: ${directory}`;
+  return { runs, shown, isSame: false, conclusion, ...(signal.aborted && { code: EXIT_INTERRUPTED }) };
 }
 
-/** The output of `capcheck replay --json`: like that of `run`, for one run. */
+function writeTrace(path: string, { trace }: Run): void {
+  if (trace === undefined) throw new UsageError('--trace applies only to simulated runs.');
+  writeAtomically(path, trace.messages.map((message) => `${JSON.stringify(message)}\n`).join(''));
+}
+
+function formatText(
+  { system, opened }: Subject,
+  { shown, conclusion }: Replayed,
+  score: Score,
+  written: string | undefined,
+): string {
+  const { result } = shown;
+  const shrunk = opened?.recorded.shrunk;
+  const failure = { ...shown, ...(shrunk && { shrunk }), ...(opened && explanationBeside(opened.path)) };
+  const caseFile = written ?? opened?.path;
+  const next = shrunk === undefined ? 'shrink' : 'explain';
+  const hasNext = isViolated(result) && caseFile !== undefined && (next === 'shrink' || canExplain(system, shown.run));
+  return [
+    formatScore(`${nameSetting(result)}, seed ${result.seed}`, score),
+    ...(isViolated(result) ? [describeFailure(failure, system)] : []),
+    conclusion,
+    ...(hasNext ? [`${next}: ${caseCommand(next, caseFile)}`] : []),
+    '',
+  ].join('\n');
+}
+
+/** The output of `capcheck replay --json`: like that of `run`, for one plan. */
 export interface ReplayDocument {
   readonly verdict: ResultEntry['verdict'];
   readonly codeVersion: string;
-  /** Whether the run is equal to the recorded one. */
+  /** Whether the run is equal to the recorded one; false if it cannot be repeated exactly. */
   readonly isSameRun: boolean;
   readonly digest: string;
   readonly events: number;
+  /** One entry, whose `runs` are the attempts. */
   readonly results: readonly ResultEntry[];
 }
 
-function composeReplay({ run, result }: CheckedRun, score: Score, isSameRun: boolean): ReplayDocument {
+function formatDocument({ runs, shown: { run, result }, isSame }: Replayed, score: Score): string {
   const { digest, events } = run;
   const { system, variant, preset, pastContract, seed } = result;
   const setting = { system, variant, preset, pastContract, seeds: { first: seed, last: seed } };
-  const entry = { ...setting, ...score, marks: countMarks([result]), failures: [] };
-  return { verdict: score.verdict, codeVersion: codeVersion(), isSameRun, digest, events, results: [entry] };
+  const results = [{ ...setting, ...score, marks: countMarks(runs), failures: [] }];
+  const document: ReplayDocument = {
+    verdict: score.verdict,
+    codeVersion: codeVersion(),
+    isSameRun: isSame,
+    digest,
+    events,
+    results,
+  };
+  return `${JSON.stringify(document, undefined, 2)}\n`;
 }

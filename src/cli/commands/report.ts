@@ -1,61 +1,49 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
-import type { Command } from 'commander';
-import type { FailureCase, Measured, OtherRuns } from '../../report/report-view.ts';
+import { basename, dirname, join, resolve } from 'node:path';
+import { type FailureCase, isViolated, type Measured, type OtherRuns } from '../../report/report-view.ts';
 import { writeReport } from '../../report/write-report.ts';
-import { hasRecording, readCase, validateFile } from '../../search/case-file.ts';
+import { hasRecording, validateFile } from '../../search/case-file.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
+import { CASE_FILE, fileBeside } from '../../search/saved-run.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../search/schemas.ts';
 import { readResults, RESULTS_FILE, type StoredResults } from '../../search/stored-results.ts';
-import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
+import { UsageError } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
-import { loadFailureCase } from '../failing-case.ts';
+import { type CommandDefinition, type CommandInput, RUNS_FOLDER } from '../command.ts';
+import { loadFailureCase, openCase } from '../failing-case.ts';
+import { TEST_NAMES } from '../options/table.ts';
 import { isAboutInput } from '../report-error.ts';
-import { EXIT_USAGE, type Terminal } from '../terminal.ts';
-import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
-import { systemNamed } from '../../system/look-up.ts';
+import { EXIT_USAGE } from '../terminal.ts';
 
 const CAMPAIGN_FILE = 'campaign.jsonl';
 const CASES_FOLDER = 'cases';
-const EXPLAINED = '.explain.json';
+/** JSON files that belong to a case. */
+const BESIDE_CASES = /(^|\.)(explain|run)\.json$/;
 
-const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--out <dir>', help: 'output directory (default: DIR)' },
-  { flags: '--compare <dir>', help: 'compare with the results in another directory, on the index page' },
-];
-
-interface ReportOptions {
-  readonly out?: string;
-  readonly compare?: string;
-}
-
-export function addReport(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('report')
-    .summary('regenerate a report from stored results')
-    .description(
-      `Reads ${RESULTS_FILE} or ${CAMPAIGN_FILE} and the cases under DIR, replays each case with tracing, and ` +
-        'writes an index plus one page per system and per case. DIR may also contain only case files.',
-    )
-    .argument('<dir>', 'output directory of `capcheck run --out DIR`, or a directory of case files');
-  addOptions(command, OPTIONS).action(async (directory: string, options: ReportOptions) => {
-    exit(await report(await load(), directory, options, terminal));
-  });
-}
+export const REPORT: CommandDefinition = {
+  description:
+    `Reads ${RESULTS_FILE} or ${CAMPAIGN_FILE} and the cases under DIR, replays each exact case with tracing, and ` +
+    'writes an index plus one page per system and per case, to --out or DIR. DIR may also contain only case files.',
+  argument: ['<dir>', 'output directory of `capcheck run --out DIR`, or a directory of case files'],
+  options: ['out', 'compare', ...TEST_NAMES],
+  examples: ['capcheck report reports --compare last-week'],
+  run: report,
+};
 
 /** Reads an optional file of the report. A corrupt file is reported and yields undefined. */
-type Tolerance = <T>(path: string, read: () => T) => T | undefined;
+type Tolerance = <T>(path: string, read: () => T | Promise<T>) => Promise<T | undefined>;
 
-async function report(
-  catalog: Catalog,
-  directory: string,
-  options: ReportOptions,
-  terminal: Terminal,
-): Promise<number> {
+async function report(input: CommandInput): Promise<number> {
+  const {
+    args: [directory = ''],
+    flags,
+    load,
+    terminal,
+  } = input;
   const damaged: string[] = [];
-  const unlessDamaged: Tolerance = (path, read) => {
+  const unlessDamaged: Tolerance = async (path, read) => {
     try {
-      return read();
+      return await read();
     } catch (error) {
       if (!(error instanceof Error) || !isAboutInput(error)) throw error;
       damaged.push(path);
@@ -63,24 +51,38 @@ async function report(
       return undefined;
     }
   };
-  const failures = caseFilesIn(directory).flatMap(
-    (path) => unlessDamaged(path, () => rerun(catalog, path, terminal, unlessDamaged)) ?? [],
-  );
   const stored = storedResults(directory);
+  const systems = new Map((await load()).systems.map((system) => [system.name, system]));
+  const failures: FailureCase[] = [];
+  for (const path of caseFilesIn(directory, stored))
+    await unlessDamaged(path, async () => {
+      const opened = await openCase(input, path);
+      const failure = await loadFailureCase(
+        opened,
+        (await unlessDamaged(explanationPath(path), () => explanationBeside(path))) ?? {},
+      );
+      const { system, recorded } = opened;
+      if (hasRecording(recorded) && failure.result.digest !== recorded.digest)
+        terminal.err(
+          `capcheck: ${path} no longer reproduces its recording; it was recorded by code version ${recorded.codeVersion}.\n`,
+        );
+      systems.set(system.name, system);
+      failures.push(failure);
+    });
   const results = stored?.results ?? failures.map(({ result }) => result);
   if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;
   if (failures.length + results.length === 0)
     throw new UsageError(
       `${directory} has neither ${RESULTS_FILE} nor case files; expected the output of \`capcheck run --out\`.`,
     );
-  const { out = directory, compare } = options;
+  const { out = directory, compare } = flags;
   const measured = {
-    ...readMeasured(directory, unlessDamaged),
+    ...(await readMeasured(directory, unlessDamaged)),
     incomplete: stored?.incomplete,
     ...(compare === undefined ? {} : { other: readOther(compare) }),
   };
   prepareDirectory(out);
-  const { index } = await writeReport(out, catalog.systems, results, failures, measured);
+  const { index } = await writeReport(out, [...systems.values()], results, failures, measured);
   terminal.out(`report: ${index}\n`);
   if (damaged.length === 0) return 0;
   terminal.err(`capcheck: the report omits ${damaged.join(', ')}.\n`);
@@ -104,26 +106,25 @@ function readOther(directory: string): OtherRuns {
   return { name: basename(resolve(directory)), results };
 }
 
-/** Case files in the subfolder `cases` or, if it doesn't exist, in the folder itself. */
-function caseFilesIn(directory: string): readonly string[] {
+/**
+ * Case files in the subfolder `cases` or, if it doesn't exist, in the folder itself; and those of the failing runs that
+ * were saved because they cannot be repeated.
+ */
+function caseFilesIn(directory: string, stored: StoredResults | undefined): readonly string[] {
   const below = join(directory, CASES_FOLDER);
   const folder = existsSync(below) ? below : directory;
   if (!existsSync(folder)) throw new UsageError(`directory not found: ${directory}.`);
-  return readdirSync(folder)
-    .filter((name) => name.endsWith('.json') && !name.endsWith(EXPLAINED) && !MEASURED_FILES.includes(name))
+  const named = readdirSync(folder)
+    .filter((name) => name.endsWith('.json') && !BESIDE_CASES.test(name) && !MEASURED_FILES.includes(name))
     .sort()
     .map((name) => join(folder, name));
-}
-
-function rerun({ systems }: Catalog, path: string, terminal: Terminal, unlessDamaged: Tolerance): FailureCase {
-  const recorded = readCase(systems, path);
-  const explained = unlessDamaged(explanationPath(path), () => explanationBeside(path));
-  const failure = loadFailureCase(systemNamed(systems, recorded.plan.system), path, recorded, explained ?? {});
-  if (hasRecording(recorded) && failure.result.digest !== recorded.digest)
-    terminal.err(
-      `capcheck: ${path} no longer reproduces its recording; it was recorded by code version ${recorded.codeVersion}.\n`,
+  // The directory may have been moved, so only the end of a recorded path counts.
+  const saved = (stored?.results ?? [])
+    .filter(isViolated)
+    .flatMap(({ directory: path }) =>
+      path === undefined ? [] : [join(directory, RUNS_FOLDER, basename(dirname(path)), basename(path), CASE_FILE)],
     );
-  return failure;
+  return [...named, ...saved.filter((path) => existsSync(fileBeside(path, 'run.json')))];
 }
 
 /** Optional files in a report's folder, with the output of `capcheck recall --json` and `capcheck boundary --json`. */
@@ -131,13 +132,16 @@ const RECALL_FILE = 'recall.json';
 const BOUNDARY_FILE = 'boundary.json';
 const MEASURED_FILES: readonly string[] = [RECALL_FILE, BOUNDARY_FILE];
 
-function readMeasured(directory: string, unlessDamaged: Tolerance): Pick<Measured, 'recall' | 'boundary'> {
-  const read = <T>(name: string, expect: (path: string, found: unknown) => T): T | undefined => {
+async function readMeasured(
+  directory: string,
+  unlessDamaged: Tolerance,
+): Promise<Pick<Measured, 'recall' | 'boundary'>> {
+  const read = <T>(name: string, expect: (path: string, found: unknown) => T): Promise<T | undefined> | undefined => {
     const path = join(directory, name);
     return existsSync(path) ? unlessDamaged(path, () => expect(path, readJson(path))) : undefined;
   };
-  const recall = read(RECALL_FILE, expectRecall);
-  const boundary = read(BOUNDARY_FILE, expectBoundary);
+  const recall = await read(RECALL_FILE, expectRecall);
+  const boundary = await read(BOUNDARY_FILE, expectBoundary);
   return { ...(recall === undefined ? {} : { recall }), ...(boundary === undefined ? {} : { boundary }) };
 }
 

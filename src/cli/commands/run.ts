@@ -1,94 +1,154 @@
-import type { Command } from 'commander';
-import type { Campaign } from '../../search/campaign/campaign.ts';
-import { codeVersion } from '../../search/code-version.ts';
-import type { RunResult } from '../../search/run-result.ts';
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import type { Results } from '../../search/campaign/memory-results.ts';
+import { ResultsFile } from '../../search/campaign/results-file.ts';
+import type { StopReason } from '../../search/campaign/summary.ts';
+import type { Catalog } from '../../search/catalog.ts';
+import type { CheckedRun } from '../../search/check-run.ts';
+import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
+import { inPlaceEngine, tuneV8 } from '../../search/engine/engine.ts';
+import { isExact, systemNamed } from '../../system/look-up.ts';
+import { composeHead, confirmResults, openResults, prepareDirectory } from '../campaign-options.ts';
 import { settingsThatClaim } from '../choose-guarantees.ts';
-import { runInMemory } from '../run-with-progress.ts';
-import { parseWorkers, WORKERS_OPTION } from '../engine-options.ts';
+import { type CommandDefinition, type CommandInput, DEFAULT_DIRECTORY, RUNS_FOLDER } from '../command.ts';
+import { chooseQueue, chooseWorkers, localEngine } from '../engine-options.ts';
 import { finish } from '../finish.ts';
-import { addOptions, chooseSeeds, type OptionEntry, UsageError } from '../arguments.ts';
-import { prepareDirectory } from '../campaign-options.ts';
-import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from '../plan-options.ts';
-import { chooseReporters, REPORTER_OPTIONS, type ReporterOptions } from '../reporter-options.ts';
+import type { Loaded } from '../live-counterpart.ts';
+import { logText } from '../node-logs.ts';
+import { optionNames } from '../options/option.ts';
+import { OUTPUT_OPTIONS, PLAN_OPTIONS, SAVING_OPTIONS, SEARCH_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
+import { type OptionName, refuseFlags } from '../options/table.ts';
+import { CODE_OPTIONS, PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
+import { chooseSeeds, chooseSettings, readScenario } from '../plan-options.ts';
+import { narrateRuns } from '../progress.ts';
+import { chooseReporters } from '../reporter-options.ts';
 import { runExhaustive } from '../run-exhaustive.ts';
-import type { Terminal } from '../terminal.ts';
-import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
+import { runWithProgress } from '../run-with-progress.ts';
 
-export interface RunOptions extends PlanOptions, ReporterOptions {
-  readonly seed?: string;
-  readonly seeds?: string;
-  readonly out?: string;
-  readonly guarantee?: readonly string[];
-  readonly workers: string;
-  readonly exhaustive?: true;
-  readonly nodes?: string;
-}
-
-const DEFAULT_SEEDS = '1..30';
-export const DEFAULT_DIRECTORY = 'reports';
-
-const OPTIONS: readonly OptionEntry[] = [
-  ...PLAN_OPTIONS,
-  { flags: '--seed <n>', help: 'a single seed' },
-  { flags: '--seeds <a..b>', help: `inclusive range of seeds (default: ${DEFAULT_SEEDS})` },
-  {
-    flags: '--out <dir>',
-    help: `directory for the report and the cases of failing runs (default: ${DEFAULT_DIRECTORY}, written only if a run fails)`,
-  },
-  {
-    flags: '--guarantee <name>',
-    help: 'check only this guarantee (repeatable)',
-    isRepeated: true,
-  },
-  {
-    flags: '--exhaustive',
-    help:
-      'run every schedule of one small system instead of random ones; --faults is then the maximum number of ' +
-      'faults per schedule (default: 2) and --ops defaults to 2',
-  },
-  { flags: '--nodes <n>', help: 'with --exhaustive: number of servers (default: 3)' },
-  WORKERS_OPTION,
-  ...REPORTER_OPTIONS,
+/** The flags of `run`, and of the commands that give it other defaults. */
+export const RUN_NAMES: readonly OptionName[] = [
+  ...optionNames(PLAN_OPTIONS),
+  ...optionNames(SEED_OPTIONS),
+  ...optionNames(CODE_OPTIONS),
+  ...optionNames(TEST_OPTIONS),
+  ...optionNames(SEARCH_OPTIONS),
+  ...optionNames(OUTPUT_OPTIONS),
+  ...optionNames(SAVING_OPTIONS),
 ];
 
-export function addRun(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('run')
-    .summary('run systems under faults and check their histories')
-    .description(
-      'Runs each system (default: all) with each seed, under the faults that its fault model allows, and checks ' +
-        "every history against the system's claim. For each kind of failure, saves the fastest run as a case file " +
-        'and prints a command that reproduces it.',
-    )
-    .argument('[system...]', 'system names (see `capcheck list`), or the path of a test file');
-  addOptions(command, OPTIONS).action(async (systems: readonly string[], options: RunOptions) => {
-    exit(await run(await load(), systems, options, terminal));
+const LOG_NAMES: readonly OptionName[] = ['logStderr', 'logNetSend', 'logNetRecv'];
+
+export const RUN: CommandDefinition<'seeds'> = {
+  description:
+    'Runs each test or system (default: all reference systems) with each seed under faults, and checks every history. ' +
+    `For each kind of failure, saves the shortest run as a case with a page, in --out or ${DEFAULT_DIRECTORY}, and prints ` +
+    'a command that reproduces it.',
+  argument: ['[system...]', 'the path of a test file, or names of systems (see `capcheck list`)'],
+  options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'exhaustive', 'maxFaults'],
+  defaults: { seeds: '1..30' },
+  examples: [
+    'capcheck run ./shop.ts --seeds 1..300              test your own services',
+    'capcheck run ./shop.ts --variant read-committed    another export of the file',
+    'capcheck run SYSTEM --faults partition,crash',
+    'capcheck run SYSTEM --faults split-brain --variant NAME',
+  ],
+  run,
+};
+
+/** Runs seeds, and reports their results. Returns the exit code. */
+export async function run(input: CommandInput<'seeds'>): Promise<number> {
+  const { args, flags, given, terminal } = input;
+  if (flags.exhaustive === true) return runExhaustive(input);
+  refuseFlags(given, ['maxFaults'], 'requires --exhaustive');
+  if (flags.bin === undefined) refuseFlags(given, ['nodeCount'], 'requires --bin or `run --exhaustive`');
+  const seeds = chooseSeeds(input);
+  if (seeds.first !== seeds.last) refuseFlags(given, LOG_NAMES, 'requires a single seed');
+  if (flags.faults === undefined) refuseFlags(given, ['nemesisInterval'], 'requires --faults');
+  const reporters = chooseReporters(flags);
+  const { catalog, scenario, compare } = await loadWithScenario(input);
+  if (flags.out !== undefined) prepareDirectory(flags.out);
+  const results = openResults(input, () => {
+    const settings = settingsThatClaim(catalog, chooseSettings(catalog, args, flags, scenario), flags.guarantee);
+    return composeHead(catalog, settings, seeds, flags);
   });
+  try {
+    if (results instanceof ResultsFile && results.wasTorn)
+      terminal.err(`capcheck: the last line of ${results.path} was truncated; its run will be repeated.\n`);
+    if (results instanceof ResultsFile) await confirmResults(catalog, results);
+    const { ended, lastRun } = await perform(input, catalog, results);
+    if (lastRun !== undefined) terminal.err(logText(lastRun.run, flags));
+    const { out: directory = DEFAULT_DIRECTORY, guarantee } = flags;
+    const finished = { systems: catalog.systems, results, ended, directory, lastRun, isReportWanted: 'out' in flags };
+    const { summary, code } = await finish({ ...finished, ...(guarantee && { guarantee }) }, reporters, terminal);
+    const page = (lastRun && ended !== 'interrupted' && compare?.(lastRun)) || summary.lastRun?.page;
+    if (flags.open === true && page !== undefined) openInBrowser(page);
+    return code;
+  } finally {
+    results.close();
+  }
 }
 
-/**
- * Runs the command, and returns its exit code.
- *
- * @param onResults called after the runs, before their summary
- */
-export async function run(
+async function loadWithScenario(input: CommandInput): Promise<Loaded> {
+  const { flags, load } = input;
+  if (flags.live === true && flags.scenario !== undefined)
+    return (await import('../live-counterpart.ts')).loadWithCounterpart(input);
+  const catalog = await load();
+  return { catalog, scenario: readScenario(catalog.systems, flags) };
+}
+
+/** Performs the missing runs: here if they are saved, otherwise on threads or through a queue. */
+async function perform(
+  { flags, given, terminal }: CommandInput,
   catalog: Catalog,
-  systems: readonly string[],
-  options: RunOptions,
-  terminal: Terminal,
-  onResults?: (results: readonly RunResult[]) => Promise<void>,
-): Promise<number> {
-  if (options.exhaustive === true) return runExhaustive(catalog.systems, systems, options, terminal);
-  if (options.nodes !== undefined)
-    throw new UsageError('--nodes requires --exhaustive; otherwise each system chooses its own cluster size.');
-  const settings = settingsThatClaim(catalog, chooseSettings(catalog, systems, options), options.guarantee);
-  const campaign: Campaign = { settings, seeds: chooseSeeds(options, DEFAULT_SEEDS), canary: null };
-  const workers = parseWorkers(options.workers);
-  const reporters = chooseReporters(options);
-  if (options.out !== undefined) prepareDirectory(options.out);
-  const finishedRuns = await runInMemory(catalog, campaign, { workers, guarantees: options.guarantee }, terminal);
-  await onResults?.(finishedRuns.results);
-  const directory = options.out ?? DEFAULT_DIRECTORY;
-  const isReportWanted = options.out !== undefined;
-  return finish({ ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted }, reporters, terminal);
+  results: Results,
+): Promise<{ readonly ended: StopReason; readonly lastRun: CheckedRun | undefined }> {
+  const { head, numbers } = results;
+  const systems = head.settings.map(({ system }) => systemNamed(catalog.systems, system));
+  if (systems.some(({ runner, usesKernelNetwork }) => runner !== undefined && usesKernelNetwork !== true))
+    refuseFlags(given, ['logNetSend', 'logNetRecv'], 'applies only to simulated runs');
+  const hasProgram = systems.some(({ runner }) => runner?.name === 'program');
+  const isRealTime = !systems.every(isExact);
+  const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
+  const isSaved = isRealTime || isWanted || (flags.bin !== undefined && numbers.total === 1);
+  const limits = { ...flags, stopsIfBroken: hasProgram || isRealTime };
+  tuneV8();
+  if (!isSaved) {
+    const url = chooseQueue(flags);
+    const runs = numbers.countInShard(head.shard) - results.count;
+    const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
+    const engine = url === undefined ? localEngine(catalog, chooseWorkers(flags), runs) : await bullmqEngine(url, note);
+    return { ended: await runWithProgress(results, engine, limits, terminal), lastRun: undefined };
+  }
+  if (flags.queue !== 'local')
+    refuseFlags(given, ['queue'], 'cannot be used for runs that are saved or take real time');
+  if (isRealTime && flags.workers !== 1)
+    refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');
+  const { out = DEFAULT_DIRECTORY } = flags;
+  prepareDirectory(out);
+  const { signal } = terminal;
+  // A run of a program blocks this thread, so a handler of Ctrl-C would have to wait for its end.
+  if (hasProgram && !signal.aborted) terminal.releaseSignal?.();
+  let lastRun: CheckedRun | undefined;
+  const engine = inPlaceEngine(catalog.systems, {
+    directory: join(out, RUNS_FOLDER),
+    signal,
+    ...(isRealTime && narrateRuns(terminal)),
+    onSaved: (checked) => void (lastRun = checked),
+  });
+  // A progress bar would overwrite the lines about each run.
+  const ended = await runWithProgress(
+    results,
+    engine,
+    limits,
+    isRealTime ? { ...terminal, isInteractive: false } : terminal,
+  );
+  return { ended, lastRun };
+}
+
+/** Opens a page in the browser. Failure is ignored, since the path has been printed. */
+function openInBrowser(file: string): void {
+  const opener = process.platform === 'darwin' ? 'open' : 'xdg-open';
+  spawn(opener, [file], { detached: true, stdio: 'ignore' })
+    .on('error', () => undefined)
+    .unref();
 }

@@ -1,155 +1,166 @@
-import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
+import { join } from 'node:path';
+import { shownKind } from '../../checkers/invariants.ts';
 import type { VerdictKind } from '../../checkers/verdict.ts';
-import { writeHistory } from '../../history/write.ts';
-import { failureHeadline } from '../../report/case/headline.ts';
-import { countOfFaults } from '../../report/faults.ts';
 import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-view.ts';
+import { failureHeadline } from '../../report/case/headline.ts';
 import { scenarioText } from '../../report/case/scenario-text.ts';
+import { countOfFaults } from '../../report/faults.ts';
 import { writeCasePage } from '../../report/write-report.ts';
-import { caseCommand } from '../../text/plain-text.ts';
 import { noteLines } from '../../reporters/text/scorecard.ts';
 import { count } from '../../reporters/text/words.ts';
-import { caseOf, readLiveCase, writeCase } from '../../search/case-file.ts';
+import { readCaseFile } from '../../search/case-file.ts';
+import type { CheckedRun } from '../../search/check-run.ts';
 import { codeVersion } from '../../search/code-version.ts';
-import type { Plan } from '../../search/plan.ts';
-import { type CheckedRun, runPlan } from '../../search/run-plan.ts';
+import { runPlan } from '../../search/run-plan.ts';
+import { fileBeside, saveRun } from '../../search/saved-run.ts';
 import { Journal } from '../../search/shrink/journal.ts';
-import { inPlaceProber, threadProber } from '../../search/shrink/prober.ts';
-import { DEFAULT_BUDGET, shrinkPlan, type ShrinkProgress, type Shrunk } from '../../search/shrink/shrink-plan.ts';
-import { type PlanSize, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
-import type { Signature } from '../../search/shrink/signature.ts';
-import { writeAtomically } from '../../write-atomically.ts';
-import { addOptions, type OptionEntry, parseCount, UsageError } from '../arguments.ts';
-import { type FailingCaseOptions, openFailingCase, loadFailureCase, requireFlagsFor } from '../failing-case.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
-import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
-import type { System } from '../../system/system.ts';
-import { shownKind } from '../../checkers/invariants.ts';
+import { repeatingProber } from '../../search/shrink/prober.ts';
+import { DEFAULT_BUDGET, shrinkPlan, type ShrinkProgress } from '../../search/shrink/shrink-plan.ts';
+import { type PlanSize, type Shrunk, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
+import { type Signature, signatureOf } from '../../search/shrink/signature.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { isExact } from '../../system/look-up.ts';
+import { caseCommand } from '../../text/plain-text.ts';
+import { UsageError } from '../arguments.ts';
+import { ATTEMPTS_FOLDER, type CommandDefinition, type CommandInput, DEFAULT_DIRECTORY } from '../command.ts';
+import { chooseProber } from '../engine-options.ts';
+import { canExplain, chooseFailure, loadFailureCase, openCase, type OpenedCase } from '../failing-case.ts';
+import { refuseFlags } from '../options/table.ts';
+import { narrateRuns } from '../progress.ts';
+import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
 
-interface ShrinkOptions extends FailingCaseOptions {
-  readonly budget: string;
-  readonly workers: string;
-  readonly out?: string;
-  readonly attempts?: string;
-  readonly timeLimit?: string;
-  readonly json?: true;
-}
+/** The default of `--max-time` for runs that take real time. */
+const REAL_TIME_MILLIS = 600_000;
 
-const MAX_RUNS = 1_000_000;
-const MAX_WORKERS = 256;
+const MAX_LISTED_EVENTS = 50;
 
-const OPTIONS: readonly OptionEntry[] = [
-  {
-    flags: '--guarantee <name>',
-    help: 'preserve the violation of this guarantee (default: the one that the variant breaks)',
-  },
-  { flags: '--budget <runs>', help: 'maximum number of runs', byDefault: String(DEFAULT_BUDGET) },
-  { flags: '--out <file>', help: 'output file for the shrunk case (default: next to CASE, with .shrunk in its name)' },
-  {
-    flags: '--workers <n>',
-    help: 'number of threads; does not affect the result',
-    byDefault: String(availableParallelism()),
-  },
-  {
-    flags: '--attempts <n>',
-    help: 'for the case of a live run: runs of each plan before it counts as passing (default: 3)',
-  },
-  { flags: '--time-limit <length>', help: 'for the case of a live run: maximum duration of the search (default: 10m)' },
-  { flags: '--json', help: 'print the result as JSON' },
-];
+type Defaulted = 'maxRuns' | 'attempts' | 'out';
 
-export function addShrink(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('shrink')
-    .summary('minimize a failing case')
-    .description(
-      'Removes faults, operations, clients and servers from a failing case and simplifies the rest, as long as ' +
-        'it still violates the same guarantee with the same kind of anomaly. The smallest case so far is always on ' +
-        'disk; after Ctrl-C, run the same command to resume. From the case of a live run, it removes only faults.',
-    )
-    .argument('<case>', 'path of a case file');
-  addOptions(command, OPTIONS).action(async (path: string, options: ShrinkOptions) => {
-    const live = readLiveCase(path);
-    requireFlagsFor(live, command, ['attempts', 'timeLimit'], ['guarantee', 'out']);
-    if (live !== undefined) {
-      const { shrinkLiveCase } = await import('../live-case.ts');
-      exit(await shrinkLiveCase(path, live, options.out ?? shrunkPathOf(path), options, terminal));
-    } else exit(await shrink(await load(), path, options, terminal));
-  });
-}
+export const SHRINK: CommandDefinition<Defaulted> = {
+  description:
+    'Removes faults, operations, clients and servers from a failing case and simplifies the rest, as long as it still ' +
+    'violates the same guarantee with the same kind of anomaly. The smallest case so far is always on disk, next to ' +
+    'CASE with .shrunk in its name; after Ctrl-C, run the same command to resume. If runs take real time, it only ' +
+    'removes faults and operations, gives each plan several attempts, saves them in --out, and stops after 10 minutes.',
+  argument: ['<case>', 'path of a case file'],
+  options: ['guarantee', 'case', 'maxRuns', 'maxTime', 'attempts', 'workers', 'out', 'json', 'module', 'bin'],
+  defaults: { maxRuns: String(DEFAULT_BUDGET), attempts: '3', out: DEFAULT_DIRECTORY },
+  examples: ['capcheck shrink reports/cases/CASE.json', 'capcheck shrink reports/cases/CASE.json --bin ./my-node'],
+  run: shrink,
+};
 
-async function shrink(catalog: Catalog, path: string, options: ShrinkOptions, terminal: Terminal): Promise<number> {
-  const budget = parseCount('--budget', options.budget, MAX_RUNS);
-  const workers = parseCount('--workers', options.workers, MAX_WORKERS);
-  const { system, recorded, signature } = openFailingCase(catalog.systems, path, options);
-  const { plan } = recorded;
-  const files = new ShrinkFiles(system, options.out ?? shrunkPathOf(path), plan, signature);
-  const shrunk = await search(system, plan, signature, files, { budget, workers, modules: catalog.modules, terminal });
-  if (shrunk === undefined)
-    throw new UsageError(
-      `${path} also shows a ${signature.kind} without the bug of ${String(plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
+async function shrink(input: CommandInput<Defaulted>): Promise<number> {
+  const {
+    args: [path = ''],
+    flags,
+    given,
+    terminal,
+  } = input;
+  const opened = await openCase(input, path);
+  const { system, recorded } = opened;
+  if (isExact(system)) refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
+  else if (flags.workers !== 1) refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');
+  const signature = await chooseFailure(opened, flags);
+  const caseFile = flags.case ?? `${path.replace(/(\.case)?\.json$/, '')}.shrunk.json`;
+  const how = await search(input, opened, signature, caseFile);
+  if (how === undefined) {
+    if (terminal.signal.aborted) return EXIT_INTERRUPTED;
+    if (isExact(system))
+      throw new UsageError(
+        `${path} also shows a ${signature.kind} without the bug of ${String(recorded.plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
+      );
+    terminal.err(
+      `capcheck: ${path} did not violate ${signature.guarantee} again; raise --attempts or --max-time, unless the bug is fixed.\n`,
     );
-  const { checked, how } = files.keepCase(shrunk);
-  const { caseFile, scenarioFile, historyFile } = files;
-  const reported = loadFailureCase(system, caseFile, { ...caseOf(checked), shrunk: how });
-  const scenario = await files.keepStory(caseViewOf(reported, system));
-  const { verdict, caveats } = checked.result.claimResult;
-  const reproduce = caseCommand('replay', caseFile);
-  const headline = failureHeadline(reported, system);
-  const page = writeCasePage(caseFile, reported, system);
-  const written = { caseFile, scenarioFile, historyFile, headline, scenario, page, reproduce };
+    return EXIT_INCOMPLETE;
+  }
+  const reported = await loadFailureCase({ system, path: caseFile, recorded: readCaseFile(caseFile) });
+  const { verdict, caveats } = reported.result.claimResult;
+  const scenarioFile = `${caseFile.replace(/\.json$/, '')}.txt`;
+  const scenario = describeEvents(caseViewOf(reported, system), how.signature);
+  writeAtomically(scenarioFile, `${scenario.join('\n')}\n`);
   const document: ShrinkDocument = {
     verdict,
     codeVersion: codeVersion(),
     ...how,
-    ...written,
+    caseFile,
+    scenarioFile,
+    historyFile: fileBeside(caseFile, 'history.jsonl'),
+    headline: failureHeadline(reported, system),
+    scenario,
+    page: writeCasePage(caseFile, reported, system),
+    reproduce: caseCommand('replay', caseFile),
     ...(caveats && { caveats }),
   };
-  terminal.out(options.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatShrunk(document));
-  if (shrunk.end !== 'interrupted') return exitCodeOf(verdict);
-  terminal.err(`capcheck: interrupted after ${shrunk.runs} runs; run the same command to resume.\n`);
+  const next = canExplain(system, reported.run) ? `explain: ${caseCommand('explain', caseFile)}\n` : '';
+  terminal.out(flags.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatShrunk(document) + next);
+  if (how.end !== 'interrupted') return exitCodeOf(verdict);
+  terminal.err(
+    `capcheck: interrupted after ${how.runs} runs; ${isExact(system) ? 'run the same command to resume' : `shrink ${caseFile} to continue`}.\n`,
+  );
   return EXIT_INTERRUPTED;
 }
 
-interface ShrinkBudget extends Pick<Catalog, 'modules'> {
-  readonly budget: number;
-  readonly workers: number;
-  readonly terminal: Terminal;
-}
-
-/** Resumes the search from its journal, and saves the smallest case so far. */
+/**
+ * Searches for a smaller plan, and keeps the smallest case so far in `caseFile`. With exact runs, it resumes from a
+ * journal. Undefined if the original plan does not fail.
+ */
 async function search(
-  system: System,
-  plan: Plan,
+  { flags, terminal }: CommandInput<Defaulted>,
+  { system, catalog, recorded: { plan } }: OpenedCase,
   signature: Signature,
-  files: ShrinkFiles,
-  { budget, workers, modules, terminal }: ShrinkBudget,
-): Promise<Shrunk | undefined> {
-  const journal = new Journal(files.journalFile, plan, signature);
-  const prober = workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
-  const reporter = reportShrinking(terminal);
+  caseFile: string,
+): Promise<ShrunkFrom | undefined> {
+  const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = flags;
+  const signal = AbortSignal.any([terminal.signal, ...(maxTime === undefined ? [] : [AbortSignal.timeout(maxTime)])]);
+  /** For runs that cannot be repeated: that of the smallest plan so far. */
+  let failing: CheckedRun | undefined;
+  const save = async (shrunk: Shrunk): Promise<ShrunkFrom> => {
+    const checked = failing ?? (await runPlan(system, shrunk.plan));
+    const found = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);
+    const how = shrunkFrom(plan, shrunk, found ?? signature);
+    await saveRun(system, caseFile, checked, how);
+    return how;
+  };
+  const journal = isExact(system)
+    ? new Journal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature)
+    : undefined;
+  const prober = isExact(system)
+    ? chooseProber(catalog, system, flags)
+    : repeatingProber(system, {
+        attempts,
+        signal,
+        directory: join(flags.out, ATTEMPTS_FOLDER),
+        onStart: narrateRuns(terminal).onStart,
+        onAttempt(checked, attempt, isFailing) {
+          terminal.err(`attempt ${attempt} of ${attempts}: ${checked.result.claimResult.verdict}\n`);
+          if (isFailing) failing = checked;
+        },
+      });
+  const reporter = reportShrinking(journal ? terminal : { ...terminal, isInteractive: false });
   try {
     const shrunk = await shrinkPlan(system, plan, {
-      signature,
-      budget,
-      prober,
-      failures: journal.failures,
-      signal: terminal.signal,
-      onFailure: (key) => {
-        journal.add(key);
-      },
-      onDecision: (progress, isSmaller) => {
+      ...{ signature, budget, prober, signal },
+      ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
+      async onDecision(progress, isSmaller) {
         reporter.report(progress);
-        if (isSmaller) files.keepCase({ ...progress, end: 'interrupted' });
+        if (isSmaller) await save({ ...progress, end: 'interrupted' });
       },
     });
-    if (shrunk === undefined || shrunk.end === 'minimal') journal.remove();
-    return shrunk;
+    if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();
+    const isOutOfTime = shrunk?.end === 'interrupted' && !terminal.signal.aborted;
+    return shrunk && (await save(isOutOfTime ? { ...shrunk, end: 'budget' } : shrunk));
   } finally {
     reporter.stop();
     await prober.close();
   }
+}
+
+/** The events of a shrunk case, one sentence each, and its violation. */
+function describeEvents(view: CaseView, { guarantee, kind }: Signature): readonly string[] {
+  const events = scenarioText(view);
+  const listed = events.length <= MAX_LISTED_EVENTS ? events : [`The page shows its ${events.length} events.`];
+  return [...listed, `So ${guarantee} is violated (${shownKind(guarantee, kind)}): ${witnessText(view)}`];
 }
 
 /** The output of `capcheck shrink --json`. */
@@ -193,66 +204,18 @@ function formatShrunk(document: ShrinkDocument): string {
     `case: ${document.caseFile}`,
     `history: ${document.historyFile}`,
     `reproduce: ${document.reproduce}`,
-    `explain: ${caseCommand('explain', document.caseFile)}`,
     '',
   ].join('\n');
 }
 
-/** Such as `2 faults, 1 operation, 1 client, 3 servers`. */
+/** Such as `2 faults, 1 operation, 1 client, 3 servers`. The plan of a live run has no operations. */
 function describeSize({ faults, operations, clients, servers }: PlanSize): string {
   return [
     count(faults, 'fault'),
-    count(operations, 'operation'),
+    ...(operations === 0 ? [] : [count(operations, 'operation')]),
     count(clients, 'client'),
     count(servers, 'server'),
   ].join(', ');
-}
-
-/** The output files of a search: the smallest case so far, its description, its history, and the journal. */
-class ShrinkFiles {
-  readonly caseFile: string;
-  readonly scenarioFile: string;
-  readonly historyFile: string;
-  readonly journalFile: string;
-  readonly #system: System;
-  readonly #original: Plan;
-  readonly #signature: Signature;
-
-  constructor(system: System, caseFile: string, original: Plan, signature: Signature) {
-    const base = caseFile.replace(/\.json$/, '');
-    this.caseFile = caseFile;
-    this.scenarioFile = `${base}.txt`;
-    this.historyFile = `${base}.history.jsonl`;
-    this.journalFile = `${base}.journal`;
-    this.#system = system;
-    this.#original = original;
-    this.#signature = signature;
-  }
-
-  /** Writes the case atomically. */
-  keepCase(shrunk: Shrunk): { readonly checked: CheckedRun; readonly how: ShrunkFrom } {
-    const checked = runPlan(this.#system, shrunk.plan);
-    const how = shrunkFrom(this.#original, shrunk, this.#signature);
-    writeCase(this.caseFile, { ...caseOf(checked), shrunk: how });
-    return { checked, how };
-  }
-
-  /** Writes the events as text and the history. Returns the text. */
-  async keepStory(view: CaseView): Promise<readonly string[]> {
-    const { guarantee, kind } = this.#signature;
-    const story = [
-      ...scenarioText(view),
-      `So ${guarantee} is violated (${shownKind(guarantee, kind)}): ${witnessText(view)}`,
-    ];
-    writeAtomically(this.scenarioFile, `${story.join('\n')}\n`);
-    await writeHistory(this.historyFile, view.history);
-    return story;
-  }
-}
-
-/** Default path of the shrunk case: beside the original, with `.shrunk` in its name. */
-function shrunkPathOf(path: string): string {
-  return `${path.replace(/(\.case)?\.json$/, '')}.shrunk.json`;
 }
 
 /** Maximum number of runs between two lines of progress in a log. */
@@ -260,7 +223,7 @@ const RUNS_PER_LINE = 100;
 const CLEAR_LINE = '\r\u001B[K';
 
 /** Reports the progress of a search on standard error. */
-export interface ShrinkReporter {
+interface ShrinkReporter {
   report(progress: ShrinkProgress): void;
   stop(): void;
 }

@@ -1,7 +1,4 @@
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import type { Command } from 'commander';
-import { tuneV8 } from '../../search/engine/engine.ts';
 import { minorityText } from '../../claims/claim-result.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
@@ -11,60 +8,50 @@ import { writeReportPage } from '../../report/write-report.ts';
 import { caseName } from '../../reporters/text/reproduce.ts';
 import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import { count, paintVerdict } from '../../reporters/text/words.ts';
+import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { runCampaign } from '../../search/campaign/run-campaign.ts';
 import type { CampaignSummary } from '../../search/campaign/summary.ts';
 import { caseOf, writeCase } from '../../search/case-file.ts';
+import type { Catalog } from '../../search/catalog.ts';
 import { codeVersion } from '../../search/code-version.ts';
-import type { PlanRequest } from '../../search/plan.ts';
-import type { SeedResult } from '../../search/run-batch.ts';
+import { drawPlan } from '../../search/draw-plan.ts';
+import { tuneV8 } from '../../search/engine/engine.ts';
 import type { Detection, DetectTask } from '../../search/recall/recall-task.ts';
 import { recall } from '../../search/recall/recall.ts';
-import { runPlan } from '../../search/run-plan.ts';
-import { runInMemory } from '../run-with-progress.ts';
-import { localEngine, parseWorkers } from '../engine-options.ts';
-import { EXIT_INTERRUPTED, type Terminal } from '../terminal.ts';
-import { summarize, reportProblems } from '../finish.ts';
-import { addOptions, type OptionEntry, parseSeeds } from '../arguments.ts';
-import { prepareDirectory } from '../campaign-options.ts';
-import { chooseSettings } from '../plan-options.ts';
-import { makeFolderFor } from '../../write-atomically.ts';
-import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
-import type { System } from '../../system/system.ts';
+import type { SeedResult } from '../../search/run-batch.ts';
+import { simulatePlan } from '../../search/run-plan.ts';
+import { makeFolderFor } from '../../support/write-atomically.ts';
 import { systemNamed, variantNamed } from '../../system/look-up.ts';
-import { drawPlan } from '../../search/draw-plan.ts';
+import type { PlanRequest } from '../../system/plan.ts';
+import type { System } from '../../system/system.ts';
 import { words } from '../../text/plain-text.ts';
+import { composeHead, prepareDirectory } from '../campaign-options.ts';
+import { type CommandDefinition, DEFAULT_DIRECTORY, type CommandInput } from '../command.ts';
+import { chooseWorkers, localEngine } from '../engine-options.ts';
+import { reportProblems, summarize } from '../finish.ts';
+import { chooseSettings } from '../plan-options.ts';
+import { runWithProgress } from '../run-with-progress.ts';
+import { EXIT_INTERRUPTED, type Terminal } from '../terminal.ts';
 
-interface TourOptions {
-  readonly out: string;
-  readonly seeds: string;
-  readonly workers: string;
-}
+/** The command that `npm start` runs. */
+export const TOUR: CommandDefinition<'out' | 'seeds'> = {
+  description:
+    'Partitions the same server from a CP store and from an AP store, and compares what their clients see. Then ' +
+    'detects an injected bug in each system, with a report for each, and runs all systems under every fault preset ' +
+    'they support.',
+  options: ['out', 'seeds', 'workers', 'module'],
+  defaults: { out: DEFAULT_DIRECTORY, seeds: '1..3' },
+  examples: ['capcheck tour --out first-look'],
+  run: async ({ flags, load, terminal }) => tour(await load(), flags, wrapping(terminal)),
+};
 
-const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--out <dir>', help: 'directory for the report', byDefault: 'reports' },
-  { flags: '--seeds <a..b>', help: 'number of seeds per system and fault preset', byDefault: '1..3' },
-  { flags: '--workers <n>', help: 'threads', byDefault: String(availableParallelism()) },
-];
-
-/** Adds `capcheck tour`, which `npm start` runs. */
-export function addTour(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
-  const command = program
-    .command('tour')
-    .summary('a one-minute demonstration of the CAP trade-off')
-    .description(
-      'Partitions the same server from a CP store and from an AP store, and compares what their clients see. ' +
-        'Then detects an injected bug in each system, with a report for each, and runs all systems under every ' +
-        'fault preset they support.',
-    );
-  addOptions(command, OPTIONS).action(async (options: TourOptions) => {
-    exit(await tour(await load(), options, wrapping(terminal)));
-  });
-}
-
-async function tour(catalog: Catalog, options: TourOptions, terminal: Terminal): Promise<number> {
-  const workers = parseWorkers(options.workers);
-  const seeds = parseSeeds('--seeds', options.seeds);
-  const directory = options.out;
+async function tour(
+  catalog: Catalog,
+  flags: CommandInput<'out' | 'seeds'>['flags'],
+  terminal: Terminal,
+): Promise<number> {
+  const workers = chooseWorkers(flags);
+  const { seeds, out: directory } = flags;
   const settings = chooseSettings(catalog, [], {});
   prepareDirectory(directory);
   tuneV8();
@@ -75,8 +62,9 @@ async function tour(catalog: Catalog, options: TourOptions, terminal: Terminal):
     return EXIT_INTERRUPTED;
   }
   terminal.out('\nThe correct systems, under every fault preset they support:\n\n');
-  const finishedRuns = await runInMemory(catalog, { settings, seeds, canary: null }, { workers }, terminal);
-  const reported = { ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted: true, injected };
+  const results = new MemoryResults(composeHead(catalog, settings, seeds));
+  const ended = await runWithProgress(results, localEngine(catalog, workers, results.numbers.total), {}, terminal);
+  const reported = { systems: catalog.systems, results, ended, directory, isReportWanted: true, injected };
   const summary = await summarize(reported, terminal.signal);
   terminal.out(describeSystems(summary));
   return reportProblems(summary, terminal);
@@ -218,7 +206,7 @@ async function findInjectedBugs(
 function keepFound(system: System, directory: string, detection: Detection): FailureCase | undefined {
   if (detection.shrunk === null) return undefined;
   const { plan, cpuMicros: _, ...shrunk } = detection.shrunk;
-  const checked = runPlan(system, plan, { trace: true });
+  const checked = simulatePlan(system, plan, { trace: true });
   const caseFile = join(directory, 'cases', caseName(plan));
   makeFolderFor(caseFile);
   writeCase(caseFile, { ...caseOf(checked), shrunk });

@@ -2,7 +2,7 @@ import { CLOSING, EdnParser, EdnText, END_OF_TEXT } from '../edn/edn-parser.ts';
 import { OPERATION_START, type RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { forEachLine } from '../lines.ts';
-import { NANOS_PER_MILLI } from '../../units.ts';
+import { NANOS_PER_MILLI } from '../../support/units.ts';
 
 /**
  * The prefix of an operation in Jepsen's console log: `INFO  jepsen.util - `, `… INFO [worker] jepsen.util: ` or `…

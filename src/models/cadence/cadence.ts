@@ -6,7 +6,7 @@ import {
   positiveSettings,
   type Simulation,
   type SystemPlan,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripClient } from './client.ts';
 import { type HostGroup, HistoryServer } from './history-server.ts';

@@ -1,5 +1,5 @@
-import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/unstable/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { DETERMINISTIC_REPLAY } from './checks/deterministic-replay.ts';
 import { EXACTLY_ONCE_PAYMENT } from './checks/exactly-once-payment.ts';
 import { punctualTimers } from './checks/punctual-timers.ts';

@@ -1,4 +1,4 @@
-import { LeaderSession } from 'capcheck/parts';
+import { LeaderSession } from 'capcheck/unstable/parts';
 import {
   type Client,
   type Completion,
@@ -6,7 +6,7 @@ import {
   timeoutOf,
   type PlannedOperation,
   type Task,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { HOST_TIMEOUT_MICROS, HOST_TRY_MICROS, SHORT_TIMEOUT_MICROS } from './config.ts';
 import type { CadenceMessage, ClientMessage, HostReply } from './messages.ts';
 

@@ -1,5 +1,5 @@
-import { Mutex } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import { Mutex } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Command, WorkflowEvent } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 

@@ -1,4 +1,4 @@
-import { FailureDetector, LeaderSession } from 'capcheck/parts';
+import { FailureDetector, LeaderSession } from 'capcheck/unstable/parts';
 import {
   Condition,
   type Future,
@@ -7,7 +7,7 @@ import {
   type Program,
   type Request,
   type Task,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import {
   CONFIRM_ROUNDS,
   IDLE_AFTER_MICROS,

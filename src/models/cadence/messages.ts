@@ -1,5 +1,5 @@
-import type { NotLeading } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { NotLeading } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /** A command of workflow code. Commands are numbered in order. */
 export type Command =

@@ -1,5 +1,5 @@
-import { AuditLog } from 'capcheck/parts';
-import { type Future, hashText, type Host, type Program, type Request } from 'capcheck/simulation';
+import { AuditLog } from 'capcheck/unstable/parts';
+import { type Future, hashText, type Host, type Program, type Request } from 'capcheck/unstable/simulation';
 import type { Charge, LookUpCharge } from './messages.ts';
 
 interface Payment {

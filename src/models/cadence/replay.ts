@@ -1,4 +1,4 @@
-import { sameValue } from 'capcheck/checkers';
+import { sameValue } from 'capcheck/unstable/checkers';
 import type { Command, WorkflowEvent } from './messages.ts';
 
 /** An activity, a timer or a signal that workflow code waits for. */

@@ -1,5 +1,5 @@
-import type { LeaderSession } from 'capcheck/parts';
-import type { Condition, Host, Task } from 'capcheck/simulation';
+import type { LeaderSession } from 'capcheck/unstable/parts';
+import type { Condition, Host, Task } from 'capcheck/unstable/simulation';
 import { MINUTE_MICROS, STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
 import { Execution } from './execution.ts';
 import type {

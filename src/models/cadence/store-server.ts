@@ -1,6 +1,6 @@
-import { sameValue } from 'capcheck/checkers';
-import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import { sameValue } from 'capcheck/unstable/checkers';
+import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 import { IDLE_LEASE_MICROS } from './config.ts';
 import type { AppendEvents, EventRow, StoreMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';

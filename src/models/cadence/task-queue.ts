@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { MAX_TASK_MICROS, PROMPT_ATTEMPTS, TASK_TIMEOUT_MICROS } from './config.ts';
 import type { TaskOffer } from './messages.ts';
 

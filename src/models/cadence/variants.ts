@@ -1,4 +1,4 @@
-import type { VariantDefinition } from 'capcheck/simulation';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import { pass } from './pass.ts';
 import type { WorkflowCode } from './replay.ts';
 import { nonDeterministicTrip, trip } from './trip.ts';

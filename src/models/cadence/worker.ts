@@ -1,5 +1,5 @@
-import { LeaderSession } from 'capcheck/parts';
-import type { Host, Program, Task } from 'capcheck/simulation';
+import { LeaderSession } from 'capcheck/unstable/parts';
+import type { Host, Program, Task } from 'capcheck/unstable/simulation';
 import {
   FIRST_POLL_MICROS,
   HOST_TIMEOUT_MICROS,

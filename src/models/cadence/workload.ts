@@ -10,7 +10,7 @@ import {
   serverRow,
   type Topology,
   zonePlace,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { HOUR_MICROS } from './config.ts';
 

@@ -1,4 +1,4 @@
-import { hashText, type Host, type Task } from 'capcheck/simulation';
+import { hashText, type Host, type Task } from 'capcheck/unstable/simulation';
 import { identityOf } from './dotted-versions.ts';
 import { childrenOf, LEAF_LEVEL, MerkleTree } from './merkle-tree.ts';
 import type { Config } from './config.ts';

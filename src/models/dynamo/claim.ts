@@ -1,5 +1,5 @@
-import { type Claim, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
-import { EVERYDAY_FAULTS, faultsOf } from 'capcheck/simulation';
+import { type Claim, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/unstable/checkers';
+import { EVERYDAY_FAULTS, faultsOf } from 'capcheck/unstable/simulation';
 import { CONVERGENCE, DRAINED_QUEUES, NO_PHANTOM_VALUES, REPLICA_AGREEMENT } from './checks/agreement.ts';
 import { BOUNDED_SIBLINGS } from './checks/bounded-siblings.ts';
 import { CONFIGURED_REPLICATION } from './checks/configured-replication.ts';

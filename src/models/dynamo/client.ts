@@ -1,4 +1,12 @@
-import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
+import type {
+  Client,
+  Completion,
+  Host,
+  MessageOf,
+  PlannedOperation,
+  ReplyTo,
+  Task,
+} from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import {
   type ClientMessage,

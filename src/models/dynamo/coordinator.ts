@@ -1,4 +1,4 @@
-import type { Future, Host, Task } from 'capcheck/simulation';
+import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { Membership } from './membership.ts';
 import {

@@ -1,4 +1,10 @@
-import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Session, ShopClient } from './client.ts';
 import { DEFAULT_CONFIG, readConfig } from './config.ts';

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import { type Membership, MEMBERS } from './membership.ts';
 import type { DynamoMessage, Entry, Handoff } from './messages.ts';

@@ -1,5 +1,12 @@
-import { FailureDetector, HashRing, hasLaterStatus, type Member, MemberTable, type RingMember } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import {
+  FailureDetector,
+  HashRing,
+  hasLaterStatus,
+  type Member,
+  MemberTable,
+  type RingMember,
+} from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { DynamoMessage, Gossip, Status } from './messages.ts';
 import type { Mechanisms } from './variants.ts';

@@ -1,4 +1,4 @@
-import { hashText, mixHashes as mix } from 'capcheck/simulation';
+import { hashText, mixHashes as mix } from 'capcheck/unstable/simulation';
 
 const FAN_OUT_BITS = 4;
 const FAN_OUT = 1 << FAN_OUT_BITS;

@@ -1,5 +1,5 @@
-import type { Member } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { Member } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 import type { Dot, DotSet, Siblings } from './dotted-versions.ts';
 
 /** Membership status. `outside` nodes own no keys of the ring, but coordinate requests like all others. */

@@ -1,5 +1,5 @@
-import { type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
-import { BACKLOG, REPLICA_STATE } from 'capcheck/parts';
+import { type Fields, found, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
+import { BACKLOG, REPLICA_STATE } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
   units: { writtenMicros: 'timestamp' },

@@ -1,6 +1,6 @@
-import { sameValue } from 'capcheck/checkers';
-import { HINTS, HintStore } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { sameValue } from 'capcheck/unstable/checkers';
+import { HINTS, HintStore } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type Entry, liveValues, type Store, TOMBSTONE } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import { compareVersions, identityOf, type Siblings } from './dotted-versions.ts';

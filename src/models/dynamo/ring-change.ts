@@ -1,4 +1,4 @@
-import { type Host, type PlannedOperation, type Program, type Task, untilOk } from 'capcheck/simulation';
+import { type Host, type PlannedOperation, type Program, type Task, untilOk } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import { type Membership, MEMBERS } from './membership.ts';
 import type { DynamoMessage, Entry, News, RingChangeOrder, Status, Transfer } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { Host, Program, Request } from 'capcheck/simulation';
+import type { Host, Program, Request } from 'capcheck/unstable/simulation';
 import { AntiEntropy } from './anti-entropy.ts';
 import type { Config } from './config.ts';
 import { ReadCoordinator, WriteCoordinator } from './coordinator.ts';

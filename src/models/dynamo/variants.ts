@@ -1,5 +1,5 @@
-import type { Journal, RingHash } from 'capcheck/parts';
-import { hashText, type Host, type Task, type VariantDefinition } from 'capcheck/simulation';
+import type { Journal, RingHash } from 'capcheck/unstable/parts';
+import { hashText, type Host, type Task, type VariantDefinition } from 'capcheck/unstable/simulation';
 import type { GetReply, Refusal } from './messages.ts';
 import { compareVersions, type DotSet, identityOf, mergeSiblings, NO_DOTS, type Siblings } from './dotted-versions.ts';
 

@@ -1,4 +1,4 @@
-import { everySmallWorld, smallTopology } from 'capcheck/parts';
+import { everySmallWorld, smallTopology } from 'capcheck/unstable/parts';
 import {
   buildTopology,
   type DrawnOperation,
@@ -11,7 +11,7 @@ import {
   type SmallWorkload,
   type TimeWindow,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { DEFAULT_CONFIG } from './config.ts';
 import { OPERATOR } from './ring-change.ts';

@@ -1,5 +1,5 @@
-import { TokenBucket } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import { TokenBucket } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 
 /**
  * Admission control: admits this number of writes for each second, with bursts of the same size. Decides once for each

@@ -8,9 +8,9 @@ import {
   regionalAvailability,
   sessionAnomalies,
   staleReads,
-} from 'capcheck/checkers';
-import { lostUpdates, replicaAgreement, replicaConvergence, resurrectedEntries } from 'capcheck/parts';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+} from 'capcheck/unstable/checkers';
+import { lostUpdates, replicaAgreement, replicaConvergence, resurrectedEntries } from 'capcheck/unstable/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import {
   IDEMPOTENT_TRANSACTIONS,
   INDEX_AGREEMENT,

@@ -1,4 +1,4 @@
-import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import { FIRST_BACK_OFF_MICROS, READ_TIMEOUT_MICROS } from './config.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { GetItem, ItemReply, PutItem, Query } from './messages.ts';

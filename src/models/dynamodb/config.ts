@@ -1,4 +1,4 @@
-import type { LogOptions } from 'capcheck/parts';
+import type { LogOptions } from 'capcheck/unstable/parts';
 import type { Mechanisms } from './variants.ts';
 
 /** The storage nodes of a table, by region. */

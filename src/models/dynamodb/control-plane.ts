@@ -1,4 +1,4 @@
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import {
   HEALTH_GRACE_MICROS,
   HOST_CHECK_MICROS,

@@ -1,5 +1,5 @@
-import { groupBy } from 'capcheck/checkers';
-import { PARTITION_2016 } from 'capcheck/parts';
+import { groupBy } from 'capcheck/unstable/checkers';
+import { PARTITION_2016 } from 'capcheck/unstable/parts';
 import {
   addClients,
   type DefinedSystem,
@@ -8,7 +8,7 @@ import {
   type Simulation,
   type SystemPlan,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Application } from './client.ts';
 import { CAPACITIES, LEADER_LEASES_MICROS, type Regions, RETRY_QUOTAS } from './config.ts';

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { DNS_CACHE_MICROS, RESOLVE_MICROS } from './config.ts';
 import { controlPlaneOf } from './control-plane.ts';
 import type { DynamodbMessage, Resolve } from './messages.ts';

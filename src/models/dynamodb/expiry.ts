@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { DELETION_MICROS, EXPIRY_SCAN_MICROS } from './config.ts';
 import type { WriteResult, PutItem } from './messages.ts';
 import type { Table } from './table.ts';

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import {
   APPLY_PLAN_MICROS,
   CLEAN_UP_MICROS,

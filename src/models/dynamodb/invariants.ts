@@ -1,5 +1,5 @@
-import { sameValue } from 'capcheck/checkers';
-import type { Host } from 'capcheck/simulation';
+import { sameValue } from 'capcheck/unstable/checkers';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Write, WriteResult } from './messages.ts';
 import { indexedKeyOf, isInLedger } from './partition-map.ts';
 import { type Command, type ItemState, prepareIdOf, type Table } from './table.ts';

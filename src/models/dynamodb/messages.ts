@@ -1,5 +1,5 @@
-import type { Connection, LogMessage, NotLeading, Reconnect } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { Connection, LogMessage, NotLeading, Reconnect } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 import type { KeyRange } from './partition-map.ts';
 
 /** Time and region of an item's last write. The latest time wins; the region breaks ties. */

@@ -1,4 +1,4 @@
-import type { Host, Request, Task } from 'capcheck/simulation';
+import type { Host, Request, Task } from 'capcheck/unstable/simulation';
 import { LOOK_UP_MICROS } from './config.ts';
 import type { Locate } from './messages.ts';
 import { FIRST_RANGES, PartitionMap } from './partition-map.ts';

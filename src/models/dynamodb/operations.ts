@@ -1,5 +1,5 @@
-import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE, LEASE_UNITS, REPLICA_STATE } from 'capcheck/parts';
+import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
+import { LEASE, LEASE_UNITS, REPLICA_STATE } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
   units: { ...LEASE_UNITS, at: 'timestamp', expiresAt: 'timestamp' },

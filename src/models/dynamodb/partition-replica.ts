@@ -1,5 +1,5 @@
-import { boundedClock, type LogOwner, ReplicatedLog } from 'capcheck/parts';
-import type { Host, Request, Task } from 'capcheck/simulation';
+import { boundedClock, type LogOwner, ReplicatedLog } from 'capcheck/unstable/parts';
+import type { Host, Request, Task } from 'capcheck/unstable/simulation';
 import { Admission } from './admission.ts';
 import { CLOCK_ERROR_MICROS, logOptions, MAP_REFRESH_MICROS, type Regions, STORAGE_TRY_MICROS } from './config.ts';
 import type {

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { type Regions, STREAM_BATCH, STREAM_TRY_MICROS } from './config.ts';
 import type { DynamodbMessage, MergeItem, Replicate } from './messages.ts';
 import { INDEX_PARTITION, indexKeyOf } from './partition-map.ts';

@@ -1,5 +1,5 @@
-import { Connections } from 'capcheck/parts';
-import type { Host, Request, Task } from 'capcheck/simulation';
+import { Connections } from 'capcheck/unstable/parts';
+import type { Host, Request, Task } from 'capcheck/unstable/simulation';
 import {
   LOCATE_MICROS,
   MAP_REFRESH_MICROS,

@@ -1,5 +1,5 @@
-import { backOffMicros, Connector } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { backOffMicros, Connector } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import {
   ATTEMPT_MICROS,
   CONNECTION_IDLE_MICROS,

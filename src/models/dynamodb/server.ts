@@ -1,4 +1,4 @@
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { Admission } from './admission.ts';
 import type { Regions } from './config.ts';
 import { HostAgent } from './host-agent.ts';

@@ -1,5 +1,5 @@
-import { LeaderSession } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { LeaderSession } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { COPY_MICROS, HEAT_MICROS, STORAGE_TRY_MICROS } from './config.ts';
 import type { Adopt, AdoptReply, DynamodbMessage, MergeItem } from './messages.ts';
 import { INDEX_PARTITION, isInLedger, type KeyRange, upperPart } from './partition-map.ts';

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { ROUTER_PAUSE_MICROS, STORAGE_TRY_MICROS, TAKE_OVER_MICROS } from './config.ts';
 import type { ItemReply, StorageReply, StorageRequest, TransactGetItems, TransactWriteItems } from './messages.ts';
 import { ledgerKeyOf } from './partition-map.ts';

@@ -1,5 +1,5 @@
-import { CORRECT_LOG, type LogMechanisms } from 'capcheck/parts';
-import type { VariantDefinition } from 'capcheck/simulation';
+import { CORRECT_LOG, type LogMechanisms } from 'capcheck/unstable/parts';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import type { GetItem, ItemReply, MergeItem } from './messages.ts';
 import { FIRST_RANGES, INDEX_PARTITION } from './partition-map.ts';
 import type { ItemState, TableMechanisms } from './table.ts';

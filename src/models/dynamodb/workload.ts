@@ -1,4 +1,4 @@
-import { groupBy } from 'capcheck/checkers';
+import { groupBy } from 'capcheck/unstable/checkers';
 import {
   buildTopology,
   type DrawnOperation,
@@ -10,7 +10,7 @@ import {
   type Random,
   stagger,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { OBJECTIVE } from './config.ts';
 import { GROUPS } from './replicator.ts';

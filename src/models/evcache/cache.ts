@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 import { CLOCK_ERROR_MICROS, type Config } from './config.ts';
 import { type Copy, type Entry, isLater } from './messages.ts';
 import type { Mechanisms } from './variants.ts';

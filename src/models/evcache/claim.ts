@@ -1,6 +1,6 @@
-import { AVAILABLE_READS, type Claim, LIVENESS, noPhantomValues, sessionAnomalies } from 'capcheck/checkers';
-import { lostUpdates, resurrectedEntries } from 'capcheck/parts';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { AVAILABLE_READS, type Claim, LIVENESS, noPhantomValues, sessionAnomalies } from 'capcheck/unstable/checkers';
+import { lostUpdates, resurrectedEntries } from 'capcheck/unstable/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { COHERENT_ZONES } from './checks/coherent-zones.ts';
 import { entryLimits } from './checks/entry-limits.ts';
 import { lastWriteWins } from './checks/last-write-wins.ts';

@@ -1,4 +1,4 @@
-import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import { type Config, JOURNAL_COPIES, READ_TIMEOUT_MICROS, WRITE_MICROS, SERVER_MICROS, SHADOW } from './config.ts';
 import type { CacheMessage, Confirm, Entry, Get, Put, Replay, Version } from './messages.ts';
 import type { RegionPlacement } from './placement.ts';

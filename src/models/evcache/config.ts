@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/simulation';
+import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /** Parameters of a cache and its clients, by the names in the plan's settings. */
 export interface Config {

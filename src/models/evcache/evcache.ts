@@ -1,4 +1,4 @@
-import { addClients, type DefinedSystem, defineSystem } from 'capcheck/simulation';
+import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { CacheClient } from './client.ts';
 import { JOURNAL_COPIES, readConfig, SHADOW } from './config.ts';

@@ -1,4 +1,4 @@
-import type { Message } from 'capcheck/simulation';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /** Time and writer of an entry, by the writer's clock. */
 export interface Version {

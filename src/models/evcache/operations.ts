@@ -1,4 +1,4 @@
-import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/checkers';
+import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
 
 export const VOCABULARY: Vocabulary = {
   units: { at: 'timestamp', entryAt: 'timestamp' },

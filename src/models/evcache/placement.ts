@@ -1,6 +1,6 @@
-import { groupBy } from 'capcheck/checkers';
-import { HashRing } from 'capcheck/parts';
-import { hashText, type PlannedServer } from 'capcheck/simulation';
+import { groupBy } from 'capcheck/unstable/checkers';
+import { HashRing } from 'capcheck/unstable/parts';
+import { hashText, type PlannedServer } from 'capcheck/unstable/simulation';
 
 const VIRTUAL_NODES = 16;
 

@@ -1,5 +1,5 @@
-import { DurableLog, HINTS, HintStore } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { DurableLog, HINTS, HintStore } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { Cache } from './cache.ts';
 import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS, STALLED_MICROS } from './config.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Host, VariantDefinition } from 'capcheck/simulation';
+import type { Host, VariantDefinition } from 'capcheck/unstable/simulation';
 import { JOURNAL_COPIES } from './config.ts';
 import type { Entry } from './messages.ts';
 

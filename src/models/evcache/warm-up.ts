@@ -1,5 +1,5 @@
-import type { HintStore } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import type { HintStore } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Cache } from './cache.ts';
 import { REPLAY_MICROS, SERVER_MICROS } from './config.ts';
 import type { CacheMessage, CopyRequest, Entry } from './messages.ts';

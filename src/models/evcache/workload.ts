@@ -8,7 +8,7 @@ import {
   type PlannedServer,
   type Random,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { type Config, JOURNAL_COPIES } from './config.ts';
 

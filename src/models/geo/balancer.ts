@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { GeoMessage, Handover } from './messages.ts';
 import type { Region } from './region.ts';
 import { SERVER_MICROS } from './router.ts';

@@ -1,5 +1,5 @@
-import { BroadcastLog, DurableLog } from 'capcheck/parts';
-import type { Future, Host, Task } from 'capcheck/simulation';
+import { BroadcastLog, DurableLog } from 'capcheck/unstable/parts';
+import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 import type { Booking, BookReply, GeoMessage } from './messages.ts';
 import type { Region } from './region.ts';
 import { SERVER_MICROS } from './router.ts';

@@ -1,6 +1,12 @@
-import { type Claim, DEGRADED_ANSWERS, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
-import { missedDrivers } from 'capcheck/parts';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import {
+  type Claim,
+  DEGRADED_ANSWERS,
+  goodputRecovery,
+  LIVENESS,
+  TOTAL_AVAILABILITY,
+} from 'capcheck/unstable/checkers';
+import { missedDrivers } from 'capcheck/unstable/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { completeSearches } from './checks/complete-searches.ts';
 import { CURRENT_MAPS } from './checks/current-maps.ts';
 import { DURABLE_BOOKINGS } from './checks/durable-bookings.ts';

@@ -1,5 +1,13 @@
-import { Failover } from 'capcheck/parts';
-import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
+import { Failover } from 'capcheck/unstable/parts';
+import type {
+  Client,
+  Completion,
+  Host,
+  MessageOf,
+  PlannedOperation,
+  ReplyTo,
+  Task,
+} from 'capcheck/unstable/simulation';
 import type { AppMessage, Booking, Circle, GeoMessage, MapData } from './messages.ts';
 import { canBeDrawn } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';

@@ -1,6 +1,12 @@
-import { groupBy } from 'capcheck/checkers';
-import { NEW_YEARS_EVE_2016 } from 'capcheck/parts';
-import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
+import { groupBy } from 'capcheck/unstable/checkers';
+import { NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './client.ts';
 import { Region } from './region.ts';

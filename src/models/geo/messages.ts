@@ -1,4 +1,4 @@
-import type { Message } from 'capcheck/simulation';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /** Latitude and longitude in degrees. */
 export type Point = readonly [latitude: number, longitude: number];

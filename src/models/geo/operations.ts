@@ -1,4 +1,13 @@
-import { countOf, type Fields, found, type IsCited, listText, phrase, shown, type Vocabulary } from 'capcheck/checkers';
+import {
+  countOf,
+  type Fields,
+  found,
+  type IsCited,
+  listText,
+  phrase,
+  shown,
+  type Vocabulary,
+} from 'capcheck/unstable/checkers';
 
 export const VOCABULARY: Vocabulary = {
   operations: {

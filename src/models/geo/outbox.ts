@@ -1,5 +1,5 @@
-import { DurableLog, HINTS, HintStore } from 'capcheck/parts';
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { DurableLog, HINTS, HintStore } from 'capcheck/unstable/parts';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { quarterOf } from './cells.ts';
 import type { Listing, Locate } from './messages.ts';
 import type { Router } from './router.ts';

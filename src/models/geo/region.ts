@@ -1,4 +1,4 @@
-import { hashText } from 'capcheck/simulation';
+import { hashText } from 'capcheck/unstable/simulation';
 import { districtOf } from './cells.ts';
 import type { Ownership } from './messages.ts';
 

@@ -1,5 +1,5 @@
-import { groupBy } from 'capcheck/checkers';
-import type { Host, Task } from 'capcheck/simulation';
+import { groupBy } from 'capcheck/unstable/checkers';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { GeoMessage, Listing, Ownership, ReadQuarters, WriteQuarters } from './messages.ts';
 import type { Region } from './region.ts';
 

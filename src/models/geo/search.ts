@@ -1,5 +1,5 @@
-import { type Processor, TokenBucket } from 'capcheck/parts';
-import type { Future, Host, Request, Task } from 'capcheck/simulation';
+import { type Processor, TokenBucket } from 'capcheck/unstable/parts';
+import type { Future, Host, Request, Task } from 'capcheck/unstable/simulation';
 import { metersBetween, nameOf, quartersAround } from './cells.ts';
 import type { Circle, Listing, Nearby, NearbyReply } from './messages.ts';
 import type { Router } from './router.ts';

@@ -1,5 +1,5 @@
-import { Processor } from 'capcheck/parts';
-import type { Configurable, Host, Request, Task } from 'capcheck/simulation';
+import { Processor } from 'capcheck/unstable/parts';
+import type { Configurable, Host, Request, Task } from 'capcheck/unstable/simulation';
 import { Balancer } from './balancer.ts';
 import { Bookings } from './bookings.ts';
 import { isOnEarth } from './cells.ts';

@@ -1,5 +1,5 @@
-import { DurableLog } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { DurableLog } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Handover, Listing, Ownership, Quarters, ShardReply } from './messages.ts';
 import type { Region } from './region.ts';
 import type { Mechanisms } from './variants.ts';

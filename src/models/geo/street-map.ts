@@ -1,5 +1,5 @@
-import { DurableLog } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { DurableLog } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { MapData } from './messages.ts';
 
 /** The map data of a server, on disk. Servers forward any data, valid or not, because they never draw it. */

@@ -1,4 +1,4 @@
-import type { VariantDefinition } from 'capcheck/simulation';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import { latLngToCell } from 'h3-js';
 import { cellAt, QUARTER_RESOLUTION, quarterOf } from './cells.ts';
 import type { Listing, Point } from './messages.ts';

@@ -8,7 +8,7 @@ import {
   type PlannedServer,
   type Random,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { cellAt } from './cells.ts';
 import { CLAIM } from './claim.ts';
 import type { Booking, MapData, Point } from './messages.ts';

@@ -1,4 +1,4 @@
-import { hashText, positiveSettings, type Settings } from 'capcheck/simulation';
+import { hashText, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 import { LIFE_MICROS } from './config.ts';
 
 /** Kinds of items: the first part of an item's name. */

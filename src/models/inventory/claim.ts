@@ -1,5 +1,11 @@
-import { type Claim, idempotentReplies, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
-import { CLOCK_START_MICROS, EVERYDAY_FAULTS } from 'capcheck/simulation';
+import {
+  type Claim,
+  idempotentReplies,
+  LEASE_DISJOINTNESS,
+  LIVENESS,
+  minorityRefuses,
+} from 'capcheck/unstable/checkers';
+import { CLOCK_START_MICROS, EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { LINEARIZABLE_STOCK } from './checks/linearizable-stock.ts';
 import { NO_LOST_RESERVATION } from './checks/no-lost-reservation.ts';
 import { NO_OVERSELL } from './checks/no-oversell.ts';

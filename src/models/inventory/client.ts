@@ -1,4 +1,4 @@
-import { backOffMicros, Connector, type Reconnect } from 'capcheck/parts';
+import { backOffMicros, Connector, type Reconnect } from 'capcheck/unstable/parts';
 import {
   type Client,
   type Completion,
@@ -7,7 +7,7 @@ import {
   type PlannedOperation,
   type Task,
   timeoutOf,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import {
   CLIENT_TIMEOUT_MICROS,
   FIRST_BACK_OFF_MICROS,

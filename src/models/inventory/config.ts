@@ -1,4 +1,4 @@
-import type { LogMechanisms, LogOptions } from 'capcheck/parts';
+import type { LogMechanisms, LogOptions } from 'capcheck/unstable/parts';
 
 const SECOND_MICROS = 1_000_000;
 

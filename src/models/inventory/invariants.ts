@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 import { isHolding, type Reservation, type ReservationStatus, type StripeChange } from './messages.ts';
 import type { StockTable } from './stock-table.ts';
 

@@ -7,7 +7,7 @@ import {
   positiveSettings,
   type Simulation,
   type SystemPlan,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { Catalog } from './catalog.ts';
 import { CLAIM } from './claim.ts';
 import { Customer } from './client.ts';

@@ -1,5 +1,5 @@
-import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/parts';
-import type { Host, Request, Task } from 'capcheck/simulation';
+import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/unstable/parts';
+import type { Host, Request, Task } from 'capcheck/unstable/simulation';
 import { CLOCK_ERROR_MICROS, logOptions, type IdleCheck } from './config.ts';
 import type { InventoryMessage, LockMessage, LockReply, RenewLocks } from './messages.ts';
 

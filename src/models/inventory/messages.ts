@@ -1,5 +1,5 @@
-import type { Connection, LogMessage, NotLeading, Reconnect, UnderLease } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { Connection, LogMessage, NotLeading, Reconnect, UnderLease } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /**
  * State of a reservation. `closing`: it can no longer be confirmed, but has not certainly expired yet. `refused`: it

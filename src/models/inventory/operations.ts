@@ -1,5 +1,5 @@
-import { countOf, type Fields, type IsCited, phrase, shown, type Vocabulary } from 'capcheck/checkers';
-import { LEASE, LEASE_UNITS } from 'capcheck/parts';
+import { countOf, type Fields, type IsCited, phrase, shown, type Vocabulary } from 'capcheck/unstable/checkers';
+import { LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
 
 const REFUSALS = [
   'no such reservation',

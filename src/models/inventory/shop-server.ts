@@ -1,5 +1,5 @@
-import { Connections } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { Connections } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { type Catalog, counterOf } from './catalog.ts';
 import { YIELD_TRY_MICROS } from './config.ts';
 import {

@@ -1,5 +1,5 @@
-import { boundedClock, type IntervalClock, LeaderSession, type LogOwner, ReplicatedLog } from 'capcheck/parts';
-import { Condition, type Host, type Request, type Task } from 'capcheck/simulation';
+import { boundedClock, type IntervalClock, LeaderSession, type LogOwner, ReplicatedLog } from 'capcheck/unstable/parts';
+import { Condition, type Host, type Request, type Task } from 'capcheck/unstable/simulation';
 import type { Catalog } from './catalog.ts';
 import {
   CLOCK_ERROR_MICROS,

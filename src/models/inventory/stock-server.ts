@@ -1,5 +1,5 @@
-import type { LogMessage } from 'capcheck/parts';
-import type { Host, Program, Request } from 'capcheck/simulation';
+import type { LogMessage } from 'capcheck/unstable/parts';
+import type { Host, Program, Request } from 'capcheck/unstable/simulation';
 import type { Catalog } from './catalog.ts';
 import { LockReplica, LOCK_LOG } from './lock-replica.ts';
 import type { Mechanisms } from './variants.ts';

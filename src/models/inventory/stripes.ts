@@ -1,5 +1,5 @@
-import { LeaderSession, Mutex } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { LeaderSession, Mutex } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { LOCK_IDLE_MICROS, LOCK_RENEWAL_MICROS, STOCK_TIMEOUT_MICROS, STOCK_TRY_MICROS } from './config.ts';
 import { isSuccessor } from './invariants.ts';
 import type {

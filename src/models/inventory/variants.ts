@@ -1,5 +1,5 @@
-import { CORRECT_LOG, type LogMechanisms } from 'capcheck/parts';
-import type { VariantDefinition } from 'capcheck/simulation';
+import { CORRECT_LOG, type LogMechanisms } from 'capcheck/unstable/parts';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import { CLOCK_ERROR_MICROS } from './config.ts';
 
 /** The mechanisms that prevent overselling. Each variant breaks one. */

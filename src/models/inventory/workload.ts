@@ -1,4 +1,4 @@
-import { everySmallWorld } from 'capcheck/parts';
+import { everySmallWorld } from 'capcheck/unstable/parts';
 import {
   buildTopology,
   type Phases,
@@ -12,7 +12,7 @@ import {
   type TimeWindow,
   type SystemPlan,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import type { EndValue, ReserveValue } from './client.ts';
 

@@ -1,5 +1,5 @@
-import { Connections } from 'capcheck/parts';
-import type { Host, Program, Request, Responder, Task } from 'capcheck/simulation';
+import { Connections } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Responder, Task } from 'capcheck/unstable/simulation';
 import { type Config, OFFSETS, TRANSACTIONS } from './config.ts';
 import { Controller, ProducerIds } from './controller.ts';
 import { CommittedOffsets, GroupCoordinator } from './group-coordinator.ts';

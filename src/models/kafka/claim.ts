@@ -1,5 +1,5 @@
-import { type Claim, LIVENESS, minorityRefuses } from 'capcheck/checkers';
-import { faultsOf } from 'capcheck/simulation';
+import { type Claim, LIVENESS, minorityRefuses } from 'capcheck/unstable/checkers';
+import { faultsOf } from 'capcheck/unstable/simulation';
 import { EXACTLY_ONCE_PROCESSING } from './checks/exactly-once-processing.ts';
 import { fullRecovery } from './checks/full-recovery.ts';
 import { LOG_AGREEMENT } from './checks/log-agreement.ts';

@@ -1,4 +1,4 @@
-import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import { type Read, Worker } from './worker.ts';
 import type { Config } from './config.ts';
 import type { Fetch, KafkaMessage } from './messages.ts';

@@ -1,4 +1,4 @@
-import { positiveSettings, type Random, type Settings } from 'capcheck/simulation';
+import { positiveSettings, type Random, type Settings } from 'capcheck/unstable/simulation';
 
 /** Partitions that users produce to and consume from. */
 export const ORDERS: readonly string[] = ['orders-0', 'orders-1', 'orders-2'];

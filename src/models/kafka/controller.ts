@@ -1,5 +1,5 @@
-import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type Config, PARTITIONS } from './config.ts';
 import type { BrokerHeartbeat, HeartbeatHeard, KafkaMessage, LogExtent, NewProducerIdReply } from './messages.ts';
 import { assertChange } from './metadata-invariants.ts';

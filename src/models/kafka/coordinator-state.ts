@@ -1,4 +1,4 @@
-import type { Task } from 'capcheck/simulation';
+import type { Task } from 'capcheck/unstable/simulation';
 import { type LogRecord, NO_PRODUCER } from './partition-log.ts';
 import type { Replica } from './replica.ts';
 import type { Leadership } from './leadership.ts';

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { ORDERS } from './config.ts';
 import { CoordinatorState } from './coordinator-state.ts';
 import type { Leadership } from './leadership.ts';

@@ -1,5 +1,11 @@
-import { PARTITION_2016 } from 'capcheck/parts';
-import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
+import { PARTITION_2016 } from 'capcheck/unstable/parts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/unstable/simulation';
 import { Broker } from './broker.ts';
 import { CLAIM } from './claim.ts';
 import { KafkaClient } from './client.ts';

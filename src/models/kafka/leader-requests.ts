@@ -1,4 +1,4 @@
-import type { Task } from 'capcheck/simulation';
+import type { Task } from 'capcheck/unstable/simulation';
 import { ORDERS } from './config.ts';
 import type {
   Redirect,

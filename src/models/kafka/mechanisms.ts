@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { KafkaMessage } from './messages.ts';
 import type { ElectionRule, Metadata, MetadataCommand } from './metadata.ts';

@@ -1,5 +1,5 @@
-import type { Connection, LogMessage, Reconnect } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { Connection, LogMessage, Reconnect } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 import type { MetadataCommand, MetadataImage } from './metadata.ts';
 import type { LogRecord, LogStart, ProducerStamp } from './partition-log.ts';
 

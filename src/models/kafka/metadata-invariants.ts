@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Metadata, PartitionState } from './metadata.ts';
 
 /** Asserts what elections and fetches rely on after a command, which may have left the partition unchanged. */

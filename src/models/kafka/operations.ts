@@ -1,5 +1,5 @@
-import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE, LEASE_UNITS } from 'capcheck/parts';
+import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
+import { LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
 import { recordText } from './checks/record-text.ts';
 
 export const VOCABULARY: Vocabulary = {

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 
 /** Producer id, its epoch (which fences earlier holders) and the sequence number in that epoch. */
 export interface ProducerStamp {

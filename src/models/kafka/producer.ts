@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { ProduceReply, Refused } from './messages.ts';
 import type { Answer, Session } from './session.ts';
 

@@ -1,4 +1,4 @@
-import { Condition, type Task } from 'capcheck/simulation';
+import { Condition, type Task } from 'capcheck/unstable/simulation';
 import { BILLS, ORDERS } from './config.ts';
 import type { ReplicaFetch, ReplicaFetchReply } from './messages.ts';
 import type { PartitionState } from './metadata.ts';

@@ -1,4 +1,4 @@
-import { type Connection, Connector } from 'capcheck/parts';
+import { type Connection, Connector } from 'capcheck/unstable/parts';
 import {
   type Host,
   type MessageOf,
@@ -6,7 +6,7 @@ import {
   type PlannedOperation,
   type ReplyTo,
   type Task,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { ClientMessage, Redirect, Refused, Unsure } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { Task } from 'capcheck/simulation';
+import type { Task } from 'capcheck/unstable/simulation';
 import { CoordinatorState } from './coordinator-state.ts';
 import type {
   AddPartitions,

@@ -1,4 +1,4 @@
-import type { VariantDefinition } from 'capcheck/simulation';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import { electClean } from './metadata.ts';
 import { type ControllerProtocol, QUORUM_PROTOCOL } from './controller.ts';
 import type { PushImage } from './messages.ts';

@@ -1,4 +1,4 @@
-import { type Completion, Condition, type Host, type PlannedOperation, type Task } from 'capcheck/simulation';
+import { type Completion, Condition, type Host, type PlannedOperation, type Task } from 'capcheck/unstable/simulation';
 import { BILLS, type Config, OFFSETS } from './config.ts';
 import type { ProcessedUpTo } from './group-coordinator.ts';
 import type { Fetch, GroupHeartbeat, JoinGroup } from './messages.ts';

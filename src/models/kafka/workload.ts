@@ -9,7 +9,7 @@ import {
   serverRow,
   stagger,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { BILLS, ORDERS } from './config.ts';
 

@@ -1,4 +1,4 @@
-import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 import type { ProfileRequest } from './messages.ts';
 
 /** Sends one attempt of a call to an instance. Returns its answer, or undefined after the timeout. */

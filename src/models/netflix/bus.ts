@@ -1,5 +1,5 @@
-import { DurableLog } from 'capcheck/parts';
-import type { Host, Task, Wait } from 'capcheck/simulation';
+import { DurableLog } from 'capcheck/unstable/parts';
+import type { Host, Task, Wait } from 'capcheck/unstable/simulation';
 
 const BATCH = 64;
 const LINGER_MICROS = 100_000;

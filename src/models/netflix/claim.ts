@@ -6,8 +6,8 @@ import {
   LIVENESS,
   timelyEvacuation,
   TOTAL_AVAILABILITY,
-} from 'capcheck/checkers';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+} from 'capcheck/unstable/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { boundedRetries } from './checks/bounded-retries.ts';
 import { breakerContract } from './checks/breaker-contract.ts';
 import { EXACTLY_ONCE_VIEWS } from './checks/exactly-once-views.ts';

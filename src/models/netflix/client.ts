@@ -1,5 +1,5 @@
-import { backOffMicros, serversToTry } from 'capcheck/parts';
-import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import { backOffMicros, serversToTry } from 'capcheck/unstable/parts';
+import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import {
   AWAY_MICROS,
   FIRST_BACK_OFF_MICROS,

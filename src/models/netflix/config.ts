@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/simulation';
+import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 import type { BreakerSettings } from './circuit-breaker.ts';
 
 /** Parameters of a gateway, named as in the plan's settings. */

@@ -1,4 +1,4 @@
-import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 import { AccessLog, type Send } from './access-log.ts';
 import { CircuitBreaker } from './circuit-breaker.ts';
 import { type Config, INSTANCE_TRY_MICROS, RETRY_PERCENT, RETRY_RESERVE } from './config.ts';

@@ -1,4 +1,4 @@
-import type { Future, Host, Task } from 'capcheck/simulation';
+import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 import { FRESH_MICROS, MISS_MICROS } from './config.ts';
 
 /** A cached answer. `isFailed`: the last attempt to renew it had no answer. */

@@ -1,4 +1,4 @@
-import type { Configurable, Host, Request, Task } from 'capcheck/simulation';
+import type { Configurable, Host, Request, Task } from 'capcheck/unstable/simulation';
 import { Bus } from './bus.ts';
 import { FALLBACK_ENCODING } from './catalog.ts';
 import { type Config, SCALING_MICROS } from './config.ts';

@@ -1,5 +1,5 @@
-import { Mutex } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { Mutex } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type Config, GATEWAY_TRY_MICROS, QUEUE_MICROS } from './config.ts';
 import type { GatewayRequest } from './messages.ts';
 import type { Mechanisms } from './variants.ts';

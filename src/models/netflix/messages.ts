@@ -1,4 +1,4 @@
-import type { Message } from 'capcheck/simulation';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /** An event on the bus: a title that was watched. */
 export interface View {

@@ -1,4 +1,4 @@
-import { NEW_YEARS_EVE_2016 } from 'capcheck/parts';
+import { NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
 import {
   addClients,
   type DefinedSystem,
@@ -8,7 +8,7 @@ import {
   type Settings,
   type Simulation,
   type SystemPlan,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './client.ts';
 import { MAX_SLEEP_MICROS, readConfig } from './config.ts';

@@ -1,5 +1,5 @@
-import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/checkers';
-import { BACKLOG } from 'capcheck/parts';
+import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
+import { BACKLOG } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
   units: { at: 'timestamp', freshUntil: 'timestamp' },

@@ -1,4 +1,4 @@
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { ENCODINGS, FALLBACK_ENCODING } from './catalog.ts';
 import { RENEW_MICROS } from './config.ts';
 import type { Consume, Profile, ProfileRequest, Renew, View } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { Bus } from './bus.ts';
 import { QUORUM_MICROS } from './config.ts';
 import type { GatewayReply, GetUser, ProfileRequest, ReplicaRequest, SetUser, StoreUsers, User } from './messages.ts';

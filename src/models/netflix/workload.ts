@@ -10,7 +10,7 @@ import {
   stagger,
   type Topology,
   zipf,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { ENCODINGS } from './catalog.ts';
 import { CLAIM, OBJECTIVE } from './claim.ts';
 import type { Config } from './config.ts';

@@ -1,4 +1,4 @@
-import type { Future, Host, Task } from 'capcheck/simulation';
+import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 
 const REPORTED_LOG = 'reported';
 

@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 
 /**
  * Delay before a retry: random below a bound that doubles with each attempt ("full jitter", Brooker, "Exponential Backoff And

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task, type Wait } from 'capcheck/simulation';
+import { Condition, type Host, type Task, type Wait } from 'capcheck/unstable/simulation';
 
 const BATCH = 64;
 const TRY_MICROS = 400_000;

@@ -1,4 +1,4 @@
-import type { Host, Responder } from 'capcheck/simulation';
+import type { Host, Responder } from 'capcheck/unstable/simulation';
 
 /** Identifies a request of a connection, so that none is served twice or after a later one, as with TCP. */
 export interface Connection {

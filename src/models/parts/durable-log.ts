@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
 /** A log on disk that tracks how much of it is durable. */
 export class DurableLog<Entry> {

@@ -1,4 +1,4 @@
-import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 
 /** The number of first tries that alternate between the preferred server and others. */
 const ALTERNATING = 4;

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/unstable/simulation';
 
 /** A value that the voters store for the holder of a token. The newest one in a majority is valid. */
 export interface StoredValue {

@@ -1,5 +1,5 @@
-import { partitionPoint } from 'capcheck/checkers';
-import { mixHashes as mix } from 'capcheck/simulation';
+import { partitionPoint } from 'capcheck/unstable/checkers';
+import { mixHashes as mix } from 'capcheck/unstable/simulation';
 
 /** A member of the ring. `place` is a rack or zone; replicas of a key are spread over different ones. */
 export interface RingMember {

@@ -1,4 +1,4 @@
-// The entry `capcheck/parts`: building blocks of the bundled systems, such as a replicated log, leases and a hash ring.
+// The entry `capcheck/unstable/parts`: building blocks of the bundled systems, such as a replicated log, leases and a hash ring.
 export { AuditLog } from './audit-log.ts';
 export { backOffMicros } from './back-off.ts';
 export { BroadcastLog } from './broadcast-log.ts';

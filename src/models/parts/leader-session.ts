@@ -1,4 +1,4 @@
-import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 
 const PAUSE_MICROS = 15_000;
 const MAX_PAUSES = 8;

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
 /** Mutual exclusion between the tasks of a node. Not reentrant. */
 export class Mutex {

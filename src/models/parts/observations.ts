@@ -8,7 +8,7 @@ import {
   shown,
   stampText,
   type Units,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** `{ group, ballot, from, until, released? }`, as recorded by the replicated log and the fenced lease. */
 export const LEASE: ObservationDeclaration = {

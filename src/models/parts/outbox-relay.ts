@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
 const BATCH = 64;
 const IDLE_WAIT_MICROS = 1_800_000_000;

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/unstable/simulation';
 import { FencedLease, type StoredValue, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
 import { type LogRecord, sharedLength, type TokenEnd, WriteAheadLog } from './write-ahead-log.ts';
 

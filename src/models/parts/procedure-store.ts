@@ -1,4 +1,4 @@
-import type { Host, Message, Program, ReplyTo, Request, Responder, Task } from 'capcheck/simulation';
+import type { Host, Message, Program, ReplyTo, Request, Responder, Task } from 'capcheck/unstable/simulation';
 import type { NotLeading } from './leader-session.ts';
 import type { PrimaryBackupMessage } from './primary-backup-log.ts';
 import { ReplicatedRowStore, type ReplicatedRowStoreOwner, type RowStore } from './row-store.ts';

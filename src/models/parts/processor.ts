@@ -1,4 +1,4 @@
-import type { Future, Host, Task } from 'capcheck/simulation';
+import type { Future, Host, Task } from 'capcheck/unstable/simulation';
 
 /** A processor that serves requests one after another, even if their clients no longer wait. */
 export class Processor {

@@ -1,4 +1,4 @@
-import type { Host, Request, Task } from 'capcheck/simulation';
+import type { Host, Request, Task } from 'capcheck/unstable/simulation';
 import {
   PrimaryBackupLog,
   type PrimaryBackupLogOptions,

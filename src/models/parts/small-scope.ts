@@ -1,4 +1,4 @@
-import { buildTopology, type PlannedOperation, type PlannedServer, type Topology } from 'capcheck/simulation';
+import { buildTopology, type PlannedOperation, type PlannedServer, type Topology } from 'capcheck/unstable/simulation';
 
 const LATER_MICROS = 30_000;
 

@@ -1,4 +1,4 @@
-import type { Host, Message, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Message, Program, Request, Task } from 'capcheck/unstable/simulation';
 
 /** An interval that contains the true time, in microseconds. */
 export interface TimeInterval {

@@ -1,4 +1,4 @@
-import type { Host, Wait } from 'capcheck/simulation';
+import type { Host, Wait } from 'capcheck/unstable/simulation';
 
 /** A record of a write-ahead log, with the fencing token of its writer. `type` names the kind of change. */
 export interface LogRecord {

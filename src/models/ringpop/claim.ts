@@ -1,6 +1,6 @@
-import { type Claim, LIVENESS, minorityRefuses, TOTAL_AVAILABILITY } from 'capcheck/checkers';
-import { missedDrivers } from 'capcheck/parts';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { type Claim, LIVENESS, minorityRefuses, TOTAL_AVAILABILITY } from 'capcheck/unstable/checkers';
+import { missedDrivers } from 'capcheck/unstable/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { currentDrivers } from './checks/current-drivers.ts';
 import { detectorAccuracy } from './checks/detector-accuracy.ts';
 import { detectorCompleteness } from './checks/detector-completeness.ts';

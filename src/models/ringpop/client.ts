@@ -1,4 +1,4 @@
-import { backOffMicros, Failover } from 'capcheck/parts';
+import { backOffMicros, Failover } from 'capcheck/unstable/parts';
 import {
   type Client,
   type Completion,
@@ -6,7 +6,7 @@ import {
   timeoutOf,
   type PlannedOperation,
   type Task,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { CellReply, CellRequest, Locate, RingpopMessage, TripRequest } from './messages.ts';
 import { inOnePlace } from './workload.ts';

@@ -1,5 +1,5 @@
-import { HashRing } from 'capcheck/parts';
-import { hashText, type Host } from 'capcheck/simulation';
+import { HashRing } from 'capcheck/unstable/parts';
+import { hashText, type Host } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { Member, Status } from './messages.ts';
 import type { Mechanisms } from './variants.ts';

@@ -1,5 +1,5 @@
-import type { NotLeading, PrimaryBackupMessage } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { NotLeading, PrimaryBackupMessage } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /**
  * The status of a member from a node's view. Suspects remain in the ring; faulty members and those that left do not.

@@ -1,5 +1,5 @@
-import { type Fields, found, type IsCited, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE, LEASE_UNITS } from 'capcheck/parts';
+import { type Fields, found, type IsCited, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
+import { LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
   units: { ...LEASE_UNITS, heardAt: 'timestamp' },

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { MemberList } from './member-list.ts';
 import type { CellReply, CellRequest, Diverged, Forward, RingpopMessage } from './messages.ts';

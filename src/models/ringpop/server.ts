@@ -1,5 +1,5 @@
-import { LeaderSession } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { LeaderSession } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { BusyDrivers } from './busy-drivers.ts';
 import type { Config } from './config.ts';
 import { Healer } from './healer.ts';

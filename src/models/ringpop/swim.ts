@@ -1,4 +1,4 @@
-import type { Host, Request, Task } from 'capcheck/simulation';
+import type { Host, Request, Task } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import { isPingable, type MemberList, overrides } from './member-list.ts';
 import type {

@@ -1,5 +1,5 @@
-import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Transact, Trip } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 

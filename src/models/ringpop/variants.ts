@@ -1,5 +1,5 @@
-import type { RingHash } from 'capcheck/parts';
-import { hashText, type Host, type VariantDefinition } from 'capcheck/simulation';
+import type { RingHash } from 'capcheck/unstable/parts';
+import { hashText, type Host, type VariantDefinition } from 'capcheck/unstable/simulation';
 
 /** The mechanisms that the claim depends on. Each variant breaks one. */
 export interface Mechanisms {

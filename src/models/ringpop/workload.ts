@@ -9,7 +9,7 @@ import {
   type PlannedServer,
   type Random,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 
 const ZONES = [

@@ -1,5 +1,5 @@
-import { groupBy } from 'capcheck/checkers';
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { groupBy } from 'capcheck/unstable/checkers';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { IDLE_WAIT_MICROS, REPLAY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';

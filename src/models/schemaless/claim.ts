@@ -1,6 +1,6 @@
-import { type Claim, drainedQueues, LIVENESS } from 'capcheck/checkers';
-import { replicaConvergence } from 'capcheck/parts';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { type Claim, drainedQueues, LIVENESS } from 'capcheck/unstable/checkers';
+import { replicaConvergence } from 'capcheck/unstable/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { CONSISTENT_PREFIX, LINEARIZABLE_CELLS } from './checks/cell-reads.ts';
 import { EXACT_READS } from './checks/exact-reads.ts';
 import { IMMUTABLE_CELLS } from './checks/immutable-cells.ts';

@@ -1,4 +1,4 @@
-import { backOffMicros } from 'capcheck/parts';
+import { backOffMicros } from 'capcheck/unstable/parts';
 import {
   type Client,
   type Completion,
@@ -6,7 +6,7 @@ import {
   timeoutOf,
   type PlannedOperation,
   type Task,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import {
   CLIENT_TIMEOUT_MICROS,
   FIRST_BACK_OFF_MICROS,

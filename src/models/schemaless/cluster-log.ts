@@ -1,5 +1,5 @@
-import { DurableLog } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import { DurableLog } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Layout } from './layout.ts';
 import type { Cell, LogEnd, LogRecord, TermStart } from './messages.ts';
 import { ShardTable } from './shard-table.ts';

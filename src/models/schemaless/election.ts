@@ -1,5 +1,5 @@
-import { DurableLog } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { DurableLog } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS, SILENCE_MICROS } from './config.ts';
 import type { Fence, FenceReply, LogEnd, StorageMessage, Vote, VoteReply } from './messages.ts';

@@ -1,5 +1,5 @@
-import { isNotLeading, isServed, type Served } from 'capcheck/parts';
-import { hashText, type Host, type MessageOf, type ReplyTo, type Task } from 'capcheck/simulation';
+import { isNotLeading, isServed, type Served } from 'capcheck/unstable/parts';
+import { hashText, type Host, type MessageOf, type ReplyTo, type Task } from 'capcheck/unstable/simulation';
 import { STORAGE_TRY_MICROS } from './config.ts';
 import type { LeaderMessage, Placement, StorageMessage } from './messages.ts';
 

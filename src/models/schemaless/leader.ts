@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { WriteBuffer } from './buffer.ts';
 import { IndexRelay } from './index-relay.ts';
 import type { ShardMap } from './layout.ts';

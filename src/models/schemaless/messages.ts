@@ -1,5 +1,5 @@
-import type { NotLeading } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { NotLeading } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /** An immutable cell, identified by row key, column and ref key. */
 export interface Cell {

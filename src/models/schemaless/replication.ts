@@ -1,5 +1,5 @@
-import { isFields } from 'capcheck/checkers';
-import type { Host, Task } from 'capcheck/simulation';
+import { isFields } from 'capcheck/unstable/checkers';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { HEARTBEAT_MICROS, REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS } from './config.ts';
 import type { LogRecord, Replicate, StorageMessage } from './messages.ts';

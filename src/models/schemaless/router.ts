@@ -1,5 +1,5 @@
-import type { Served } from 'capcheck/parts';
-import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { Served } from 'capcheck/unstable/parts';
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 import type { ShardMap } from './layout.ts';
 import type { LeaderMessage, Moved } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import { groupBy } from 'capcheck/checkers';
+import { groupBy } from 'capcheck/unstable/checkers';
 import {
   addClients,
   type DefinedSystem,
@@ -8,7 +8,7 @@ import {
   type Simulation,
   type SystemPlan,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripService } from './client.ts';
 import { Layout, ShardMap } from './layout.ts';

@@ -1,5 +1,5 @@
-import { backOffMicros } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { backOffMicros } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';

@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 import { isIndexEntry } from './index-entry.ts';
 import type { Layout } from './layout.ts';
 import { type Cell, type LogRecord, nameOfCell, type Placement } from './messages.ts';

@@ -1,5 +1,5 @@
-import type { NotLeading } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { NotLeading } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { ClusterLog } from './cluster-log.ts';
 import { Election } from './election.ts';
 import type { ShardMap } from './layout.ts';

@@ -1,5 +1,5 @@
-import { DurableLog } from 'capcheck/parts';
-import type { Host, Program, Task } from 'capcheck/simulation';
+import { DurableLog } from 'capcheck/unstable/parts';
+import type { Host, Program, Task } from 'capcheck/unstable/simulation';
 import { POLL_MICROS, POLL_TRY_MICROS, REPLICATION_RETRY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type { Cell, Placement, PollCells, PollReply } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { VariantDefinition } from 'capcheck/simulation';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 
 /** The mechanisms that make cells durable and immutable. Each variant breaks one. */
 export interface Mechanisms {

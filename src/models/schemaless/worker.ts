@@ -1,4 +1,4 @@
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { STORAGE_TRY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type {

@@ -13,7 +13,7 @@ import {
   type Settings,
   type Topology,
   zonePlace,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 
 const ZONES = 3;

@@ -7,8 +7,8 @@ import {
   minorityRefuses,
   noLostCommit,
   strictSerializability,
-} from 'capcheck/checkers';
-import { faultsOf } from 'capcheck/simulation';
+} from 'capcheck/unstable/checkers';
+import { faultsOf } from 'capcheck/unstable/simulation';
 import { CONSTANT_TOTAL } from './checks/constant-total.ts';
 import { exactBalances } from './checks/exact-balances.ts';
 import { REPEATABLE_SNAPSHOTS } from './checks/repeatable-snapshots.ts';

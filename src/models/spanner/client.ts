@@ -5,7 +5,7 @@ import {
   type PlannedOperation,
   type Task,
   timeoutOf,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import type { MergeRequest, MoveRequest, SnapshotRequest, SpannerMessage, SplitRequest } from './messages.ts';
 import { type Attempt, Session, Transaction } from './transaction.ts';
 import { type MicroOperation, onHotKey } from './workload.ts';

@@ -1,5 +1,5 @@
-import { askLeader, type NotLeading, type Served } from 'capcheck/parts';
-import type { Future, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import { askLeader, type NotLeading, type Served } from 'capcheck/unstable/parts';
+import type { Future, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 import type {
   CommitReply,
   CommitRequest,

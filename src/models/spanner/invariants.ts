@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 import { type Command, contains, type Handover, type Tablet } from './tablet.ts';
 
 /** Asserts that the parts of a tablet's state agree. O(keys + prepared transactions). */

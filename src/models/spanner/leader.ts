@@ -1,5 +1,5 @@
-import type { IntervalClock, ReplicatedLog } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import type { IntervalClock, ReplicatedLog } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import type { LockOwner, LockTable } from './lock-table.ts';
 import type { LockedRead, SpannerMessage } from './messages.ts';
 import type { Command, Offspring, Tablet, Write } from './tablet.ts';

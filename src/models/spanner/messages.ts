@@ -1,5 +1,5 @@
-import type { LogMessage, NotLeading, TimeRequest, UnderLease } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { LogMessage, NotLeading, TimeRequest, UnderLease } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 import type { LockOwner } from './lock-table.ts';
 import type { Handover, TabletState, Write } from './tablet.ts';
 

@@ -1,4 +1,4 @@
-import type { Task } from 'capcheck/simulation';
+import type { Task } from 'capcheck/unstable/simulation';
 import type { AbsorbRequest, DoneReply, MergeRequest, MoveRequest, SplitRequest } from './messages.ts';
 import type { Leader } from './leader.ts';
 import type { Coordinator } from './coordinator.ts';

@@ -1,4 +1,4 @@
-import { PARTITION_2016, TimeMaster } from 'capcheck/parts';
+import { PARTITION_2016, TimeMaster } from 'capcheck/unstable/parts';
 import {
   addClients,
   buildTopology,
@@ -15,7 +15,7 @@ import {
   type Simulation,
   type SystemPlan,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { SPANNER_CLAIM } from './claim.ts';
 import { OPERATION_TIMEOUT_MICROS, SpannerClient } from './client.ts';
 import type { SpannerMessage } from './messages.ts';

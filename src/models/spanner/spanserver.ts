@@ -1,5 +1,5 @@
-import { type NotLeading, type TimeRequest, TrueTime } from 'capcheck/parts';
-import type { Host, Program, Request, Responder, Task } from 'capcheck/simulation';
+import { type NotLeading, type TimeRequest, TrueTime } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Responder, Task } from 'capcheck/unstable/simulation';
 import type { Offspring } from './tablet.ts';
 import type { Mechanisms } from './variants.ts';
 import type { GroupRequest, LocateReply, SnapshotReply, SnapshotRequest, SpannerMessage } from './messages.ts';

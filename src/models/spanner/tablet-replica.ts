@@ -1,5 +1,5 @@
-import { type LogOwner, ReplicatedLog } from 'capcheck/parts';
-import { Condition, hashText, type Task } from 'capcheck/simulation';
+import { type LogOwner, ReplicatedLog } from 'capcheck/unstable/parts';
+import { Condition, hashText, type Task } from 'capcheck/unstable/simulation';
 import { verifyCommand, verifyState } from './invariants.ts';
 import type { Placement } from './messages.ts';
 import { type Command, type Offspring, Tablet, type TabletState } from './tablet.ts';

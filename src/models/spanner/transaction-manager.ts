@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type LockOwner, LockTable } from './lock-table.ts';
 import type { Command, PrepareCommand, Write } from './tablet.ts';
 import { Coordinator } from './coordinator.ts';

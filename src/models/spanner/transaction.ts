@@ -1,5 +1,5 @@
-import { askLeader, type Served, type UnderLease } from 'capcheck/parts';
-import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import { askLeader, type Served, type UnderLease } from 'capcheck/unstable/parts';
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/unstable/simulation';
 import type { LockOwner } from './lock-table.ts';
 import type {
   CommitRequest,

@@ -7,7 +7,7 @@ import {
   stagger,
   type Topology,
   zipf,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 
 /** A micro-operation of a transaction, as in the history: read, append or write. */
 export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];

@@ -1,5 +1,5 @@
-import { TokenBucket } from 'capcheck/parts';
-import { Condition, type Host, type Program, type Request, type Task } from 'capcheck/simulation';
+import { TokenBucket } from 'capcheck/unstable/parts';
+import { Condition, type Host, type Program, type Request, type Task } from 'capcheck/unstable/simulation';
 import { IDLE_POLL_MICROS, LONG_IDLE_MICROS, STALLED_POLL_MICROS } from './config.ts';
 import { DatabaseSession } from './database-session.ts';
 import { type Parties, PaymentFlow } from './payment-flow.ts';

@@ -1,5 +1,5 @@
-import { AuditLog } from 'capcheck/parts';
-import type { Future, Host, Program, Request, Task } from 'capcheck/simulation';
+import { AuditLog } from 'capcheck/unstable/parts';
+import type { Future, Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { TOKEN_MICROS } from './config.ts';
 import type {
   GetStatement,

@@ -8,8 +8,8 @@ import {
   minorityRefuses,
   noLostCommit,
   strictSerializability,
-} from 'capcheck/checkers';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+} from 'capcheck/unstable/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { EVENT_DELIVERY } from './checks/event-delivery.ts';
 import { EXACTLY_ONCE_CHARGE, EXACTLY_ONCE_REFUND } from './checks/exactly-once-payments.ts';
 import { holdLifeCycle } from './checks/hold-life-cycle.ts';

@@ -1,4 +1,4 @@
-import { backOffMicros } from 'capcheck/parts';
+import { backOffMicros } from 'capcheck/unstable/parts';
 import {
   type Client,
   type Completion,
@@ -8,7 +8,7 @@ import {
   type PlannedOperation,
   type Task,
   type Wait,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import {
   HEDGE_MICROS,
   SDK_FIRST_BACK_OFF_MICROS,

@@ -1,5 +1,5 @@
-import { LeaderSession, type UnderLease } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import { LeaderSession, type UnderLease } from 'capcheck/unstable/parts';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { DATABASE_TIMEOUT_MICROS, DATABASE_TRY_MICROS } from './config.ts';
 import type { Procedures, Transact } from './procedures.ts';
 

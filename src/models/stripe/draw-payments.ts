@@ -1,4 +1,4 @@
-import { mix, type Random } from 'capcheck/simulation';
+import { mix, type Random } from 'capcheck/unstable/simulation';
 import type { AmountOrder, ChargeOrder, VoidOrder } from './messages.ts';
 
 type Charge = Omit<ChargeOrder, 'type'>;

@@ -1,4 +1,4 @@
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
 const BATCH = 64;
 const IDLE_WAIT_MICROS = 3_600_000_000;

@@ -1,5 +1,5 @@
-import type { RowStore } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import type { RowStore } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 import { CLOCK_MARGIN_MICROS, KEY_LEASE_MICROS, RETRY_WINDOW_MICROS, TOKEN_MICROS } from './config.ts';
 import { type KeyRow, KEYS, OUTBOX } from './keys.ts';
 import { ACCOUNTS, JOURNAL, type Posting } from './ledger.ts';

@@ -1,5 +1,5 @@
-import { canonicalText } from 'capcheck/checkers';
-import type { Task } from 'capcheck/simulation';
+import { canonicalText } from 'capcheck/unstable/checkers';
+import type { Task } from 'capcheck/unstable/simulation';
 import { CLOCK_MARGIN_MICROS, KEY_LEASE_MICROS, TOKEN_MICROS } from './config.ts';
 import type { ChargeEvent, PaymentAnswer, PaymentOrder, Statement, VoidOrder } from './messages.ts';
 import { closePayment, expiredAuthorizations, openingEvent, openPayment, type Payment } from './payments.ts';

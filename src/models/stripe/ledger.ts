@@ -1,4 +1,4 @@
-import type { Task } from 'capcheck/simulation';
+import type { Task } from 'capcheck/unstable/simulation';
 import type { AmountOrder, ChargeOrder } from './messages.ts';
 import type { Transaction } from './transactions.ts';
 import type { Mechanisms } from './variants.ts';

@@ -1,5 +1,5 @@
-import type { UnderLease } from 'capcheck/parts';
-import type { Message } from 'capcheck/simulation';
+import type { UnderLease } from 'capcheck/unstable/parts';
+import type { Message } from 'capcheck/unstable/simulation';
 
 /** Charges a card, or only authorizes a charge, which holds the money until it is captured or voided. */
 export interface ChargeOrder {

@@ -1,5 +1,12 @@
-import { countOf, type Fields, listText, type OperationDeclaration, phrase, type Vocabulary } from 'capcheck/checkers';
-import { BACKLOG, LEASE, LEASE_UNITS } from 'capcheck/parts';
+import {
+  countOf,
+  type Fields,
+  listText,
+  type OperationDeclaration,
+  phrase,
+  type Vocabulary,
+} from 'capcheck/unstable/checkers';
+import { BACKLOG, LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
   units: {

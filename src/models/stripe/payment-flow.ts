@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import {
   CLOCK_MARGIN_MICROS,
   COMMIT_MICROS,

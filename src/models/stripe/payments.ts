@@ -1,4 +1,4 @@
-import type { Task } from 'capcheck/simulation';
+import type { Task } from 'capcheck/unstable/simulation';
 import { AUTHORIZATION_MICROS, PREPAID_AUTHORIZATION_MICROS } from './config.ts';
 import { post } from './ledger.ts';
 import type { AmountOrder, ChargeEvent, EventType, PaymentOrder, VoidOrder } from './messages.ts';

@@ -1,5 +1,5 @@
-import type { NotLeading, UnderLease } from 'capcheck/parts';
-import type { Message, Task } from 'capcheck/simulation';
+import type { NotLeading, UnderLease } from 'capcheck/unstable/parts';
+import type { Message, Task } from 'capcheck/unstable/simulation';
 import {
   type AttemptArgument,
   beginReversal,

@@ -1,4 +1,4 @@
-import { PARTITION_2016 } from 'capcheck/parts';
+import { PARTITION_2016 } from 'capcheck/unstable/parts';
 import {
   addClients,
   type DefinedSystem,
@@ -11,7 +11,7 @@ import {
   type Settings,
   type Simulation,
   type SystemPlan,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { type AdmissionLimits, ApiServer } from './api-server.ts';
 import { CardNetwork } from './card-network.ts';
 import { CLAIM } from './claim.ts';

@@ -1,5 +1,5 @@
-import type { ReplicatedRowStore, RowStore } from 'capcheck/parts';
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import type { ReplicatedRowStore, RowStore } from 'capcheck/unstable/parts';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 
 /**
  * Isolation levels as PostgreSQL implements them: `read committed` reads the latest commit at each statement;

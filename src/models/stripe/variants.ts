@@ -1,4 +1,4 @@
-import type { VariantDefinition } from 'capcheck/simulation';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import { RETENTION_MICROS } from './config.ts';
 import type { IsolationLevel } from './transactions.ts';
 

@@ -1,5 +1,5 @@
-import { AuditLog, backOffMicros } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { AuditLog, backOffMicros } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { DurableQueue } from './durable-queue.ts';
 import { DELIVERY_TRY_MICROS } from './config.ts';
 import type { ChargeEvent, Deliver, StripeMessage } from './messages.ts';

@@ -9,7 +9,7 @@ import {
   type Random,
   stagger,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM, TERMS } from './claim.ts';
 import { RETRY_WINDOW_MICROS } from './config.ts';
 import { PaymentDrawing } from './draw-payments.ts';

@@ -1,4 +1,4 @@
-import type { Vocabulary } from 'capcheck/checkers';
+import type { Vocabulary } from 'capcheck/unstable/checkers';
 
 export const VOCABULARY: Vocabulary = {
   operations: {

@@ -6,8 +6,17 @@ import {
   ballotAbove,
   type LogMechanisms,
   type PrepareReply,
-} from 'capcheck/parts';
-import type { Client, Completion, Host, Message, PlannedOperation, Program, Request, Task } from 'capcheck/simulation';
+} from 'capcheck/unstable/parts';
+import type {
+  Client,
+  Completion,
+  Host,
+  Message,
+  PlannedOperation,
+  Program,
+  Request,
+  Task,
+} from 'capcheck/unstable/simulation';
 
 /** Phase 1 of one decree. */
 interface Prepare extends Message<'prepare', PrepareReply> {

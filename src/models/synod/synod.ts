@@ -1,5 +1,5 @@
-import { type Claim, linearizableRegisters, LIVENESS } from 'capcheck/checkers';
-import { CORRECT_LOG, everySmallWorld, type LogMechanisms, smallTopology } from 'capcheck/parts';
+import { type Claim, linearizableRegisters, LIVENESS } from 'capcheck/unstable/checkers';
+import { CORRECT_LOG, everySmallWorld, type LogMechanisms, smallTopology } from 'capcheck/unstable/parts';
 import {
   addClients,
   type DefinedSystem,
@@ -11,7 +11,7 @@ import {
   type SmallWorkload,
   type Topology,
   type VariantDefinition,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { SynodClient, SynodServer } from './paxos.ts';
 import { VOCABULARY } from './operations.ts';
 

@@ -1,5 +1,5 @@
-import { type Claim, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { type Claim, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/unstable/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { COMPLETE_TIMELINES } from './checks/complete-timelines.ts';
 import { NO_REAPPEARING_TWEET } from './checks/no-reappearing-tweet.ts';
 import { ORDERLY_TIMELINES } from './checks/orderly-timelines.ts';

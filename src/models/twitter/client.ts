@@ -1,5 +1,13 @@
-import { Failover } from 'capcheck/parts';
-import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
+import { Failover } from 'capcheck/unstable/parts';
+import type {
+  Client,
+  Completion,
+  Host,
+  MessageOf,
+  PlannedOperation,
+  ReplyTo,
+  Task,
+} from 'capcheck/unstable/simulation';
 import { Device } from './device.ts';
 import type { Change, Edit, NewId, Post, Read, TwitterMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';

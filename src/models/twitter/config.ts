@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/simulation';
+import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /** Settings of the timelines. The field names are those of the plan's settings. */
 export interface Config {

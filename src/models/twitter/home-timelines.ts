@@ -1,4 +1,4 @@
-import type { Host } from 'capcheck/simulation';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import { isLaterId, type Read, type Timeline, type Tweet } from './messages.ts';
 import type { SocialGraph } from './social-graph.ts';

@@ -1,4 +1,4 @@
-import type { Message } from 'capcheck/simulation';
+import type { Message } from 'capcheck/unstable/simulation';
 
 export interface Tweet {
   readonly author: string;

@@ -1,4 +1,4 @@
-import { type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
+import { type Fields, found, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
 
 /** The app can't delete a tweet that never got an id. */
 export const UNKNOWN_TWEET = 'unknown tweet';

@@ -1,5 +1,5 @@
-import { BroadcastLog, Processor } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { BroadcastLog, Processor } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { type Config, COPYING_MICROS, READ_MICROS } from './config.ts';
 import { HomeTimelines } from './home-timelines.ts';
 import { IdWorker } from './id-worker.ts';

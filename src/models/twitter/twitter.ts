@@ -1,4 +1,4 @@
-import { addClients, type DefinedSystem, defineSystem, type Host } from 'capcheck/simulation';
+import { addClients, type DefinedSystem, defineSystem, type Host } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { UserClient } from './client.ts';
 import { LEASE_MICROS, readConfig } from './config.ts';

@@ -1,4 +1,4 @@
-import type { VariantDefinition } from 'capcheck/simulation';
+import type { VariantDefinition } from 'capcheck/unstable/simulation';
 import { newestFirst, type Tweet } from './messages.ts';
 
 /** Mechanisms on which the claim depends. Each variant breaks one. */

@@ -1,4 +1,4 @@
-import { CLOCK_START_MICROS, type Host, type Task } from 'capcheck/simulation';
+import { CLOCK_START_MICROS, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { Claim, ClaimReply, TwitterMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 

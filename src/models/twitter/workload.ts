@@ -7,7 +7,7 @@ import {
   type PlannedServer,
   type Random,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 
 const SERVERS = 5;

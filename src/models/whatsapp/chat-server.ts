@@ -1,5 +1,5 @@
-import { LeaderSession, TokenBucket } from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { LeaderSession, TokenBucket } from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { Session, type SessionOptions } from './session.ts';
 import type { Directory } from './directory.ts';
 import type { ChatMessageKind, Connect, ConnectReply, Submit, SubmitReply, WhatsappMessage } from './messages.ts';

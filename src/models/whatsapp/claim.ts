@@ -1,5 +1,5 @@
-import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/unstable/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { connectionLimits } from './checks/connection-limits.ts';
 import { NO_LOST_MESSAGE, UNIQUE_MESSAGE_IDS } from './checks/message-delivery.ts';
 import {

@@ -6,7 +6,7 @@ import {
   type PlannedOperation,
   type Request,
   type Task,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { SEND_TIMEOUT_MICROS } from './config.ts';
 import { Link, Outbox } from './link.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Topology } from 'capcheck/simulation';
+import type { Topology } from 'capcheck/unstable/simulation';
 import { PUSH_GATEWAY } from './workload.ts';
 
 /** The static directory of each user's shard, the shards' servers, and the chat servers of each region. */

@@ -1,5 +1,5 @@
-import { backOffMicros } from 'capcheck/parts';
-import { Condition, type Future, type Host, type Task } from 'capcheck/simulation';
+import { backOffMicros } from 'capcheck/unstable/parts';
+import { Condition, type Future, type Host, type Task } from 'capcheck/unstable/simulation';
 import {
   CONNECT_TRY_MICROS,
   FIRST_BACK_OFF_MICROS,

@@ -1,5 +1,5 @@
-import type { RowStore } from 'capcheck/parts';
-import type { Host } from 'capcheck/simulation';
+import type { RowStore } from 'capcheck/unstable/parts';
+import type { Host } from 'capcheck/unstable/simulation';
 import type { Directory } from './directory.ts';
 import { type ChatMessage, type Item, rowIdOf, type Submission } from './messages.ts';
 

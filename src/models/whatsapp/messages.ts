@@ -1,5 +1,5 @@
-import type { NotLeading, PrimaryBackupMessage } from 'capcheck/parts';
-import type { Host, Message } from 'capcheck/simulation';
+import type { NotLeading, PrimaryBackupMessage } from 'capcheck/unstable/parts';
+import type { Host, Message } from 'capcheck/unstable/simulation';
 
 /** A chat message. The sending device creates its id, which stays the same for all tries. */
 export interface ChatMessage {

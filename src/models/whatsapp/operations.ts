@@ -1,5 +1,5 @@
-import { countOf, durationText, type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE, LEASE_UNITS } from 'capcheck/parts';
+import { countOf, durationText, type Fields, found, phrase, type Vocabulary } from 'capcheck/unstable/checkers';
+import { LEASE, LEASE_UNITS } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
   units: LEASE_UNITS,

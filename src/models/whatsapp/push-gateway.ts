@@ -1,4 +1,4 @@
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { WAKE_TRY_MICROS } from './config.ts';
 import type { Notify, Wake, WhatsappMessage } from './messages.ts';
 import { type Actor, type Child, Supervisor } from './supervisor.ts';

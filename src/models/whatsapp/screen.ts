@@ -1,4 +1,4 @@
-import { Condition, type Future, type Host } from 'capcheck/simulation';
+import { Condition, type Future, type Host } from 'capcheck/unstable/simulation';
 import type { ChatMessage } from './messages.ts';
 
 interface HeldBack {

@@ -1,5 +1,5 @@
-import type { LeaderSession } from 'capcheck/parts';
-import { Condition, type Host, type Task } from 'capcheck/simulation';
+import type { LeaderSession } from 'capcheck/unstable/parts';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { type Actor, ActorCrash, type Child, type ExitReason } from './supervisor.ts';
 import {
   ATTACH_EVERY_MICROS,

@@ -6,8 +6,8 @@ import {
   type ReplicatedRowStoreOwner,
   type RowStore,
   type RowWrite,
-} from 'capcheck/parts';
-import type { Host, Program, Request, Task } from 'capcheck/simulation';
+} from 'capcheck/unstable/parts';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import {
   CLOCK_MARGIN_MICROS,
   COMMIT_MICROS,

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 
 /** An actor. Its state is lost when it ends; a restart creates a new one. */
 export interface Actor {

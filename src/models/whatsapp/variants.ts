@@ -1,4 +1,4 @@
-import type { Host, VariantDefinition } from 'capcheck/simulation';
+import type { Host, VariantDefinition } from 'capcheck/unstable/simulation';
 import type { SupervisorOptions } from './supervisor.ts';
 
 /** The mechanisms that deliver a message exactly once. Each variant breaks one. */

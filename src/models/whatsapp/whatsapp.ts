@@ -6,7 +6,7 @@ import {
   type Settings,
   type Simulation,
   type SystemPlan,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { ChatServer } from './chat-server.ts';
 import { CLAIM } from './claim.ts';
 import { IMPATIENT_TIMEOUTS_MICROS, SEND_TIMEOUT_MICROS } from './config.ts';

@@ -1,4 +1,4 @@
-import { HashRing } from 'capcheck/parts';
+import { HashRing } from 'capcheck/unstable/parts';
 import {
   type DrawnOperation,
   hashText,
@@ -9,7 +9,7 @@ import {
   type PlannedServer,
   type Random,
   type Topology,
-} from 'capcheck/simulation';
+} from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import type { SendValue } from './device.ts';
 

@@ -15,13 +15,14 @@ import {
 import * as disk from './disk.ts';
 import * as diskDamage from './disk-damage.ts';
 import * as leaderTransfer from './leader-transfer.ts';
+import * as liveOnly from './live-only.ts';
 import * as membership from './membership-change.ts';
 import * as messages from './messages.ts';
 import * as midWrite from './mid-write-power-loss.ts';
 import * as partition from './partition.ts';
 import * as process from './process.ts';
 import * as restarts from './restarts.ts';
-import { UnknownNameError } from '../../unknown-name-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Effect } from '../targets.ts';
 
 type Planned<D> = D extends FaultDefinition<infer Kind, infer F> ? PlannedFault<Kind, F> : never;
@@ -34,6 +35,7 @@ type BuiltInFault = FaultsIn<
   | typeof disk
   | typeof diskDamage
   | typeof leaderTransfer
+  | typeof liveOnly
   | typeof membership
   | typeof messages
   | typeof midWrite
@@ -103,6 +105,8 @@ export const FAULTS: readonly AnyDefinition[] = [
   leaderTransfer.LEADER_TRANSFER,
   disk.HUNG_DISK,
   process.BAD_CONFIGURATION,
+  liveOnly.SYNC_ERROR,
+  liveOnly.FAIL_OVER,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
@@ -160,7 +164,20 @@ export function isDiskDamage(kind: FaultKind): boolean {
   return kind === 'disk-loss' || definitionOf(kind).family === 'disk-damage';
 }
 
-/** A reason if the kind only sets a value that models read, and that real code cannot see. */
-export function whyOnlyForModels(kind: FaultKind): string | undefined {
-  return kind === 'hot-key' || kind === 'clock-uncertainty' ? 'only models can react to it' : undefined;
+/** Whether a kind affects links, as opposed to the servers themselves. */
+export function isNetworkFault(kind: FaultKind): boolean {
+  const { group } = definitionOf(kind);
+  return group === 'network' || group === 'messages';
+}
+
+/** `Runner.supports` of the simulation. */
+export function supportsInSimulation(kind: FaultKind): true | string {
+  return definitionOf(kind).isLiveOnly === true ? 'only `capcheck live` has it' : true;
+}
+
+/** `Runner.supports` of real code in the simulation. Some kinds only set a value that models read. */
+export function supportsForRealCode(kind: FaultKind): true | string {
+  return kind === 'hot-key' || kind === 'clock-uncertainty'
+    ? 'only models can react to it'
+    : supportsInSimulation(kind);
 }

@@ -1,4 +1,4 @@
-import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { isPlainObject } from '../../history/canonical.ts';
 import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';

@@ -1,11 +1,12 @@
-import { UnknownNameError } from '../../unknown-name-error.ts';
-import { counter, echo, set, uniqueIds } from '../../workloads/catalogue/objects.ts';
-import { listAppend, rwRegister } from '../../workloads/catalogue/transactions.ts';
+import { ATOMIC_TRANSACTIONS } from '../../checkers/log/atomic-transactions.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { CATALOGUE, workloadNamed } from '../../workloads/catalogue/catalogue.ts';
+import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
 import { fieldOf, integerIn, listIn } from '../protocol/replies.ts';
-import { kafka } from './kafka.ts';
-import { linKv } from './lin-kv.ts';
+import { kafkaSessions } from './kafka.ts';
+import { linKvSession } from './lin-kv.ts';
 import { neighborsIn } from './neighbors.ts';
-import type { MaelstromOptions } from './options.ts';
+import { keyOptions, type MaelstromOptions } from './options.ts';
 import {
   type ProgramWorkload,
   programWorkload,
@@ -17,10 +18,12 @@ import { transactions } from './transactions.ts';
 
 type OptionName = keyof MaelstromOptions;
 
-interface Entry {
+/** How the operations of a workload become Maelstrom's messages. */
+interface Protocol {
   /** The options that it reads, besides those of all workloads. */
   readonly options?: readonly OptionName[];
-  readonly define: (options: MaelstromOptions) => ProgramWorkloadDefinition;
+  /** @param name of the workload in the catalogue */
+  readonly define: (name: string, options: MaelstromOptions) => ProgramWorkloadDefinition;
 }
 
 const COMMON_OPTIONS: readonly OptionName[] = ['availability', 'latencyMicros'];
@@ -30,10 +33,13 @@ const TXN_OPTIONS: readonly OptionName[] = [...KEY_OPTIONS, 'maxTxnLength', 'con
 /** As in Maelstrom. Messages per operation are comparable only with the same share of reads. */
 const READ_PERCENT = 50;
 
-const WORKLOADS: Readonly<Record<string, Entry>> = {
+const MIN_LIN_KV_TIMEOUT_MICROS = 1_000_000;
+
+/** By the workload's name in the catalogue. */
+const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   echo: {
-    define: () => ({
-      workload: echo(),
+    define: (name) => ({
+      workload: workloadNamed(name),
       availability: 1,
       sessions: singleRequests({
         echo: { request: (text) => ({ type: 'echo', echo: text }), result: (reply) => fieldOf(reply, 'echo') },
@@ -41,8 +47,8 @@ const WORKLOADS: Readonly<Record<string, Entry>> = {
     }),
   },
   'unique-ids': {
-    define: () => ({
-      workload: uniqueIds(),
+    define: (name) => ({
+      workload: workloadNamed(name),
       sessions: singleRequests({
         generate: { request: () => ({ type: 'generate' }), result: (reply) => fieldOf(reply, 'id') },
       }),
@@ -50,10 +56,10 @@ const WORKLOADS: Readonly<Record<string, Entry>> = {
   },
   broadcast: {
     options: ['topology'],
-    define({ topology = 'grid' }) {
+    define(name, { topology = 'grid' }) {
       const neighborsOf = neighborsIn(topology);
       return {
-        workload: set({ broadcast: true, readPercent: READ_PERCENT }),
+        workload: workloadNamed(name, { readPercent: READ_PERCENT }),
         tradeoffs: LATENCY_STATISTICS,
         setup: (nodeIds) => [{ type: 'topology', topology: neighborsOf(nodeIds) }],
         sessions: singleRequests({
@@ -63,9 +69,9 @@ const WORKLOADS: Readonly<Record<string, Entry>> = {
       };
     },
   },
-  'g-set': {
-    define: () => ({
-      workload: set({ readPercent: READ_PERCENT }),
+  set: {
+    define: (name) => ({
+      workload: workloadNamed(name, { readPercent: READ_PERCENT }),
       tradeoffs: LATENCY_STATISTICS,
       sessions: singleRequests({
         add: { request: (element) => ({ type: 'add', element }) },
@@ -73,29 +79,55 @@ const WORKLOADS: Readonly<Record<string, Entry>> = {
       }),
     }),
   },
-  'g-counter': { define: () => eventualCounter(false) },
-  'pn-counter': { define: () => eventualCounter(true) },
-  'lin-kv': { options: KEY_OPTIONS, define: linKv },
-  'txn-list-append': { options: TXN_OPTIONS, define: (options) => transactions(listAppend, options) },
-  'txn-rw-register': { options: TXN_OPTIONS, define: (options) => transactions(rwRegister, options) },
-  kafka: { options: KEY_OPTIONS, define: kafka },
+  'g-counter': { define: counter },
+  'pn-counter': { define: counter },
+  'lin-kv': {
+    options: KEY_OPTIONS,
+    define: (name, options) => ({
+      workload: workloadNamed(name, keyOptions(options)),
+      sessions: () => linKvSession,
+      timeoutMicros: Math.max(MIN_LIN_KV_TIMEOUT_MICROS, 10 * (options.latencyMicros ?? 0)),
+    }),
+  },
+  'list-append': { options: TXN_OPTIONS, define: transactions },
+  'rw-register': { options: TXN_OPTIONS, define: transactions },
+  kafka: {
+    options: KEY_OPTIONS,
+    define(name, options) {
+      const { keyCount: partitions, maxWritesPerKey } = keyOptions(options);
+      // The client's final poll continues until it has caught up, and its assign is a request.
+      const workload = workloadNamed(name, { partitions, maxWritesPerKey, finalPolls: 1 });
+      const operations = { ...workload.operations, assign: { access: 'read' } } as const;
+      // The protocol has no transactions, so this guarantee would always be vacuous.
+      const guarantees = workload.guarantees.filter((one) => one.name !== ATOMIC_TRANSACTIONS.name);
+      return { workload: { ...workload, operations, guarantees }, sessions: kafkaSessions };
+    },
+  },
 };
 
-/** The options that each of Maelstrom's workloads reads, by its name. */
-export const WORKLOAD_OPTIONS: Readonly<Record<string, readonly OptionName[]>> = Object.fromEntries(
-  Object.entries(WORKLOADS).map(([name, { options = [] }]) => [name, [...options, ...COMMON_OPTIONS]]),
-);
+/** @throws UnknownNameError unless this is a name or an alias of a workload that has Maelstrom's messages */
+function findProtocol(given: string): Protocol & { readonly name: string } {
+  const name = CATALOGUE.find((entry) => [entry.name, ...(entry.aliases ?? [])].includes(given))?.name;
+  if (name === undefined || !(name in PROTOCOLS)) throw new UnknownNameError('workload', given, MAELSTROM_WORKLOADS);
+  return { ...PROTOCOLS[name]!, name };
+}
+
+/** The options that one of Maelstrom's workloads reads. */
+export function optionsReadBy(workload: string): readonly string[] {
+  return [...(findProtocol(workload).options ?? []), ...COMMON_OPTIONS];
+}
 
 /**
- * One of Maelstrom's workloads. It ignores options that it does not read, as Maelstrom does; see `WORKLOAD_OPTIONS`.
+ * A workload of the catalogue with Maelstrom's messages. It ignores options that it does not read, as Maelstrom does;
+ * see `optionsReadBy`.
  *
  * @throws UnknownNameError for an unknown workload or topology; IsolationError for an unknown consistency model;
  *   RangeError for a number that is out of range
  */
 export function maelstromWorkload(name: string, options: MaelstromOptions = {}): ProgramWorkload {
-  if (!Object.hasOwn(WORKLOADS, name)) throw new UnknownNameError('workload', name, Object.keys(WORKLOADS));
+  const protocol = findProtocol(name);
   checkRanges(options);
-  const definition = WORKLOADS[name]!.define(options);
+  const definition = protocol.define(protocol.name, options);
   return programWorkload({
     ...definition,
     workload: { ...definition.workload, name },
@@ -111,9 +143,9 @@ function checkRanges({ keyCount, maxTxnLength, maxWritesPerKey, availability = 1
     throw new RangeError(`invalid availability ${availability}: expected a fraction from 0 to 1`);
 }
 
-function eventualCounter(decrements: boolean): ProgramWorkloadDefinition {
+function counter(name: string): ProgramWorkloadDefinition {
   return {
-    workload: counter({ eventual: true, decrements }),
+    workload: workloadNamed(name),
     sessions: singleRequests({
       add: { request: (delta) => ({ type: 'add', delta }) },
       read: { request: () => ({ type: 'read' }), result: (reply) => integerIn(reply, 'value') },

@@ -1,12 +1,7 @@
-import { ATOMIC_TRANSACTIONS } from '../../checkers/log/atomic-transactions.ts';
-import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
-import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
 import type { Task } from '../../simulation/task.ts';
-import { kafka as catalogueKafka } from '../../workloads/catalogue/messaging.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Connection } from '../protocol/connection.ts';
 import { entriesIn, integerIn, malformed, RequestFailure } from '../protocol/replies.ts';
-import { keysOf, type MaelstromOptions } from './options.ts';
 import type { ProgramWorkloadDefinition } from './program-workload.ts';
 
 /** The final poll gives up on missing records after this long without progress, as in Maelstrom. */
@@ -15,34 +10,14 @@ const DRAIN_PAUSE_MICROS = 500_000;
 
 type LogRecord = readonly [offset: number, message: unknown];
 
-/** Logs with sparse offsets. The client's operations are those of Jepsen's Kafka workload, without transactions. */
-export function kafka(options: MaelstromOptions): ProgramWorkloadDefinition {
-  const { keyCount, maxWritesPerKey } = keysOf(options);
-  const logs = catalogueKafka({ partitions: keyCount, maxWritesPerKey });
-  return {
-    workload: {
-      ...logs,
-      operations: { ...logs.operations, assign: { access: 'read' } },
-      guarantees: [
-        ...logs.guarantees.filter(({ name }) => name !== ATOMIC_TRANSACTIONS.name),
-        COMPLETE_POLLS,
-        COMMITTED_OFFSETS,
-      ],
-      generator(random) {
-        const generator = logs.generator(random);
-        // One assign and one poll, since a final poll continues until it has caught up.
-        return { ...generator, final: (client) => generator.final(client).slice(0, 2) };
-      },
-    },
-    sessions() {
-      const lastOffsets = new Map<string, number>();
-      return (connection) => {
-        const session = new Session(connection, lastOffsets);
-        return (operation) => session.perform(operation);
-      };
-    },
+/** The clients of one run, on logs with sparse offsets. They perform Jepsen's Kafka operations, without transactions. */
+export const kafkaSessions: ProgramWorkloadDefinition['sessions'] = () => {
+  const lastOffsets = new Map<string, number>();
+  return (connection) => {
+    const session = new Session(connection, lastOffsets);
+    return (operation) => session.perform(operation);
   };
-}
+};
 
 /** One client, which is both a producer and a consumer. */
 class Session {

@@ -1,4 +1,4 @@
-import { UnknownNameError } from '../../unknown-name-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
 
 /** The neighbors of node `i` of `count`, by index. Indices that do not exist are dropped. */
 type Layout = (i: number, count: number) => readonly number[];

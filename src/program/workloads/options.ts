@@ -17,7 +17,7 @@ export interface MaelstromOptions {
 }
 
 /** The key options with their defaults. Three uniform keys collide as often as Maelstrom's ten exponential ones. */
-export function keysOf({ keyCount = 3, maxWritesPerKey = 16 }: MaelstromOptions): {
+export function keyOptions({ keyCount = 3, maxWritesPerKey = 16 }: MaelstromOptions): {
   readonly keyCount: number;
   readonly maxWritesPerKey: number;
 } {

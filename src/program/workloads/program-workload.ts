@@ -1,16 +1,16 @@
 import { availabilityTarget } from '../../checkers/availability/availability-target.ts';
 import type { Tradeoff } from '../../checkers/guarantee.ts';
-import { RECOVERY } from '../../checkers/liveness/recovery.ts';
+import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import { unlessUntested } from '../../checkers/untested.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Message } from '../../simulation/request.ts';
 import type { PlannedClient } from '../../simulation/topology.ts';
-import { UnknownNameError } from '../../unknown-name-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { OperationMessages } from '../../system/test-definition.ts';
 import type { Client } from '../../workloads/client-program.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { MaelstromClient, type Perform } from '../protocol/client.ts';
 import { Connection, type RequestBody } from '../protocol/connection.ts';
-import type { Body } from '../protocol/envelope.ts';
 import { VALID_REPLIES } from '../protocol/valid-replies.ts';
 import { MESSAGE_COUNTS, type Wire } from '../protocol/wire.ts';
 import { MESSAGE_STATISTICS } from './statistics.ts';
@@ -40,14 +40,6 @@ export interface ProgramWorkloadDefinition extends Partial<Pick<ProgramWorkload,
   readonly timeoutMicros?: number;
   /** The fraction of requests that must be answered. By default none must, until the faults have ended. */
   readonly availability?: number | undefined;
-}
-
-/** An operation that is one request. */
-export interface OperationMessages {
-  /** The body of the request, from the value of the invocation. */
-  request(value: unknown): RequestBody;
-  /** The value of the completion, from the reply of type `<type>_ok`. Default: the value of the invocation. */
-  result?(reply: Body, value: unknown): unknown;
 }
 
 /** The `sessions` of a workload whose operations are one request each, by `f`. */

@@ -2,30 +2,28 @@ import { vacuousIf } from '../../checkers/untested.ts';
 import { sameValue } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
-import type { TransactionOptions } from '../../workloads/catalogue/transactions.ts';
-import type { Workload } from '../../workloads/workload.ts';
+import { workloadNamed } from '../../workloads/catalogue/catalogue.ts';
 import type { Body } from '../protocol/envelope.ts';
 import { listIn, malformed } from '../protocol/replies.ts';
-import { keysOf, type MaelstromOptions } from './options.ts';
+import { keyOptions, type MaelstromOptions } from './options.ts';
 import { type ProgramWorkloadDefinition, singleRequests } from './program-workload.ts';
 
 type Step = readonly [f: string, key: number, value: unknown];
 
 /**
- * `txn-list-append` or `txn-rw-register`, with one guarantee for each consistency model.
+ * `list-append` or `rw-register`, with one guarantee for each consistency model.
  *
  * @throws IsolationError for an unknown or unsupported model
  */
-export function transactions(
-  create: (options: TransactionOptions) => Workload,
-  options: MaelstromOptions,
-): ProgramWorkloadDefinition {
+export function transactions(name: string, options: MaelstromOptions): ProgramWorkloadDefinition {
   const { consistencyModels = ['strict-serializable'], maxTxnLength = 4 } = options;
-  const workloads = consistencyModels.map((isolation) => create({ isolation, maxTxnLength, ...keysOf(options) }));
+  const workloads = consistencyModels.map((isolation) =>
+    workloadNamed(name, { isolation, maxTxnLength, ...keyOptions(options) }),
+  );
   const [workload] = workloads;
   if (workload === undefined) throw new RangeError('--consistency-models needs at least one model');
   const byName = new Map(workloads.flatMap(({ guarantees }) => guarantees.map((one) => [one.name, one] as const)));
-  const readsLists = workload.name === 'list-append';
+  const readsLists = name === 'list-append';
   return {
     workload: { ...workload, guarantees: [...byName.values()].map((one) => vacuousIf(one, whyIsolated)) },
     sessions: singleRequests({

@@ -47,8 +47,8 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
           <code>{result.digest}</code>
         </Fact>
         <Fact name="Run">
-          {countOf(history.invocations.length, 'client operation')}, {countOf(view.faults.length, 'fault')},{' '}
-          {countOf(result.events, 'simulated event')}
+          {countOf(history.invocations.length, 'client operation')}, {countOf(view.faults.length, 'fault')}
+          {view.isSimulated && `, ${countOf(result.events, 'simulated event')}`}
         </Fact>
       </dl>
     </section>
@@ -147,7 +147,8 @@ export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
         {faults.length > 0 &&
           topology !== undefined &&
           topology.clients.length > 0 &&
-          (view.failure?.run.plan.program === undefined
+          view.failure?.run.isSimulated !== false &&
+          (view.failure?.run.plan.runner !== 'program'
             ? 'A partition cuts off a client together with its local server.'
             : 'Faults do not affect the links of clients and services.')}
       </p>

@@ -1,15 +1,17 @@
-import { overallVerdict } from '../../checkers/verdict.ts';
 import type { VNode } from 'preact';
+import { shownKind } from '../../checkers/invariants.ts';
+import { overallVerdict } from '../../checkers/verdict.ts';
+import { type ClaimResult, describeSkipped } from '../../claims/claim-result.ts';
 import { faultsName } from '../../claims/faults-name.ts';
 import type { RunResult } from '../../search/run-result.ts';
-import { Terms, VerdictMark } from '../document.tsx';
-import { systemPageName } from '../page-names.ts';
-import { type FailureCase, isViolated, type CheckedHistory, type SystemFacts } from '../report-view.ts';
 import { asSentence, caseCommand, countOf, durationText, listText, printable, words } from '../../text/plain-text.ts';
+import { Terms, VerdictMark } from '../document.tsx';
+import { describeClientView } from '../faults.ts';
+import { systemPageName } from '../page-names.ts';
+import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
 import type { CaseView } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
-import { shownKind } from '../../checkers/invariants.ts';
 
 interface CaseHeaderProps {
   readonly view: CaseView;
@@ -37,16 +39,18 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
             {result.variant !== null && <> · {result.variant}</>}
             {witness !== undefined && <> · {words(witness.guarantee)} violated</>}
           </p>
-          <h1 class="sentence">{failureHeadline(failure, system)}</h1>
+          <h1 class="sentence">{witness ? failureHeadline(failure, system) : headlineOf(view)}</h1>
           {witness !== undefined && (
             <p class="witness">
               <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
-          <p class={`standing ${standing.kind}`}>
-            <strong>{standing.title}.</strong> {standing.text}
-          </p>
-          <Notes notes={result.claimResult.caveats} />
+          {(witness !== undefined || result.claimResult.verdict === 'holds') && (
+            <p class={`standing ${standing.kind}`}>
+              <strong>{standing.title}.</strong> {standing.text}
+            </p>
+          )}
+          <Notes view={view} claimResult={result.claimResult} />
         </div>
         <dl class="card">
           <dt>System</dt>
@@ -78,8 +82,10 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   );
 }
 
-function Notes({ notes }: { readonly notes: readonly string[] | undefined }): VNode | null {
-  if (notes === undefined) return null;
+function Notes({ view, claimResult }: { readonly view: CaseView; readonly claimResult: ClaimResult }): VNode | null {
+  const skipped = view.isSimulated ? [] : describeSkipped(claimResult.skippedFaults);
+  const notes = [...(claimResult.caveats ?? []), ...skipped, ...describeClientView(claimResult)];
+  if (notes.length === 0) return null;
   return (
     <ul class="notes quiet">
       {notes.map((note) => (
@@ -153,7 +159,6 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
               <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
-          <Notes notes={checked.live?.notes} />
         </div>
         <dl class="card">
           <dt>Verdict</dt>
@@ -173,7 +178,7 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
       </div>
       {checked.command !== undefined && (
         <p class="reproduce">
-          <span>{checked.live === undefined ? 'Check again:' : 'Run again:'}</span> <code>{checked.command}</code>
+          <span>Check again:</span> <code>{checked.command}</code>
         </p>
       )}
     </header>

@@ -41,6 +41,7 @@ export function caseContent(
     view,
     failure,
     <CaseHeader view={view} failure={failure} isAlone={isAlone} />,
+    view.isSimulated ? undefined : measureProgress(view.history, { operations: system?.claim.operations ?? {} }),
   );
 }
 

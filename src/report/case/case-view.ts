@@ -14,8 +14,8 @@ import { type FaultInterval, faultIntervals } from '../../history/fault-interval
 import type { TracedRun } from '../../simulation/trace.ts';
 
 /** The data that all sections of a case page share. */
-export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec' | 'live'> {
-  /** The run of a simulated system; undefined for a history from elsewhere. */
+export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
+  /** The run; undefined for a history from elsewhere. */
   readonly failure: FailureCase | undefined;
   readonly system: SystemFacts | undefined;
   readonly trace: TracedRun | undefined;
@@ -59,11 +59,10 @@ export function caseViewOf(checked: FailureCase | CheckedHistory, system: System
     guarantees,
     ...(claim === undefined ? {} : { claim }),
     ...('run' in checked || checked.spec === undefined ? {} : { spec: checked.spec }),
-    ...('live' in checked && { live: checked.live }),
     topology,
     clients: topology === undefined || topology.clients.length === 0 ? clientCount(history) : topology.clients.length,
     wording,
-    isSimulated: failure !== undefined,
+    isSimulated: failure?.run.isSimulated === true,
     isCited: citedBy(witness?.anomaly, citedKeys),
     faults,
     healNanos: faults.length === 0 ? undefined : healOf(history)?.time,
@@ -113,7 +112,7 @@ export function witnessText({ witness, isSimulated }: CaseView): string {
 
 /** A failing run with its known causes: the part of a case that its headline needs. */
 export interface ReportedFailure extends Pick<FailureCase, 'result' | 'shrunk' | 'explanation' | 'neededKinds'> {
-  readonly run: Pick<FailureCase['run'], 'plan'>;
+  readonly run: Pick<FailureCase['run'], 'plan' | 'isSimulated'>;
 }
 
 /** The violation that the page describes. */

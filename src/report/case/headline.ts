@@ -13,7 +13,7 @@ import { sentenceText } from './citation-text.ts';
 export function failureHeadline(failure: ReportedFailure, system: SystemFacts | undefined): string {
   const witness = witnessOf(failure, system);
   if (witness === undefined) return 'No guarantee was violated in this run.';
-  const what = violationSentence(witness, system?.claim, true);
+  const what = violationSentence(witness, system?.claim, failure.run.isSimulated);
   const cause = causeText(failure) ?? incidentText(failure.result, system);
   return cause === undefined ? what : `${what.replace(/\.$/, '')}; ${cause}.`;
 }

@@ -2,7 +2,7 @@ import type { CaseView } from './case-view.ts';
 import { faultText, healOf } from '../faults.ts';
 import { clientName } from '../timeline/layout.ts';
 import { durationText, instantText } from '../../text/plain-text.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
 
 /**
  * The faults and operations of a run as numbered sentences, in the order in which they began. For runs with few of them.

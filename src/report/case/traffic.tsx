@@ -1,17 +1,16 @@
 import type { VNode } from 'preact';
 import type { TracedMessage } from '../../simulation/trace.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { type OutputLine, outputOf } from '../../text/output-lines.ts';
 import { clipped, countOf, durationText, millisText, printable } from '../../text/plain-text.ts';
 import { valueText } from '../../text/values.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
 import { ScrollTable } from '../document.tsx';
 import { faultText } from '../faults.ts';
-import type { LiveFacts } from '../report-view.ts';
 import type { CaseView } from './case-view.ts';
 
 /** With more messages than this, only those of the cited operations are listed. */
 const MAX_MESSAGES = 300;
-export const MAX_OUTPUT_LINES = 2000;
+const MAX_OUTPUT_LINES = 2000;
 /** A longer table would bury the sections after it, so only its `LAST_ROWS` are shown at first. */
 const MAX_UNFOLDED_ROWS = 400;
 const LAST_ROWS = 40;
@@ -20,6 +19,7 @@ const LATE_MICROS = 20_000;
 /** Rows of a live run's output that are shown before and after each cited operation. */
 const NEAR_ROWS = 8;
 const MAX_OPERATION_LENGTH = 200;
+const MAX_LINE_LENGTH = 500;
 
 interface Row {
   readonly nanos: number;
@@ -34,7 +34,8 @@ interface Row {
 
 /** The messages of services and programs, their output, exits and the faults in one table by time; nothing for other systems. */
 export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
-  if (view.live !== undefined) return <ServerOutput view={view} live={view.live} />;
+  const realOutput = view.failure?.run.output;
+  if (realOutput !== undefined) return <ServerOutput view={view} all={realOutput} />;
   if (view.trace === undefined) return null;
   const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const all = view.trace.messages.filter(isListed);
@@ -77,7 +78,7 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Requests and output</h2>
-      {view.failure?.run.plan.program === undefined && (
+      {view.failure?.run.plan.runner !== 'program' && (
         <p class="quiet">
           To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
         </p>
@@ -109,9 +110,11 @@ function untilViolation(rows: readonly Row[], max: number, { citations: { cited 
 }
 
 /** The output of real servers, with the faults and the cited operations. */
-function ServerOutput({ view, live }: { readonly view: CaseView; readonly live: LiveFacts }): VNode | null {
-  const { output, outputLines } = live;
-  if (outputLines === 0) return null;
+function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: readonly OutputLine[] }): VNode | null {
+  if (all.length === 0) return null;
+  const output = untilViolation(all.map(outputRow), MAX_OUTPUT_LINES, view).map((row) => {
+    return { ...row, text: clipped(row.text, MAX_LINE_LENGTH) };
+  });
   const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const operations = view.citations.cited.flatMap(({ first, invocation }): readonly Row[] => {
     if (invocation === undefined) return [];
@@ -121,7 +124,7 @@ function ServerOutput({ view, live }: { readonly view: CaseView; readonly live: 
     ];
     return [{ nanos: first.time, where, kind: 'message', text, operation: first.index }];
   });
-  const rows = [...eventsOf(view), ...output.map(outputRow), ...operations].sort((a, b) => a.nanos - b.nanos);
+  const rows = [...eventsOf(view), ...output, ...operations].sort((a, b) => a.nanos - b.nanos);
   const cited = rows.flatMap(({ nanos }, i) =>
     view.citations.cited.some(({ first }) => first.time === nanos) ? [i] : [],
   );
@@ -147,9 +150,9 @@ function ServerOutput({ view, live }: { readonly view: CaseView; readonly live: 
       </tbody>
     </ScrollTable>
   );
-  const lines = countOf(outputLines, 'line');
-  const all =
-    output.length === outputLines ? `All ${lines}` : `${output.length} of ${lines}; the folder "logs" has all`;
+  const lines = countOf(all.length, 'line');
+  const summary =
+    output.length === all.length ? `All ${lines}` : `${output.length} of ${lines}; the folder "logs" has all`;
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Server output</h2>
@@ -157,12 +160,12 @@ function ServerOutput({ view, live }: { readonly view: CaseView; readonly live: 
         <>
           {table(near, cited.length > 0 ? 'Around the operations of the violation' : 'The last lines')}
           <details>
-            <summary>{all}</summary>
+            <summary>{summary}</summary>
             {table(rows, 'Output, faults and cited operations')}
           </details>
         </>
       ) : (
-        table(rows, all)
+        table(rows, summary)
       )}
     </section>
   );

@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../binary-search.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
 import type { Outcome } from '../../history/history.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
 import { allRows, type OperationRow } from '../case/rows.ts';

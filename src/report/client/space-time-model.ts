@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../binary-search.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
 import type { History } from '../../history/history.ts';
 import type { TracedAnnotation, TracedMessage } from '../../simulation/trace.ts';
 import { type ServerState, serverStateOf } from '../faults.ts';

@@ -1,9 +1,5 @@
 import type { Core, CoreOperation, LinearizationCertificate } from '../../checkers/linearizability/certificate.ts';
-import {
-  LINEARIZABLE_REGISTERS,
-  linearizableRegisters,
-  REGISTER_SPEC,
-} from '../../checkers/linearizability/linearizable-registers.ts';
+import { linearizableRegisters, REGISTER_SPEC } from '../../checkers/linearizability/linearizable-registers.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
@@ -48,12 +44,11 @@ export function linearizationOf(view: CaseView): Linearization | undefined {
 
 /** Verdicts of a claim have no certificates, so the one for registers is computed again. */
 function registerVerdict({ history, guarantees, claim }: CaseView): Verdict | undefined {
-  const checked = guarantees.find(({ name }) => name === LINEARIZABLE_REGISTERS.name)?.verdict.verdict;
-  const claimed = claim?.guarantees.find(({ name }) => name === LINEARIZABLE_REGISTERS.name);
-  if (checked !== 'violated' && checked !== 'holds') return undefined;
   // Without the claim, the page draws the operations that have the default names.
-  const ignore = [...new Set(history.invocations.map(({ invoke }) => invoke.f))];
-  return (claimed ?? linearizableRegisters({ ignore })).check(history);
+  const standard = linearizableRegisters({ ignore: [...new Set(history.invocations.map(({ invoke }) => invoke.f))] });
+  const checked = guarantees.find(({ name }) => name === standard.name)?.verdict.verdict;
+  if (checked !== 'violated' && checked !== 'holds') return undefined;
+  return (claim?.guarantees.find(({ name }) => name === standard.name) ?? standard).check(history);
 }
 
 function violationOf(

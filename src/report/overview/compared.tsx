@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { VerdictKind } from '../../checkers/verdict.ts';
 import { scoreRuns } from '../../claims/scorecard.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { ScrollTable, VerdictMark } from '../document.tsx';
 import type { OtherRuns } from '../report-view.ts';

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { anomalySentence } from '../../claims/guarantees.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { PRESETS } from '../../nemesis/preset.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { caseViewOf, witnessOf, witnessText } from '../case/case-view.ts';

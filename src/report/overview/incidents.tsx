@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { finalPhaseStart } from '../../checkers/cluster/final-phase.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { listText, words } from '../../text/plain-text.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';

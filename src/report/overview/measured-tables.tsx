@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { BoundaryRow } from '../../search/boundary.ts';
 import { ScrollTable } from '../document.tsx';
 import type { RecallSummary } from '../report-view.ts';

@@ -3,7 +3,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import type { CaseView } from '../case/case-view.ts';
 import { faultGroupOf } from '../faults.ts';
 import { round } from '../timeline/layout.ts';
-import { MICROS_PER_SECOND } from '../../units.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
 
 export const PLOT = { width: 560, height: 190, left: 58, right: 8, top: 8, bottom: 24 } as const;
 

@@ -3,7 +3,7 @@ import { curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
 import { isServedWell } from '../../checkers/availability/answers.ts';
 import type { History } from '../../history/history.ts';
-import type { Plan } from '../../search/plan.ts';
+import type { Plan } from '../../system/plan.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { durationText } from '../../text/plain-text.ts';
 import { round } from '../timeline/layout.ts';

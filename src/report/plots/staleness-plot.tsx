@@ -1,20 +1,22 @@
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { scaleLinear } from 'd3-scale';
 import type { VNode } from 'preact';
-import { partitionPoint } from '../../binary-search.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
+import { REGISTER_OPERATIONS } from '../../checkers/accesses.ts';
+import { declarationsOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { countOf, durationText, partOf } from '../../text/plain-text.ts';
 import { round } from '../timeline/layout.ts';
 import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
 import { isPair } from '../../text/values.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 
 const MAX_DOTS = 1500;
 
 /** Staleness of register reads over time. */
 export function StalenessPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
-  const ages = readAgesOf(view.history);
+  const ages = measureReadAges(view.history, view.claim?.operations);
   if (ages.length === 0) return null;
   const stale = ages.filter(({ staleNanos }) => staleNanos > 0);
   const max = stale.reduce((longest, { staleNanos }) => Math.max(longest, staleNanos), 0) / 1000;
@@ -69,11 +71,24 @@ interface KeyWrites {
 /**
  * The staleness of register reads. A value is stale from the end of the first write that began after the value's own
  * write had ended. This is a lower bound. For several siblings, the freshest one counts. O(n log n).
+ *
+ * Reads and writes are the operations that are declared so and have the value `[key, value]`. Without a declaration,
+ * the standard names of register operations apply.
+ *
+ * @param operations declarations for a history without its own
  */
-export function readAgesOf(history: History): readonly ReadAge[] {
-  const writes = writesOf(history);
-  return history.invocations.flatMap((invocation) => {
-    const read = readOf(invocation);
+export function measureReadAges(
+  history: History,
+  operations: Readonly<Record<string, Pick<OperationClass, 'access'>>> = {},
+): readonly ReadAge[] {
+  const declared = new Map(Object.entries({ ...operations, ...declarationsOf(history) }));
+  const select = (access: 'read' | 'write', standard: object): readonly Invocation[] =>
+    history.invocations.filter(({ invoke: { f } }) =>
+      declared.has(f) ? declared.get(f)!.access === access : Object.hasOwn(standard, f),
+    );
+  const writes = indexWrites(select('write', REGISTER_OPERATIONS.writes));
+  return select('read', REGISTER_OPERATIONS.reads).flatMap((invocation) => {
+    const read = parseRead(invocation);
     if (read === undefined) return [];
     const outdated = read.values.map((value) => outdatedAt(writes.get(read.key), value));
     const since = outdated.reduce((latest, one) => Math.max(latest, one), -Infinity);
@@ -82,12 +97,16 @@ export function readAgesOf(history: History): readonly ReadAge[] {
   });
 }
 
-function readOf({
-  invoke,
+/** Whether a value is `[key, value]`. A transaction of two steps is also a pair, but its first item is a step. */
+function isEntry(value: unknown): value is readonly [unknown, unknown] {
+  return isPair(value) && !(Array.isArray(value[0]) && value[0].length === 3);
+}
+
+function parseRead({
   completion,
   outcome,
 }: Invocation): { readonly key: string; readonly values: readonly unknown[] } | undefined {
-  if ((invoke.f !== 'read' && invoke.f !== 'get') || outcome !== 'ok' || !isPair(completion?.value)) return undefined;
+  if (outcome !== 'ok' || !isEntry(completion?.value)) return undefined;
   const [key, value] = completion.value;
   return { key: stringifyJson(key), values: Array.isArray(value) && value.length > 0 ? value : [value] };
 }
@@ -96,18 +115,20 @@ function outdatedAt(writes: KeyWrites | undefined, value: unknown): number {
   if (writes === undefined) return Infinity;
   const { begins, firstEnds, endOf } = writes;
   const isUnwritten = value === null || (Array.isArray(value) && value.length === 0);
+  // If the key is ever deleted, an absent value may be the initial one or a current one.
+  if (isUnwritten && endOf.has('null')) return Infinity;
   const end = isUnwritten ? -Infinity : endOf.get(stringifyJson(value));
   if (end === undefined) return Infinity;
   return firstEnds[partitionPoint(0, begins.length, (i) => (begins[i] ?? 0) < end)] ?? Infinity;
 }
 
-function writesOf(history: History): ReadonlyMap<string, KeyWrites> {
-  const writes = history.of('write', 'put').filter(({ invoke }) => isPair(invoke.value));
+function indexWrites(all: readonly Invocation[]): ReadonlyMap<string, KeyWrites> {
+  const writes = all.filter(({ invoke }) => isEntry(invoke.value));
   const byKey = groupBy(writes, ({ invoke }) => stringifyJson((invoke.value as readonly unknown[])[0]));
-  return new Map([...byKey].map(([key, all]) => [key, keyWritesOf(all)]));
+  return new Map([...byKey].map(([key, some]) => [key, indexKeyWrites(some)]));
 }
 
-function keyWritesOf(all: readonly Invocation[]): KeyWrites {
+function indexKeyWrites(all: readonly Invocation[]): KeyWrites {
   const endOf = new Map<string, number | undefined>();
   for (const { invoke, completion, outcome } of all) {
     const value = stringifyJson((invoke.value as readonly unknown[])[1]);

@@ -1,6 +1,6 @@
 import { faultsName } from '../../claims/faults-name.ts';
-import type { PlanRequest } from '../../search/plan.ts';
-import { commandLine } from '../../text/plain-text.ts';
+import type { PlanRequest } from '../../system/plan.ts';
+import { commandLine, fileNameOf } from '../../text/plain-text.ts';
 
 /** Name of a setting, such as `SYSTEM/VARIANT under everything`. */
 export function nameSetting(setting: Omit<PlanRequest, 'seed' | 'operations'>): string {
@@ -11,12 +11,15 @@ export function nameSetting(setting: Omit<PlanRequest, 'seed' | 'operations'>): 
     : `${what} outside its fault model (${pastContract})`;
 }
 
+/** A long list of faults would exceed the length of a file name. */
+const MAX_FAULTS_LENGTH = 120;
+
 /** File name of a run's case. */
 export function caseName(request: Omit<PlanRequest, 'operations'>): string {
   const { system, variant, pastContract, seed } = request;
-  const faults = pastContract === null ? faultsName(request) : `past-${pastContract}`;
+  const faults = pastContract === null ? faultsName(request).slice(0, MAX_FAULTS_LENGTH) : `past-${pastContract}`;
   const parts = [system, variant, faults, String(seed)].filter((part) => part !== null);
-  return `${parts.join('-')}.json`;
+  return `${fileNameOf(parts.join('-'))}.json`;
 }
 
 /** The command that repeats a run from its seed. For a scenario, it assumes that the file has the scenario's name. */
@@ -26,6 +29,7 @@ export function replayCommand(request: PlanRequest): string {
   const flags = [
     ...(variant === null ? [] : ['--variant', variant]),
     ...(pastContract === null ? faults : ['--past-contract', pastContract]),
+    ...(operations === 0 ? [] : ['--ops', String(operations)]),
   ];
-  return commandLine(['replay', system, '--seed', String(seed), ...flags, '--ops', String(operations)]);
+  return commandLine(['replay', system, '--seed', String(seed), ...flags]);
 }

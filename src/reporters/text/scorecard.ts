@@ -1,7 +1,8 @@
 import type { VerdictKind } from '../../checkers/verdict.ts';
 import { type AvailabilityCost, describeSkipped, minorityText, rateText } from '../../claims/claim-result.ts';
 import type { GuaranteeScore, Score } from '../../claims/scorecard.ts';
-import { groupBy } from '../../group-by.ts';
+import { describeClientView } from '../../report/faults.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { listText } from '../../text/plain-text.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
@@ -47,6 +48,7 @@ export function notesOf(score: Score): readonly string[] {
   );
   return noteLines([
     ...new Set([...undecided, ...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])]),
+    ...describeClientView(score),
   ]);
 }
 

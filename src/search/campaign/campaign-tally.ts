@@ -1,7 +1,7 @@
 import { faultsName } from '../../claims/faults-name.ts';
 import { type Score, ScoreTally } from '../../claims/scorecard.ts';
 import { type MarkCount, MarkTally } from '../mark-counts.ts';
-import { requestOf } from '../plan.ts';
+import { requestOf } from '../../system/plan.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../run-batch.ts';
 import type { RunResult } from '../run-result.ts';
 import { type SeedRange, type Setting, settingKey, settingOf } from '../setting.ts';

@@ -1,4 +1,4 @@
-import type { PlanRequest } from '../plan.ts';
+import type { PlanRequest } from '../../system/plan.ts';
 import { type SeedRange, type Setting, settingKey, settingOf } from '../setting.ts';
 
 /** The input of a campaign: every setting runs with every seed. Plain data. */

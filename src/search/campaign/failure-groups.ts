@@ -1,14 +1,15 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Anomaly } from '../../checkers/verdict.ts';
-import { groupBy } from '../../group-by.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { isExact } from '../../system/look-up.ts';
+import { type Plan, requestOf } from '../../system/plan.ts';
+import type { System } from '../../system/system.ts';
 import { formatWitness } from '../../text/part.ts';
 import { drawPlan } from '../draw-plan.ts';
-import { type Plan, requestOf } from '../plan.ts';
 import type { SeedResult } from '../run-batch.ts';
 import type { RunResult } from '../run-result.ts';
 import { probe } from '../shrink/probe.ts';
-import type { System } from '../../system/system.ts';
 
 /** Failing runs with the same signature. */
 export interface FailureGroup {
@@ -145,7 +146,7 @@ const MAX_GROUPS = 20;
  */
 export async function diagnoseGroups(
   groups: readonly FailureGroup[],
-  necessaryOf: (group: FailureGroup) => readonly FaultKind[],
+  necessaryOf: (group: FailureGroup) => Promise<readonly FaultKind[] | null>,
   signal: AbortSignal,
 ): Promise<readonly DiagnosedGroup[]> {
   const diagnosed: DiagnosedGroup[] = [];
@@ -153,7 +154,7 @@ export async function diagnoseGroups(
     // Gives signal handlers a chance to run.
     await setImmediate();
     const isDiagnosed = i < MAX_GROUPS && !signal.aborted;
-    diagnosed.push({ ...group, necessary: isDiagnosed ? necessaryOf(group) : null });
+    diagnosed.push({ ...group, necessary: isDiagnosed ? await necessaryOf(group) : null });
   }
   return [...groupBy(diagnosed, keyOf).values()].map((alike) => alike.reduce(merge));
 }
@@ -173,16 +174,21 @@ function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {
 /**
  * The kinds of faults that the fastest run of a group needs for this failure, sorted. Removes kinds from its plan one
  * at a time until none can be removed. Each removal can enable others, since faults can hide each other's effects.
+ * Null if runs cannot be repeated.
  */
-export function necessaryFaults(system: System, { signature, fastest }: FailureGroup): readonly FaultKind[] {
+export async function necessaryFaults(
+  system: System,
+  { signature, fastest }: FailureGroup,
+): Promise<readonly FaultKind[] | null> {
+  if (!isExact(system)) return null;
   const { guarantee, anomaly: kind } = signature;
   let enough = drawPlan(system, requestOf(fastest));
   for (let before: Plan | undefined; before !== enough;) {
     before = enough;
     for (const spared of kindsOf(before)) {
       const plan = withoutKind(enough, spared);
-      if (probe(system, { plan, signature: { guarantee, kind }, isControlled: false }).evidence !== undefined)
-        enough = plan;
+      const { evidence } = await probe(system, { plan, signature: { guarantee, kind }, isControlled: false });
+      if (evidence !== undefined) enough = plan;
     }
   }
   return kindsOf(enough);

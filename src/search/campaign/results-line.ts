@@ -43,7 +43,10 @@ function endFor(start: string): string {
 
 /** The outcome of a line. */
 export function outcomeOf(line: ResultLine | BrokenLine): RunOutcome {
-  if (line.kind === 'broken') return { broken: { request: line.request, message: line.message } };
+  if (line.kind === 'broken') {
+    const { request, message, isInvalidTest } = line;
+    return { broken: { request, message, ...(isInvalidTest && { isInvalidTest }) } };
+  }
   const { kind: _, checksum: __, ...result } = line;
   return { result };
 }

@@ -1,6 +1,6 @@
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { writingTo } from '../../write-atomically.ts';
+import { writingTo } from '../../support/write-atomically.ts';
 
 /** A results file that cannot be read or used. The message has the file, the line, the problem and a remedy. */
 export class ResultsFileError extends Error {

@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { type Engine, LostBatchError } from '../engine/engine.ts';
-import { completeRequest, type PartialRequest, type PlanRequest } from '../plan.ts';
+import { completeRequest, type PartialRequest, type PlanRequest } from '../../system/plan.ts';
 import type { RunOutcome } from '../run-batch.ts';
 
 /** Options of a campaign. */
-export interface RunOptions {
+export interface CampaignOptions {
   readonly engine: Engine;
   /** Ends the campaign early. Running batches are completed and reported. */
   readonly signal?: AbortSignal;
@@ -16,7 +16,7 @@ export interface RunOptions {
  * Runs requests on an engine, with enough concurrent batches to keep it busy, until all are done or the signal is
  * aborted.
  */
-export async function runCampaign(requests: Iterable<PartialRequest>, options: RunOptions): Promise<void> {
+export async function runCampaign(requests: Iterable<PartialRequest>, options: CampaignOptions): Promise<void> {
   const { engine, signal = new AbortController().signal } = options;
   const batches = cutIntoBatches(requests, engine.batchRuns);
   const fault = new AbortController();
@@ -42,7 +42,7 @@ export async function runCampaign(requests: Iterable<PartialRequest>, options: R
  * Runs a batch. If its worker dies, runs each request separately; a request whose worker dies again is reported as
  * broken.
  */
-async function performBatch(batch: readonly PlanRequest[], options: Required<RunOptions>): Promise<void> {
+async function performBatch(batch: readonly PlanRequest[], options: Required<CampaignOptions>): Promise<void> {
   const { engine, signal, onOutcome } = options;
   if (signal.aborted) return;
   try {

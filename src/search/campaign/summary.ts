@@ -1,13 +1,13 @@
 import type { VerdictKind } from '../../checkers/verdict.ts';
+import type { ExpectedVerdict } from '../../claims/expected-verdict.ts';
 import type { Score } from '../../claims/scorecard.ts';
-import type { BrokenRun } from '../run-batch.ts';
+import type { CapChoice } from '../../claims/vocabulary.ts';
+import { partOf } from '../../text/plain-text.ts';
 import type { MarkCount } from '../mark-counts.ts';
-import type { PlanRequest } from '../plan.ts';
+import type { BrokenRun } from '../run-batch.ts';
 import type { RunResult } from '../run-result.ts';
 import type { SeedRange, Setting } from '../setting.ts';
 import type { DiagnosedGroup } from './failure-groups.ts';
-import type { CapChoice } from '../../claims/vocabulary.ts';
-import { partOf } from '../../text/plain-text.ts';
 
 /**
  * The reason for the end of a campaign: all runs done, ended by the user, time limit, or maximum number of failures.
@@ -16,8 +16,8 @@ import { partOf } from '../../text/plain-text.ts';
 export type StopReason = 'complete' | 'interrupted' | 'time-limit' | 'bail' | 'incomplete';
 
 /**
- * Why the finished runs are no proof that a guarantee holds; undefined if they are. A time limit is not a reason, since
- * it asks for as many runs as fit.
+ * Why the finished runs are no proof that a guarantee holds; undefined if they are. A time limit asks for as many runs as
+ * fit, so it is a reason only if it leaves a system without any.
  */
 export function whyIncomplete(runs: {
   readonly ended: StopReason;
@@ -25,11 +25,14 @@ export function whyIncomplete(runs: {
   readonly finished: number;
   /** Number of finished runs without a verdict. */
   readonly broken: number;
+  /** The names of the systems without a finished run. */
+  readonly omitted?: readonly string[];
 }): string | undefined {
-  const { ended, planned, finished, broken } = runs;
+  const { ended, planned, finished, broken, omitted = [] } = runs;
   const missing = `${ended === 'interrupted' ? 'interrupted after' : 'results for only'} ${partOf(finished, planned, 'run')}`;
   const reasons = [
     ...(ended === 'interrupted' || ended === 'incomplete' ? [missing] : []),
+    ...(ended === 'time-limit' && omitted.length > 0 ? [`no time was left for ${omitted.join(', ')}`] : []),
     ...(broken > 0 ? [`${partOf(broken, finished, 'run')} ended in an error and could not be checked`] : []),
   ];
   return reasons.length === 0 ? undefined : reasons.join('; ');
@@ -93,6 +96,8 @@ export interface CampaignSummary {
   readonly ended: StopReason;
   /** Why the runs do not prove that anything holds, such as an interruption or errors; null if they do. */
   readonly incomplete: string | null;
+  /** The `expect` of the tests; null if they have none, or differ in it. */
+  readonly expected: ExpectedVerdict | null;
   /** A sentence for each test whose verdict is the opposite of its `expect`. */
   readonly unexpected: readonly string[];
   /** Number of runs in the campaign, or in this shard of it. */
@@ -105,17 +110,6 @@ export interface CampaignSummary {
   readonly canary: CanaryReport | null;
   /** Path of the report's index page; null without a report. */
   readonly report: string | null;
-}
-
-/** A group of failures without the digest and the events of its fastest run, which a live run does not have. */
-export interface ReportedGroup extends Omit<KeptGroup, 'fastest'> {
-  readonly fastest: Omit<PlanRequest, 'operations'>;
-}
-
-/** The part of a summary that CI servers show. Simulated and live runs both have it. */
-export interface CiSummary extends Pick<
-  CampaignSummary,
-  'verdict' | 'incomplete' | 'unexpected' | 'planned' | 'finished' | 'settings' | 'broken' | 'canary'
-> {
-  readonly failures: readonly ReportedGroup[];
+  /** The files of the last run; null unless runs were saved. */
+  readonly lastRun: { readonly directory: string; readonly page: string } | null;
 }

@@ -6,4 +6,4 @@ import { loadCatalog } from '../catalog.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
 const { systems } = await loadCatalog(job.modules);
-runJob(systems, job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));
+await runJob(systems, job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));

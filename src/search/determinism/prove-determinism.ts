@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
-import { entryFile, PROGRAMS } from '../../package-files.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
-import type { PlanRequest } from '../plan.ts';
+import type { PlanRequest } from '../../system/plan.ts';
 import { type Divergence, findDivergence } from '../replay.ts';
 import { runProcess } from '../run-process.ts';
 import { SECOND_ENVIRONMENT, FIRST_ENVIRONMENT, type Job, type JobResult, type ProcessEnvironment } from './run-job.ts';

@@ -1,16 +1,17 @@
 import { EventLog, type LoggedEvent } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
-import { drawPlan } from '../draw-plan.ts';
-import type { PlanRequest } from '../plan.ts';
-import type { Trail } from '../replay.ts';
-import { simulate } from '../simulate.ts';
-import type { System } from '../../system/system.ts';
 import { systemNamed } from '../../system/look-up.ts';
+import type { PlanRequest } from '../../system/plan.ts';
+import type { System } from '../../system/system.ts';
+import type { Module } from '../catalog.ts';
+import { drawPlan } from '../draw-plan.ts';
+import type { Trail } from '../replay.ts';
+import { execute } from '../run-plan.ts';
 
 /** The job of a process. Plain data. */
 export interface Job {
   /** The modules that export the systems. */
-  readonly modules: readonly string[];
+  readonly modules: readonly Module[];
   readonly requests: readonly PlanRequest[];
   /**
    * Whether to run the requests in reverse order, after an additional run. This reveals state that leaks between runs.
@@ -35,21 +36,26 @@ export interface JobResult {
 const WARM_UP_SEEDS_AWAY = 1_000_003;
 
 /** Runs the plans of a job in its order, and emits each result. */
-export function runJob(systems: readonly System[], job: Job, emit: (ran: JobResult) => void): void {
+export async function runJob(systems: readonly System[], job: Job, emit: (ran: JobResult) => void): Promise<void> {
   const order = [...job.requests.entries()];
   if (job.isBackwards) order.reverse();
   const [[, first] = []] = order;
   if (job.isBackwards && first !== undefined)
-    runOne(systems, { ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, false);
-  for (const [index, request] of order) emit({ index, ...runOne(systems, request, job.logged.includes(index)) });
+    await runOne(systems, { ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, false);
+  for (const [index, request] of order)
+    emit({ index, ...(await runOne(systems, request, job.logged.includes(index))) });
 }
 
-function runOne(systems: readonly System[], request: PlanRequest, isLogged: boolean): Omit<JobResult, 'index'> {
+async function runOne(
+  systems: readonly System[],
+  request: PlanRequest,
+  isLogged: boolean,
+): Promise<Omit<JobResult, 'index'>> {
   const log = new EventLog();
   const kept = isLogged ? log.entries : null;
   try {
     const system = systemNamed(systems, request.system);
-    const run = simulate(system, drawPlan(system, request), isLogged ? { log } : {});
+    const run = await execute(system, drawPlan(system, request), isLogged ? { log } : {});
     const { digest, checkpoints, events } = run;
     return { trail: { digest, checkpoints, events }, error: null, failedIn: null, log: kept };
   } catch (error) {

@@ -1,10 +1,13 @@
+import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import type { Piscina } from 'piscina';
-import { entryFile, PROGRAMS } from '../../package-files.ts';
-import type { PlanRequest } from '../plan.ts';
-import { runBatch, type RunOutcome } from '../run-batch.ts';
-import { startThreads } from '../thread-pool.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import type { PlanRequest } from '../../system/plan.ts';
 import type { System } from '../../system/system.ts';
+import type { Module } from '../catalog.ts';
+import { runBatch, type RunOutcome } from '../run-batch.ts';
+import type { SaveOptions } from '../saved-run.ts';
+import { startThreads } from '../thread-pool.ts';
 
 /** Runs and checks plans: in this thread, in other threads, or on other machines. */
 export interface Engine {
@@ -35,24 +38,18 @@ export function tuneV8(): void {
   setFlagsFromString('--no-parallel-scavenge');
 }
 
-/** An engine that runs all plans in the calling thread. */
-export function inPlaceEngine(systems: readonly System[]): Engine {
+/** An engine that runs all plans in the calling thread. With `saving`, it saves each run. */
+export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions): Engine {
   return {
     width: 1,
     batchRuns: 1,
     perform: async (batch) => {
-      await yieldToEventLoop();
-      return runBatch(systems, batch);
+      // Gives timers and signal handlers a chance to run.
+      await setImmediate();
+      return runBatch(systems, batch, saving);
     },
     close: () => Promise.resolve(),
   };
-}
-
-/** Gives timers and signal handlers a chance to run. */
-function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
 }
 
 /** One running and one waiting batch, so that no thread is idle between batches. */
@@ -72,7 +69,7 @@ type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
  * @param modules the files that export the systems, as for `loadCatalog`
  * @param worker the entry point of the threads
  */
-export function threadEngine(modules: readonly string[], threads: number, worker: URL = WORKER): Engine {
+export function threadEngine(modules: readonly Module[], threads: number, worker: URL = WORKER): Engine {
   const pool = startPool(worker, modules, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
   return {
@@ -93,7 +90,7 @@ export function threadEngine(modules: readonly string[], threads: number, worker
   };
 }
 
-function startPool(worker: URL, modules: readonly string[], threads: number, concurrentTasksPerWorker: number): Pool {
+function startPool(worker: URL, modules: readonly Module[], threads: number, concurrentTasksPerWorker: number): Pool {
   return startThreads(worker, threads, {
     workerData: modules,
     concurrentTasksPerWorker,

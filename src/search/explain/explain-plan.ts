@@ -1,8 +1,8 @@
 import type { History } from '../../history/history.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import { codeVersion } from '../code-version.ts';
-import type { Plan } from '../plan.ts';
-import { runPlan } from '../run-plan.ts';
+import type { Plan } from '../../system/plan.ts';
+import { simulatePlan } from '../run-plan.ts';
 import { keepOperations } from '../shrink/operations.ts';
 import { evidenceOf } from '../shrink/probe.ts';
 import { inPlaceProber, type Prober } from '../shrink/prober.ts';
@@ -19,7 +19,7 @@ import type {
 import { linksOf } from './links.ts';
 import { findNearestPassing, type PassingPlan } from './nearest-passing.ts';
 import type { System } from '../../system/system.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
 
 /** Options of an explanation. */
 export interface ExplainOptions extends Partial<LikelihoodBudget> {
@@ -43,7 +43,7 @@ export async function explainPlan(
   options: ExplainOptions,
 ): Promise<Explanation | undefined> {
   const { signature, prober = inPlaceProber(system), shrunk } = options;
-  const { run, result } = runPlan(system, plan, { trace: true });
+  const { run, result } = simulatePlan(system, plan, { trace: true });
   const anomaly = findAnomaly(result.claimResult, signature);
   if (anomaly === undefined) return undefined;
   let runs = 0;

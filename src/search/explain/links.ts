@@ -1,8 +1,8 @@
 import type { History } from '../../history/history.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
-import type { Run } from '../simulate.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import type { Run } from '../../system/run.ts';
 import type { CausalEvent } from './explanation.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
 
 /** Maximum number of links. A case with more is too large to explain and must be shrunk first. */
 const MAX_LINKS = 80;

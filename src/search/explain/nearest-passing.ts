@@ -1,10 +1,11 @@
 import type { TracedMessage } from '../../simulation/trace.ts';
-import { Wording } from '../../text/wording.ts';
-import type { Plan } from '../plan.ts';
-import { type Run, simulate } from '../simulate.ts';
-import type { NearestPassing } from './explanation.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { Run } from '../../system/run.ts';
 import type { System } from '../../system/system.ts';
-import { MICROS_PER_SECOND } from '../../units.ts';
+import { Wording } from '../../text/wording.ts';
+import { simulate } from '../run-plan.ts';
+import type { NearestPassing } from './explanation.ts';
 
 /** A passing plan that differs from the failing one by one change. */
 export interface PassingPlan {

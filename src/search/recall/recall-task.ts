@@ -1,15 +1,14 @@
 import { readFileSync } from 'node:fs';
+import { INVARIANTS } from '../../checkers/invariants.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { findNamed, systemNamed } from '../../system/look-up.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { System } from '../../system/system.ts';
 import { drawPlan } from '../draw-plan.ts';
-import type { Plan } from '../plan.ts';
-import { runPlan } from '../run-plan.ts';
+import { simulate, simulatePlan } from '../run-plan.ts';
 import { shrinkPlan } from '../shrink/shrink-plan.ts';
 import { shrunkFrom, type ShrunkFrom } from '../shrink/shrunk-from.ts';
 import type { Signature } from '../shrink/signature.ts';
-import { simulate } from '../simulate.ts';
-import type { System } from '../../system/system.ts';
-import { findNamed, systemNamed } from '../../system/look-up.ts';
-import { INVARIANTS } from '../../checkers/invariants.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
 
 /** A task for one thread. */
 export type RecallTask = { readonly detect: DetectTask } | { readonly clean: CleanTask };
@@ -133,7 +132,7 @@ export interface CleanRuns {
 function runClean(system: System, { firstSeed, seeds, ...request }: CleanTask): CleanRuns {
   const begun = threadCpuMicros();
   const violatedSeeds = Array.from({ length: seeds }, (_, i) => firstSeed + i).filter((seed) => {
-    const { result } = runPlan(system, drawPlan(system, { ...request, seed }));
+    const { result } = simulatePlan(system, drawPlan(system, { ...request, seed }));
     return result.claimResult.verdict === 'violated';
   });
   return { runs: seeds, violatedSeeds, cpuMicros: threadCpuMicros() - begun };

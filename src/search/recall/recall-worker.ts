@@ -1,8 +1,8 @@
 import { workerData } from 'node:worker_threads';
+import { loadCatalog, type Module } from '../catalog.ts';
 import { performRecallTask, type RecallOutcome, type RecallTask } from './recall-task.ts';
-import { loadCatalog } from '../catalog.ts';
 
-const { systems } = await loadCatalog(workerData as readonly string[]);
+const { systems } = await loadCatalog(workerData as readonly Module[]);
 
 /** Entry point of a worker thread. */
 export default function work(task: RecallTask): Promise<RecallOutcome> {

@@ -1,8 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Piscina } from 'piscina';
-import { entryFile, PROGRAMS } from '../../package-files.ts';
-import { startThreads } from '../thread-pool.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import type { System, Variant } from '../../system/system.ts';
+import type { Module } from '../catalog.ts';
+import { startThreads } from '../thread-pool.ts';
 import {
   type CleanRuns,
   type CleanTask,
@@ -29,7 +30,7 @@ export interface RecallOptions {
   readonly blackBox?: boolean;
   readonly workers: number;
   /** The files that export the systems, as for `loadCatalog`. Without them, all tasks run in the calling thread. */
-  readonly modules?: readonly string[];
+  readonly modules?: readonly Module[];
   readonly signal?: AbortSignal;
   readonly onDone?: (task: RecallTask, outcome: RecallOutcome) => void;
 }
@@ -167,7 +168,7 @@ async function runOrAbort(
   }
 }
 
-function startPool(modules: readonly string[], workers: number): Piscina<RecallTask, RecallOutcome> {
+function startPool(modules: readonly Module[], workers: number): Piscina<RecallTask, RecallOutcome> {
   return startThreads(entryFile(PROGRAMS.recallWorker), workers, { workerData: modules });
 }
 

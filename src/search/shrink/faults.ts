@@ -1,5 +1,5 @@
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../system/plan.ts';
 import type { ObservedFault } from './probe.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
@@ -8,13 +8,33 @@ import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 const SHORTEST_MICROS = 10_000;
 
 /** Drops faults in chunks. */
-export const dropFaults: Pass<Pick<Best, 'plan'>> = {
+export const dropFaults: Pass = {
   name: 'faults',
-  begin: dropInChunks<Fault, Pick<Best, 'plan'>>({
+  begin: dropInChunks<Fault>({
     itemsOf: ({ plan }) => plan.faults,
-    without: ({ plan }, dropped) => ({ ...plan, faults: plan.faults.filter((fault) => !dropped.has(fault)) }),
+    without: ({ plan }, dropped) =>
+      closeGaps(
+        plan,
+        plan.faults.filter((fault) => !dropped.has(fault)),
+      ),
   }),
 };
+
+/**
+ * The plan with only these faults. If it has a duration of its own, the time before, between and after them becomes at
+ * most as long as that before its first fault.
+ */
+function closeGaps(plan: Plan, kept: readonly Fault[]): Plan {
+  const pauseMicros = plan.faults[0]?.atMicros ?? 0;
+  if (plan.durationMicros === undefined || kept.length === 0 || pauseMicros === 0) return { ...plan, faults: kept };
+  let [busyUntil, removed] = [0, 0];
+  const faults = kept.map((fault) => {
+    removed += Math.max(0, fault.atMicros - busyUntil - pauseMicros);
+    busyUntil = Math.max(busyUntil, fault.atMicros + fault.durationMicros);
+    return { ...fault, atMicros: fault.atMicros - removed };
+  });
+  return { ...plan, faults, durationMicros: Math.min(plan.durationMicros, busyUntil + pauseMicros) - removed };
+}
 
 /** Drops pairs of faults, for pairs in which one fault undoes the other. */
 export const dropFaultPairs: Pass = {

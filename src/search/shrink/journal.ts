@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { codeVersion } from '../code-version.ts';
-import type { Plan } from '../plan.ts';
-import { writeAtomically, writingTo } from '../../write-atomically.ts';
+import type { Plan } from '../../system/plan.ts';
+import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
 import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 

@@ -1,5 +1,5 @@
-import { groupBy } from '../../group-by.ts';
-import type { Plan } from '../plan.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Plan } from '../../system/plan.ts';
 import { withoutServer } from './faults.ts';
 import { dropInChunks, type Pass, tryEach } from './pass.ts';
 import type { Topology } from '../../simulation/topology.ts';
@@ -34,7 +34,7 @@ export function dropServers(original: Topology): Pass {
     begin: tryEach(({ plan }) =>
       plan.topology.servers
         // Programs often compute ids from the number of nodes, or give the first one a role, so their ids have no gaps.
-        .slice(plan.program === undefined ? 0 : -1)
+        .slice(plan.runner === 'program' ? -1 : 0)
         .toReversed()
         .flatMap(({ name }) => planWithoutServer(plan, name, homes))
         .filter(({ topology }) => topology.servers.filter(({ votes }) => votes).length >= MIN_VOTERS),

@@ -1,4 +1,4 @@
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../system/plan.ts';
 import type { Evidence } from './probe.ts';
 
 /** The smallest failing plan so far, with data of its run. */
@@ -7,22 +7,22 @@ export interface Best extends Evidence {
 }
 
 /** A plan to try, and the next trial for either result. */
-export interface Trial<Failing = Best> {
+export interface Trial {
   readonly candidate: Plan;
-  readonly onSuccess: (best: Failing) => Trial<Failing> | undefined;
-  readonly onFailure: () => Trial<Failing> | undefined;
+  readonly onSuccess: (best: Best) => Trial | undefined;
+  readonly onFailure: () => Trial | undefined;
 }
 
 /** One method of making plans smaller. `begin` returns its first trial, or undefined if it doesn't apply. */
-export interface Pass<Failing = Best> {
+export interface Pass {
   readonly name: string;
-  readonly begin: (best: Failing) => Trial<Failing> | undefined;
+  readonly begin: (best: Best) => Trial | undefined;
 }
 
 /** Items that can be removed from a plan. */
-export interface Droppable<Item, Failing = Best> {
-  itemsOf(best: Failing): readonly Item[];
-  without(best: Failing, dropped: ReadonlySet<Item>): Plan;
+export interface Droppable<Item> {
+  itemsOf(best: Best): readonly Item[];
+  without(best: Best, dropped: ReadonlySet<Item>): Plan;
 }
 
 /**
@@ -30,8 +30,8 @@ export interface Droppable<Item, Failing = Best> {
  * depend on earlier ones. (Delta debugging after Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
  * Input", IEEE TSE 28(2), 2002, without its tests of complements, which seldom succeed.)
  */
-export function dropInChunks<Item, Failing = Best>(droppable: Droppable<Item, Failing>): Pass<Failing>['begin'] {
-  const at = (best: Failing, size: number, end: number): Trial<Failing> | undefined => {
+export function dropInChunks<Item>(droppable: Droppable<Item>): Pass['begin'] {
+  const at = (best: Best, size: number, end: number): Trial | undefined => {
     const items = droppable.itemsOf(best);
     if (items.length === 0) return undefined;
     if (end <= 0) return size === 1 ? undefined : at(best, Math.ceil(size / 2), items.length);

@@ -1,11 +1,11 @@
 import { workerData } from 'node:worker_threads';
-import { type Probe, probe, type ProbeTask } from './probe.ts';
-import { loadCatalog } from '../catalog.ts';
 import { systemNamed } from '../../system/look-up.ts';
+import { loadCatalog, type Module } from '../catalog.ts';
+import { type Probe, probe, type ProbeTask } from './probe.ts';
 
-const { systems } = await loadCatalog(workerData as readonly string[]);
+const { systems } = await loadCatalog(workerData as readonly Module[]);
 
 /** Entry point of a worker thread. */
-export default function work(task: ProbeTask): Probe {
+export default function work(task: ProbeTask): Promise<Probe> {
   return probe(systemNamed(systems, task.plan.system), task);
 }

@@ -2,11 +2,13 @@ import type { Anomaly } from '../../checkers/verdict.ts';
 import { checkClaim } from '../../claims/check-claim.ts';
 import type { ClaimResult } from '../../claims/claim-result.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
-import type { Plan } from '../plan.ts';
-import { type Run, simulate } from '../simulate.ts';
-import { findAnomaly, type Signature } from './signature.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { Run } from '../../system/run.ts';
 import type { System } from '../../system/system.ts';
-import { NANOS_PER_MICRO } from '../../units.ts';
+import { claimFor } from '../check-run.ts';
+import { execute } from '../run-plan.ts';
+import { findAnomaly, type Signature } from './signature.ts';
 
 /** A plan to run, and the failure that it must show. */
 export interface ProbeTask {
@@ -28,12 +30,11 @@ export interface Probe {
  * Runs a plan and checks whether it still fails in the same way. A plan that crashes the code under test doesn't count.
  * If `isControlled`, a plan on which the correct system also fails doesn't count either, since it has another cause.
  */
-export function probe(system: System, { plan, signature, isControlled }: ProbeTask): Probe {
-  const run = simulateOrNothing(system, plan);
+export async function probe(system: System, { plan, signature, isControlled }: ProbeTask): Promise<Probe> {
+  const run = await execute(system, plan).catch(() => undefined);
   if (run === undefined) return NOTHING;
-  const claimResult = checkOne(system, run, signature.guarantee);
-  const anomaly = findAnomaly(claimResult, signature);
-  return anomaly !== undefined && (!isControlled || passesWithoutBug(system, plan, signature))
+  const anomaly = findAnomaly(checkOne(system, run, signature.guarantee), signature);
+  return anomaly !== undefined && (!isControlled || (await passesWithoutBug(system, plan, signature)))
     ? { evidence: evidenceOf(run, anomaly) }
     : NOTHING;
 }
@@ -42,25 +43,17 @@ export function probe(system: System, { plan, signature, isControlled }: ProbeTa
  * Whether the correct system passes this plan. Checks only the guarantee in question, since checks of others can take
  * minutes on a history with many unknown outcomes. An unknown verdict is not a pass.
  */
-function passesWithoutBug(system: System, plan: Plan, { guarantee }: Signature): boolean {
+async function passesWithoutBug(system: System, plan: Plan, { guarantee }: Signature): Promise<boolean> {
   if (plan.variant === null || plan.pastContract !== null) return true;
-  const run = simulateOrNothing(system, { ...plan, variant: null });
+  const run = await execute(system, { ...plan, variant: null }).catch(() => undefined);
   if (run === undefined) return false;
   const { verdict } = checkOne(system, run, guarantee);
   return verdict === 'holds' || verdict === 'vacuous';
 }
 
-function checkOne({ claim }: System, { history }: Run, guarantee: string): ClaimResult {
-  const guarantees = claim.guarantees.filter(({ name }) => name === guarantee);
-  return checkClaim(history, { guarantees, tradeoffs: [] });
-}
-
-function simulateOrNothing(system: System, plan: Plan): Run | undefined {
-  try {
-    return simulate(system, plan);
-  } catch {
-    return undefined;
-  }
+function checkOne(system: System, run: Run, guarantee: string): ClaimResult {
+  const guarantees = claimFor(system, run).guarantees.filter(({ name }) => name === guarantee);
+  return checkClaim(run.history, { guarantees, tradeoffs: [] });
 }
 
 /** The actual effect of a fault in a run. */
@@ -76,7 +69,7 @@ export interface ObservedFault {
 }
 
 /** Data of a failing run that edits of its plan need. */
-export interface Evidence {
+export interface Evidence extends Pick<Run, 'isSimulated'> {
   readonly timing: Timing;
   /** Indices of the first witness's operations in the history. */
   readonly witness: readonly number[];
@@ -85,7 +78,12 @@ export interface Evidence {
 
 /** Extracts this data from a run. */
 export function evidenceOf(run: Run, { operations }: Anomaly): Evidence {
-  return { timing: timingOf(run), witness: operations, observedFaults: observedFaultsIn(run) };
+  return {
+    isSimulated: run.isSimulated,
+    timing: timingOf(run),
+    witness: operations,
+    observedFaults: observedFaultsIn(run),
+  };
 }
 
 function observedFaultsIn({ history }: Run): readonly ObservedFault[] {

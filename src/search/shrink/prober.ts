@@ -1,8 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
-import { entryFile, PROGRAMS } from '../../package-files.ts';
-import { startThreads } from '../thread-pool.ts';
-import { type Probe, probe, type ProbeTask } from './probe.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import type { System } from '../../system/system.ts';
+import { violationsOf } from '../campaign/failure-groups.ts';
+import type { Module } from '../catalog.ts';
+import type { CheckedRun } from '../check-run.ts';
+import { runAndSave, type SaveOptions } from '../saved-run.ts';
+import { startThreads } from '../thread-pool.ts';
+import { evidenceOf, type Probe, probe, type ProbeTask } from './probe.ts';
 
 /** Runs probes, possibly in parallel. */
 export interface Prober {
@@ -29,7 +33,37 @@ export function inPlaceProber(system: System): Prober {
  *
  * @param modules the files that export the systems, as for `loadCatalog`
  */
-export function threadProber(modules: readonly string[], workers: number): Prober {
+export function threadProber(modules: readonly Module[], workers: number): Prober {
   const pool = startThreads<ProbeTask, Probe>(entryFile(PROGRAMS.probeWorker), workers, { workerData: modules });
   return { workers, probe: (task) => pool.run(task), close: () => pool.close() };
+}
+
+/** Options of `repeatingProber`. */
+export interface RepeatOptions extends SaveOptions {
+  /** A plan counts as passing after this many runs without the violation. */
+  readonly attempts: number;
+  /** Called after each run of a plan, with its number from 1, and whether it has the violation. */
+  readonly onAttempt: (checked: CheckedRun, attempt: number, isFailing: boolean) => void;
+}
+
+/**
+ * A prober for runs that cannot be repeated exactly. The kind of the anomaly may differ from the signature's, as it does
+ * between attempts. Each run stops at the violation, and is saved.
+ */
+export function repeatingProber(system: System, { attempts, onAttempt, ...saving }: RepeatOptions): Prober {
+  return {
+    workers: 1,
+    async probe({ plan, signature: { guarantee } }) {
+      for (let attempt = 1; attempt <= attempts && saving.signal?.aborted !== true; attempt++) {
+        // Gives timers and signal handlers a chance to run.
+        await setImmediate();
+        const checked = await runAndSave(system, plan, { ...saving, monitored: [guarantee] });
+        const violation = violationsOf(checked.result).find((found) => found.guarantee === guarantee);
+        onAttempt(checked, attempt, violation !== undefined);
+        if (violation !== undefined) return { evidence: evidenceOf(checked.run, violation.anomaly) };
+      }
+      return { evidence: undefined };
+    },
+    close: () => Promise.resolve(),
+  };
 }

@@ -1,20 +1,22 @@
 import { createHash } from 'node:crypto';
 import { keepWithinFaultModel } from '../../nemesis/within-contract.ts';
+import { isExact } from '../../system/look-up.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { System } from '../../system/system.ts';
 import { Random } from '../../workloads/random.ts';
-import type { Plan } from '../plan.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
-import { dropUnneeded, dropClients, dropOperations, dropSteps, numberValues } from './operations.ts';
+import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
+import type { Best, Pass, Trial } from './pass.ts';
 import type { Probe } from './probe.ts';
 import { inPlaceProber, type Prober } from './prober.ts';
+import type { Shrunk } from './shrunk-from.ts';
 import type { Signature } from './signature.ts';
-import type { Best, Pass, Trial } from './pass.ts';
 import { dropPriorities, narrowTime, roundTimes, steadyLatency } from './time.ts';
-import type { System } from '../../system/system.ts';
 
 /** Maximum size of a small case. */
-export const MAX_FAULTS = 3;
-export const MAX_OPERATIONS = 12;
+export const MAX_SMALL_FAULTS = 3;
+export const MAX_SMALL_OPERATIONS = 12;
 
 /** Default for the maximum number of runs. */
 export const DEFAULT_BUDGET = 2000;
@@ -25,7 +27,7 @@ export interface ShrinkOptions {
   readonly signature: Signature;
   /** Maximum number of runs. Default: 2,000. */
   readonly budget?: number;
-  /** Runs the plans. Default: in the calling thread. */
+  /** Runs the plans. Default: once each, in the calling thread. */
   readonly prober?: Prober;
   /** Plans that are known not to show the anomaly, by `keyOf`. */
   readonly failures?: ReadonlySet<string>;
@@ -33,8 +35,8 @@ export interface ShrinkOptions {
   readonly signal?: AbortSignal;
   /** Called with the `keyOf` of each plan that doesn't show the anomaly. */
   readonly onFailure?: (key: string) => void;
-  /** Called after each run. `isSmaller`: the plan showed the anomaly, and is the new best one. */
-  readonly onDecision?: (progress: ShrinkProgress, isSmaller: boolean) => void;
+  /** Called after each run. `isSmaller`: the plan showed the anomaly, and is the new best one. A promise is awaited. */
+  readonly onDecision?: (progress: ShrinkProgress, isSmaller: boolean) => unknown;
 }
 
 /** The progress of a search. */
@@ -44,14 +46,6 @@ export interface ShrinkProgress {
   readonly runs: number;
   /** Name of the current pass. */
   readonly pass: string;
-}
-
-/** The result of a search. */
-export interface Shrunk {
-  readonly plan: Plan;
-  readonly runs: number;
-  /** `minimal`: no smaller plan shows the anomaly; `budget`: no runs left; `interrupted`: stopped by the user. */
-  readonly end: 'minimal' | 'budget' | 'interrupted';
 }
 
 /** A hash that identifies a plan. */
@@ -94,10 +88,11 @@ class Search {
     let best = bestOf(this.#original, await this.#probe(this.#original));
     if (best === undefined) return undefined;
     this.#decided.add(keyOf(best.plan));
+    const isCheap = isExact(this.#system);
     for (;;) {
       const before: Best = best;
-      for (const pass of allPasses(this.#original)) best = await this.#walk(pass, best);
-      if (best === before && isLarge(best.plan)) best = await this.#takeDetour(best);
+      for (const pass of isCheap ? allPasses(this.#original) : REMOVING_PASSES) best = await this.#walk(pass, best);
+      if (best === before && isCheap && isLarge(best.plan)) best = await this.#takeDetour(best);
       if (this.#isOver || best === before) break;
     }
     await Promise.allSettled(this.#ahead.values());
@@ -122,7 +117,7 @@ class Search {
         for (const pass of detourPasses(this.#original)) found = await this.#walk(pass, found, best);
       }
       if (weightOf(found.plan) >= weightOf(best.plan)) continue;
-      this.#options.onDecision?.({ plan: found.plan, runs: this.#runs, pass: 'detours' }, true);
+      await this.#options.onDecision?.({ plan: found.plan, runs: this.#runs, pass: 'detours' }, true);
       return found;
     }
     return best;
@@ -141,7 +136,7 @@ class Search {
       this.#decided.add(keyOf(candidate));
       if (found !== undefined) best = found;
       const progress = { plan: (rival ?? best).plan, runs: this.#runs, pass: pass.name };
-      this.#options.onDecision?.(progress, found !== undefined && rival === undefined);
+      await this.#options.onDecision?.(progress, found !== undefined && rival === undefined);
       trial = this.#nextOpen(found === undefined ? trial.onFailure() : trial.onSuccess(found));
     }
     return best;
@@ -219,7 +214,7 @@ function weightOf({ faults, operations }: Plan): number {
 
 /** Whether a case is large enough to justify a detour. */
 function isLarge({ faults, operations }: Plan): boolean {
-  return faults.length > MAX_FAULTS || operations.length > MAX_OPERATIONS;
+  return faults.length > MAX_SMALL_FAULTS || operations.length > MAX_SMALL_OPERATIONS;
 }
 
 /** Starting points for detours, cheapest first. Each varies the thresholds, the timing or the actors. */
@@ -275,6 +270,9 @@ const detourPasses = ({ topology }: Plan): readonly Pass[] => [
   fixFaults,
   mergeFaults,
 ];
+
+/** For runs that cannot be repeated. Each takes real time, and changes of timing would prove nothing. */
+const REMOVING_PASSES: readonly Pass[] = [dropFaults, dropUnneeded, dropClients, dropOperations];
 
 /** All passes, the most effective first. They are repeated until none succeeds. */
 const allPasses = ({ topology }: Plan): readonly Pass[] => [

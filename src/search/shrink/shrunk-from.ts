@@ -1,6 +1,13 @@
-import type { Plan } from '../plan.ts';
-import type { Shrunk } from './shrink-plan.ts';
+import type { Plan } from '../../system/plan.ts';
 import type { Signature } from './signature.ts';
+
+/** The result of a search. */
+export interface Shrunk {
+  readonly plan: Plan;
+  readonly runs: number;
+  /** `minimal`: no smaller plan shows the anomaly; `budget`: no runs left; `interrupted`: stopped by the user. */
+  readonly end: 'minimal' | 'budget' | 'interrupted';
+}
 
 /**
  * Record of how a case was shrunk: the optional field `shrunk` of a case file. A change that breaks readers needs a new

@@ -1,7 +1,7 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { afterDelay } from '../../workloads/planned-operation.ts';
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../system/plan.ts';
 import { type Best, type Pass, tryEach } from './pass.ts';
 
 /** Gaps up to this length are not shortened. */
@@ -24,7 +24,9 @@ export const dropPriorities: Pass = {
 /** Replaces random latencies by the mean latency of each link. */
 export const steadyLatency: Pass = {
   name: 'latencies',
-  begin: tryEach(({ plan }) => (plan.steadyLatency === true ? [] : [{ ...plan, steadyLatency: true }])),
+  begin: tryEach(({ plan, isSimulated }) =>
+    plan.steadyLatency === true || !isSimulated ? [] : [{ ...plan, steadyLatency: true }],
+  ),
 };
 
 /** Shortens intervals in which no operation or fault begins or ends: to almost nothing, or to half. */

@@ -1,7 +1,7 @@
 import { relative } from 'node:path';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import { clipped } from '../../text/plain-text.ts';
-import type { Decoder } from '../node-definition.ts';
+import type { Decoder } from '../../system/node-definition.ts';
 
 const MAX_CHARACTERS = 300;
 

@@ -1,4 +1,4 @@
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /** Time after the heal at which a client that was never delayed invokes its last operation. */

@@ -1,39 +1,42 @@
 import { dirname } from 'node:path';
-import { entryFile, publicEntries } from '../../package-files.ts';
-import type { Plan } from '../../search/plan.ts';
-import { runPhases, type SimulateOptions } from '../../search/simulate.ts';
-import { importFile } from '../../search/user-code.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
+import { entryFile, publicEntries } from '../../support/package-files.ts';
+import { loadTest } from '../../system/load-test.ts';
+import type { Decoder, PreparedNode } from '../../system/node-definition.ts';
+import type { Plan } from '../../system/plan.ts';
+import { runPhases } from '../../system/run-phases.ts';
+import type { SimulateOptions } from '../../system/run.ts';
+import { ServiceError } from '../../system/service-error.ts';
 import type { System } from '../../system/system.ts';
+import { hostsOf, type ServiceTest, type TestOrigin } from '../../system/test-definition.ts';
 import { addClients } from '../../workloads/client-program.ts';
 import { Cluster } from '../cluster.ts';
-import type { Decoder, PreparedNode } from '../node-definition.ts';
 import { decodeHttp } from './decode-http.ts';
-import { completeTest } from './define-test.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { ServiceClient } from './service-client.ts';
-import { describeSystem } from './system-of.ts';
-import { hostsOf, type Test, type TestDefinition } from './test-definition.ts';
+import { serviceSystem } from './service-system.ts';
 import type { PlainRun } from './thread-protocol.ts';
 
 /** The entries that test files use. Client processes share them, instead of compiling a copy each. */
-const SHARED_ENTRIES = ['capcheck', 'capcheck/service', 'capcheck/checkers', 'capcheck/simulation'];
+const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
 
-interface RunOptions extends SimulateOptions {
+interface WatchedOptions extends SimulateOptions {
   readonly onEvent: () => void;
 }
 
 /** Loads a test file, and prepares its nodes for runs in this thread. */
-export async function prepareTest(file: string): Promise<PreparedTest> {
-  const exported = (await importFile(file))['default'] as { readonly definition: TestDefinition };
-  const test = completeTest(exported.definition, file);
+export async function prepareTest(origin: TestOrigin): Promise<PreparedTest> {
+  const test = await loadTest(origin);
   const nodes = new Map<string, PreparedNode>();
   process.on('exit', () => {
     for (const node of nodes.values()) node.close?.();
   });
-  for (const [role, definition] of Object.entries(test.nodes))
-    nodes.set(role, await definition.prepare({ role, directory: dirname(file) }));
+  for (const [role, definition] of Object.entries(test.nodes)) {
+    if (definition.prepare === undefined)
+      throw new ServiceError(`${role} cannot be simulated, since it is a command. Run this test with "capcheck live".`);
+    nodes.set(role, await definition.prepare({ role, directory: dirname(test.file) }));
+  }
   const sharedModules: Record<string, unknown> = {};
   for (const specifier of SHARED_ENTRIES)
     sharedModules[specifier] = await import(entryFile(publicEntries()[specifier]!).href);
@@ -41,27 +44,26 @@ export async function prepareTest(file: string): Promise<PreparedTest> {
 }
 
 class PreparedTest {
-  readonly #test: Test;
+  readonly #test: ServiceTest;
   readonly #system: System;
   /** By role. */
   readonly #nodes: ReadonlyMap<string, PreparedNode>;
   readonly #sharedModules: Readonly<Record<string, unknown>>;
 
-  constructor(test: Test, nodes: ReadonlyMap<string, PreparedNode>, sharedModules: Readonly<Record<string, unknown>>) {
+  constructor(
+    test: ServiceTest,
+    nodes: ReadonlyMap<string, PreparedNode>,
+    sharedModules: Readonly<Record<string, unknown>>,
+  ) {
     this.#test = test;
-    this.#system = describeSystem(test);
+    this.#system = serviceSystem(test);
     this.#nodes = nodes;
     this.#sharedModules = sharedModules;
   }
 
   /** @throws SimulationError when the run failed. If the user's code is at fault, its cause is a ServiceError. */
-  run(plan: Plan, options: RunOptions): PlainRun {
-    const {
-      history,
-      trace,
-      plan: _,
-      ...run
-    } = runPhases(this.#system, plan, options, (simulation, phases) => {
+  run(plan: Plan, options: WatchedOptions): PlainRun {
+    const { history, trace, ...run } = runPhases(plan, { ...options, system: this.#system }, (simulation, phases) => {
       simulation.kernel.watch(options.onEvent);
       const cluster = this.#build(simulation, plan);
       cluster.run(phases);

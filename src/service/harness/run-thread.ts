@@ -1,9 +1,10 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { History } from '../../history/history.ts';
-import { entryFile, PROGRAMS } from '../../package-files.ts';
-import type { Plan } from '../../search/plan.ts';
-import type { Run, SimulateOptions } from '../../search/simulate.ts';
-import { ModuleError } from '../../search/user-code.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { RunOutput, SimulateOptions } from '../../system/run.ts';
+import type { TestOrigin } from '../../system/test-definition.ts';
 import { REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
 import { waitForReply } from './watchdog.ts';
 
@@ -21,9 +22,9 @@ export class RunThread {
   readonly #counters = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
   #isAlive = true;
 
-  constructor(file: string) {
+  constructor(origin: TestOrigin) {
     const { port1, port2 } = new MessageChannel();
-    const workerData: ThreadData = { file, port: port2, counters: this.#counters };
+    const workerData: ThreadData = { origin, port: port2, counters: this.#counters };
     this.#port = port1;
     const options = { workerData, transferList: [port2], execArgv: [], resourceLimits: RESOURCE_LIMITS };
     this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), options);
@@ -37,12 +38,13 @@ export class RunThread {
   }
 
   /** @throws ModuleError for an invalid test; Error if the run failed or made no progress */
-  simulate(plan: Plan, { log, ...options }: SimulateOptions): Run {
+  simulate(plan: Plan, { log, trace, deviable, breakpoint }: SimulateOptions): RunOutput {
+    const options = { ...(trace && { trace }), ...(deviable && { deviable }), ...(breakpoint && { breakpoint }) };
     const reply = this.#exchange({ plan, options, isLogged: log !== undefined });
     for (const entry of reply.log) log?.entries.push(entry);
     if ('error' in reply) throw reply.isInvalidTest ? new ModuleError(reply.error) : new Error(reply.error);
     const { operations, ...run } = reply.run;
-    return { ...run, plan, history: new History(operations) };
+    return { ...run, history: new History(operations) };
   }
 
   #exchange(request: RunRequest): RunReply {

@@ -1,18 +1,19 @@
 import { dirname } from 'node:path';
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Task } from '../../simulation/task.ts';
+import { ClientContract, type Functions, setupFailureOf } from '../../system/client-functions.ts';
+import type { DefinedTest } from '../../system/define-test.ts';
+import type { Machine, SimulatedProcess } from '../../system/node-definition.ts';
+import { functionNameOf, type ServiceTest } from '../../system/test-definition.ts';
 import type { Client } from '../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Machine, SimulatedProcess } from '../node-definition.ts';
 import { describeError } from '../process/call-stack.ts';
-import { ClientContract, type Functions, setupFailureOf } from './client-functions.ts';
-import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
-import { functionNameOf, type Test, type TestDefinition } from './test-definition.ts';
 
 /** Performs operations with the functions of a test's `client`, in a simulated process that loads the test file. */
 export class ServiceClient implements Client {
   readonly #machine: Machine;
-  readonly #test: Test;
+  readonly #test: ServiceTest;
   readonly #contract: ClientContract;
   readonly #process: SimulatedProcess;
   #setup: Future<PromiseSettledResult<Functions>> | undefined;
@@ -20,7 +21,7 @@ export class ServiceClient implements Client {
   #draws: number[] = [];
   #drawn = 0;
 
-  constructor(machine: Machine, test: Test, sharedModules: Readonly<Record<string, unknown>>) {
+  constructor(machine: Machine, test: ServiceTest, sharedModules: Readonly<Record<string, unknown>>) {
     this.#machine = machine;
     this.#test = test;
     this.#process = machine.spawn({
@@ -68,13 +69,14 @@ export class ServiceClient implements Client {
   }
 
   async #load(): Promise<Functions> {
-    const { definition } = (await this.#process.import(this.#test.file))['default'] as { definition: TestDefinition };
+    const { file, exportName } = this.#test;
+    const { definition } = (await this.#process.import(file))[exportName] as DefinedTest;
     const { host } = this.#machine;
     // Clients are named c1, c2 and so on.
     const context = this.#contract.context(
       Number(host.name.slice(1)) - 1,
       (bound) => (this.#draws[this.#drawn++] ??= host.randomBelow(bound)) % bound,
     );
-    return this.#contract.accept(await definition.client(context));
+    return this.#contract.accept(await definition.client!(context));
   }
 }

@@ -2,12 +2,12 @@
 import { workerData } from 'node:worker_threads';
 import { EventLog } from '../../simulation/digest.ts';
 import { installPlatform } from '../platform/install.ts';
-import { ServiceError } from '../service-error.ts';
+import { ServiceError } from '../../system/service-error.ts';
 import { prepareTest } from './prepared-test.ts';
 import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
 
-const { file, port, counters } = workerData as ThreadData;
-const [prepared] = await Promise.allSettled([prepareTest(file)]);
+const { origin, port, counters } = workerData as ThreadData;
+const [prepared] = await Promise.allSettled([prepareTest(origin)]);
 // For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
 installPlatform();
 

@@ -1,13 +1,13 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Operation } from '../../history/operation.generated.ts';
-import type { Plan } from '../../search/plan.ts';
-import type { Run, SimulateOptions } from '../../search/simulate.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { RunOutput, SimulateOptions } from '../../system/run.ts';
+import type { TestOrigin } from '../../system/test-definition.ts';
 
 /** The `workerData` of a thread that runs a test. */
 export interface ThreadData {
-  /** Absolute path of the test file. */
-  readonly file: string;
+  readonly origin: TestOrigin;
   readonly port: MessagePort;
   /** Two counters in shared memory, at `REPLIES` and `PROGRESS`. */
   readonly counters: Int32Array;
@@ -25,7 +25,7 @@ export interface RunRequest {
 }
 
 /** A run as plain data. */
-export interface PlainRun extends Omit<Run, 'plan' | 'history'> {
+export interface PlainRun extends Omit<RunOutput, 'history'> {
   readonly operations: readonly Operation[];
 }
 

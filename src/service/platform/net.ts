@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import net from 'node:net';
 import { nextTick } from 'node:process';
-import type { ConnectionHandler } from '../node-definition.ts';
+import type { ConnectionHandler } from '../../system/node-definition.ts';
 import type { ProcessContext } from '../process/context.ts';
 import type { Endpoint } from '../tcp/endpoint.ts';
 import { copyModule, type Patch, patchMethod, refusals } from './patch.ts';

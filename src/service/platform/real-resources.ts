@@ -2,7 +2,7 @@ import { type AsyncHook, AsyncResource, createHook } from 'node:async_hooks';
 import { clearImmediate, clearInterval } from 'node:timers';
 import { applicationFrames, recordSource } from '../process/call-stack.ts';
 import { currentProcess } from '../process/context.ts';
-import { ServiceError } from '../service-error.ts';
+import { ServiceError } from '../../system/service-error.ts';
 
 /** Resources that never wait for the real event loop. */
 const SYNCHRONOUS = new Set([

@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 import { Duplex } from 'node:stream';
-import type { ConnectionErrorCode, ConnectionHandler } from '../node-definition.ts';
+import type { ConnectionErrorCode, ConnectionHandler } from '../../system/node-definition.ts';
 import { currentSource } from '../process/call-stack.ts';
 import { type Cancellable, type ProcessContext, runningProcess } from '../process/context.ts';
 import { stepForWrite } from '../process/steps.ts';

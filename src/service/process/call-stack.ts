@@ -1,7 +1,7 @@
 import { executionAsyncResource } from 'node:async_hooks';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { CODE_ROOT } from '../../package-files.ts';
+import { CODE_ROOT } from '../../support/package-files.ts';
 import { isUserFile } from './compile.ts';
 
 const MAX_FRAMES = 60;

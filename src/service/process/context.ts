@@ -1,5 +1,5 @@
 import type { Disk } from '../../simulation/disk.ts';
-import type { Machine, OutputStream, ProcessOptions, SocketCounts } from '../node-definition.ts';
+import type { Machine, OutputStream, ProcessOptions, SocketCounts } from '../../system/node-definition.ts';
 import type { TcpStack } from '../tcp/stack.ts';
 
 export interface Cancellable {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeFolderFor, writeAtomically } from '../../write-atomically.ts';
+import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
 
 /**
  * Caches JSON data about a file of an installed package in `node_modules/.cache`, across real processes. Data about other

@@ -1,4 +1,4 @@
-import { CLOCK_START_MICROS } from '../../simulation/clock.ts';
+import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../simulation/clock.ts';
 import type { Disk } from '../../simulation/disk.ts';
 import { mix } from '../../simulation/hash.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -11,14 +11,11 @@ import type {
   ProcessOptions,
   SimulatedProcess,
   StopReason,
-} from '../node-definition.ts';
+} from '../../system/node-definition.ts';
 import type { TcpStack } from '../tcp/stack.ts';
 import type { Cancellable, Hardware } from './context.ts';
 import { drain } from './drain.ts';
 import type { Supervisor } from './supervisor.ts';
-
-/** The wall clock at the start of a run: 1 January 2030, UTC. */
-export const EPOCH_MICROS: number = Date.UTC(2030, 0, 1) * 1000;
 
 /** The parts of a host that outlast a boot. */
 export interface Chassis {

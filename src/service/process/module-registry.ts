@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ServiceError } from '../service-error.ts';
+import { ServiceError } from '../../system/service-error.ts';
 import { BOUND_GLOBALS, compileModule, isModuleFile, isTypeScript, type Loader, resolveModule } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
 

@@ -1,5 +1,5 @@
-import type { ProcessExit, ProcessOptions, SimulatedProcess } from '../node-definition.ts';
-import { ServiceError } from '../service-error.ts';
+import type { ProcessExit, ProcessOptions, SimulatedProcess } from '../../system/node-definition.ts';
+import { ServiceError } from '../../system/service-error.ts';
 import { describeError } from './call-stack.ts';
 import type { Hardware } from './context.ts';
 import { NodeProcess } from './node-process.ts';

@@ -1,6 +1,6 @@
 import type { Segment } from '../../simulation/operating-system.ts';
 import type { Timer } from '../../simulation/timer.ts';
-import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../node-definition.ts';
+import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../../system/node-definition.ts';
 
 /** Timeouts before a retransmission, and numbers of attempts: the defaults of Linux. */
 const SYN_RETRIES = { firstMicros: 1_000_000, attempts: 6 };

@@ -4,7 +4,7 @@ import type { Node } from '../../simulation/node.ts';
 import type { Segment } from '../../simulation/operating-system.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Timer } from '../../simulation/timer.ts';
-import type { ConnectionHandler } from '../node-definition.ts';
+import type { ConnectionHandler } from '../../system/node-definition.ts';
 import { addressOf, findHost, isLoopback, LOOPBACK_ADDRESS } from './addresses.ts';
 import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.ts';
 

@@ -9,7 +9,7 @@ import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
 import { validated } from '../../checkers/validated.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface LevelOptions {

@@ -1,137 +1,130 @@
-import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
-import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
+import { EXTERNAL_CONSISTENCY } from '../../checkers/timestamps/external-consistency.ts';
+import { LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
-import { UnknownNameError } from '../../unknown-name-error.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
+import { isSteps } from '../../text/operation-sentence.ts';
 import type { Workload } from '../workload.ts';
 import { bank, type BankWorkloadOptions, causalReverse, g2, longFork } from './anomalies.ts';
 import { convergent, type ConvergentOptions } from './convergent.ts';
-import { kafka, queue, type QueueOptions, stream } from './messaging.ts';
-import { counter, echo, lock, set, uniqueIds } from './objects.ts';
-import { payments } from './payments.ts';
+import { withDeclaredOperations } from '../declared-operations.ts';
+import { healthCheck } from './health-check.ts';
+import { kafka, KAFKA_OPTIONS, type KafkaOptions, queue, type QueueOptions, stream } from './messaging.ts';
+import { counter, echo, lock, set, type SetOptions, uniqueIds } from './objects.ts';
+import { payments, type PaymentsOptions } from './payments.ts';
 import {
   casRegister,
+  LIN_KV_OPTIONS,
+  linKv,
   register,
+  REGISTER_OPTIONS,
   type RegisterOptions,
   sessions,
   staleness,
   type StalenessWorkloadOptions,
 } from './registers.ts';
-import { keyValue, listAppend, rwRegister } from './transactions.ts';
+import { keyValue, listAppend, rwRegister, TRANSACTION_OPTIONS, type TransactionOptions } from './transactions.ts';
 
-/** The options of a workload that is selected by name. Each is also a flag of `capcheck check`. */
+/** The options of all workloads in the catalogue. Each workload reads some of them. */
 export type WorkloadOptions = BankWorkloadOptions &
   ConvergentOptions &
+  KafkaOptions &
+  PaymentsOptions &
   QueueOptions &
-  Pick<RegisterOptions, 'independent'> &
-  Partial<StalenessWorkloadOptions>;
+  RegisterOptions &
+  Omit<SetOptions, 'broadcast'> &
+  Partial<StalenessWorkloadOptions> &
+  TransactionOptions;
 
 /** A workload under the name that selects it. */
 export interface CatalogueEntry {
   readonly name: string;
   /** Its names in Jepsen and Maelstrom. */
   readonly aliases?: readonly string[];
-  /** The options that `create` reads. */
-  readonly options?: readonly (keyof WorkloadOptions)[];
+  /** The options that the workload reads. */
+  readonly options: readonly (keyof WorkloadOptions)[];
   readonly create: (options: WorkloadOptions) => Workload;
-  /** Whether the values of a recorded history may be, or always are, pairs `[key, value]` of independent objects. */
-  readonly pairs?: 'optional' | 'always';
-  /** Set if it accepts operations that it does not declare. */
-  readonly hasAnyOperations?: true;
-  /** Set if its only guarantee is linearizability, which can be checked without loading a file's operations. */
-  readonly spec?: SpecName;
-  /** With `spec`: whether the errors in a recorded history are Maelstrom's, and are checked as observations. */
-  readonly maelstromErrors?: boolean;
-  /** Set if its only guarantee is an isolation level, which can be checked in the same way. */
-  readonly transactions?: TransactionKind;
+  /** Set if operations with different values of `key` are checked separately. */
+  readonly hasKeys?: true;
+  /** Set if its spec refuses unknown operations, and applies `fs`. */
+  readonly hasSpec?: true;
+  /** Whether it checks an invocation that it does not declare. Default: that is an error. */
+  readonly accepts?: (invoke: Operation, options: WorkloadOptions) => boolean;
 }
+
+const SET = { options: ['fs', 'onlyFinalReads', 'readPercent'], hasKeys: true } as const;
+const KEYED = { options: ['fs'], hasKeys: true } as const;
+const DELIVERY = { options: ['fs', 'atLeastOnce'], hasKeys: true } as const;
+const REPLICA_OPTIONS = ['fs', 'cache', 'initial'] as const;
+
+/** Jepsen's tests name transactions freely, and stores with external consistency have other operations too. */
+const isTransaction: CatalogueEntry['accepts'] = ({ value }, { isolation }) =>
+  isSteps(value) || isolation === EXTERNAL_CONSISTENCY.name;
 
 /** The built-in workloads. */
 export const CATALOGUE: readonly CatalogueEntry[] = [
-  {
-    name: 'register',
-    options: ['independent'],
-    create: ({ independent = false }) => register({ independent }),
-    spec: 'register',
-  },
-  {
-    name: 'cas-register',
-    options: ['independent'],
-    create: ({ independent = false }) => casRegister({ independent }),
-    spec: 'cas-register',
-  },
-  {
-    name: 'lin-kv',
-    create: () => casRegister({ independent: true }),
-    spec: 'cas-register',
-    pairs: 'always',
-    maelstromErrors: true,
-  },
-  { name: 'lock', create: () => lock(), spec: 'owner-mutex' },
-  { name: 'set', aliases: ['set-full', 'g-set', 'broadcast'], create: () => set(), pairs: 'optional' },
-  { name: 'counter', create: () => counter(), pairs: 'optional' },
-  { name: 'g-counter', create: () => counter({ eventual: true }), pairs: 'optional' },
-  { name: 'pn-counter', create: () => counter({ eventual: true, decrements: true }), pairs: 'optional' },
+  { name: 'register', options: REGISTER_OPTIONS, create: register, hasSpec: true },
+  { name: 'cas-register', options: REGISTER_OPTIONS, create: casRegister, hasSpec: true },
+  { name: 'lin-kv', options: LIN_KV_OPTIONS, create: linKv, hasSpec: true },
+  { name: 'lock', options: LINEARIZABLE_OPTIONS, create: lock, hasSpec: true, hasKeys: true },
+  { name: 'set', aliases: ['set-full', 'g-set'], ...SET, create: set },
+  { name: 'broadcast', ...SET, create: (options) => set({ ...options, broadcast: true }) },
+  { name: 'counter', ...KEYED, create: () => counter() },
+  { name: 'g-counter', ...KEYED, create: () => counter({ eventual: true }) },
+  { name: 'pn-counter', ...KEYED, create: () => counter({ eventual: true, decrements: true }) },
   {
     name: 'convergence',
-    options: ['unordered', 'settleMicros'],
+    options: ['fs', 'unordered', 'settleMicros'],
     create: convergent,
-    pairs: 'optional',
-    hasAnyOperations: true,
+    hasKeys: true,
+    accepts: () => true,
   },
-  { name: 'echo', create: () => echo() },
-  { name: 'unique-ids', create: () => uniqueIds(), pairs: 'optional' },
+  { name: 'echo', options: ['fs'], create: () => echo() },
+  { name: 'unique-ids', ...KEYED, create: () => uniqueIds() },
+  { name: 'queue', aliases: ['total-queue'], ...DELIVERY, create: queue },
+  { name: 'stream', aliases: ['watch'], ...DELIVERY, create: stream },
+  { name: 'kafka', options: ['fs', ...KAFKA_OPTIONS], create: kafka },
+  { name: 'payments', options: ['fs', 'accounts', 'retryPercent', 'conflictPercent'], create: payments },
   {
-    name: 'queue',
-    aliases: ['total-queue'],
-    options: ['atLeastOnce'],
-    create: ({ atLeastOnce = false }) => queue({ atLeastOnce }),
-    pairs: 'optional',
+    name: 'list-append',
+    aliases: ['append', 'txn-list-append'],
+    options: TRANSACTION_OPTIONS.filter((option) => option !== 'initial'),
+    create: listAppend,
+    accepts: isTransaction,
   },
   {
-    name: 'stream',
-    aliases: ['watch'],
-    options: ['atLeastOnce'],
-    create: ({ atLeastOnce = false }) => stream({ atLeastOnce }),
-    pairs: 'optional',
+    name: 'rw-register',
+    aliases: ['wr', 'txn-rw-register'],
+    options: TRANSACTION_OPTIONS,
+    create: rwRegister,
+    accepts: isTransaction,
   },
-  { name: 'kafka', create: () => kafka() },
-  { name: 'payments', create: () => payments() },
-  transactional('list-append', ['append', 'txn-list-append'], listAppend),
-  transactional('rw-register', ['wr', 'txn-rw-register'], rwRegister),
-  transactional('key-value', [], keyValue),
-  { name: 'bank', options: ['isolation', 'initial', 'negativeBalances'], create: bank, pairs: 'optional' },
-  { name: 'long-fork', options: ['isolation'], create: longFork },
-  { name: 'causal-reverse', options: ['isolation'], create: causalReverse, pairs: 'optional' },
-  { name: 'g2', options: ['isolation'], create: g2, pairs: 'optional' },
+  {
+    name: 'key-value',
+    options: TRANSACTION_OPTIONS.filter((option) => option !== 'assume'),
+    create: keyValue,
+    accepts: isTransaction,
+  },
+  { name: 'bank', options: ['fs', 'isolation', 'initial', 'negativeBalances'], create: bank, hasKeys: true },
+  { name: 'long-fork', options: ['fs', 'isolation'], create: longFork },
+  { name: 'causal-reverse', options: ['fs', 'isolation'], create: causalReverse, hasKeys: true },
+  { name: 'g2', options: ['fs', 'isolation'], create: g2, hasKeys: true },
   {
     name: 'bounded-staleness',
-    options: ['maxStaleness', 'cache', 'initial'],
+    options: [...REPLICA_OPTIONS, 'maxStaleness'],
     create({ maxStaleness, ...options }) {
       if (maxStaleness === undefined) throw new TypeError('workload bounded-staleness requires maxStaleness');
       return staleness({ ...options, maxStaleness });
     },
   },
-  { name: 'session-guarantees', options: ['cache', 'initial'], create: sessions },
+  { name: 'session-guarantees', options: REPLICA_OPTIONS, create: sessions },
   ...SESSION_GUARANTEES.map((name): CatalogueEntry => ({
     name,
-    options: ['cache', 'initial'],
+    options: REPLICA_OPTIONS,
     create: (options) => sessions({ ...options, guarantees: [name] }),
   })),
+  { name: 'health-check', options: ['fs'], create: () => healthCheck() },
 ];
-
-function transactional(
-  name: TransactionKind,
-  aliases: readonly string[],
-  create: (options: Pick<WorkloadOptions, 'isolation'>) => Workload,
-): CatalogueEntry {
-  return {
-    name,
-    aliases,
-    options: ['isolation'],
-    create: ({ isolation }) => create(isolation === undefined ? {} : { isolation }),
-    transactions: name,
-  };
-}
 
 /** @throws UnknownNameError if no entry has this name or alias */
 export function catalogueEntry(name: string): CatalogueEntry {
@@ -141,5 +134,30 @@ export function catalogueEntry(name: string): CatalogueEntry {
     'workload',
     name,
     CATALOGUE.map((one) => one.name),
+  );
+}
+
+/**
+ * The built-in workload with this name or alias, as `capcheck check --workload` checks it. Its guarantees throw a
+ * `HistoryError` for an operation that it does not declare. See docs/reference/workloads.md.
+ *
+ * @throws UnknownNameError for an unknown name, or an option that the workload does not read; IsolationError for an
+ *   unknown isolation level; TypeError for `bounded-staleness` without `maxStaleness`
+ */
+export function workloadNamed(name: string, options: WorkloadOptions = {}): Workload {
+  const { accepts, ...entry } = catalogueEntry(name);
+  checkOptionNames(`workload ${name}`, options, entry.options);
+  if (entry.hasSpec === true) return { ...entry.create(options), name: entry.name };
+  const { fs, ...own } = options;
+  return withDeclaredOperations(
+    { ...entry.create(own), name: entry.name },
+    {
+      fs,
+      accepts: accepts && ((invoke) => accepts(invoke, options)),
+      alternative: entry.options.includes('fs')
+        ? 'or, if it changes nothing, list the others with --only (`fs`). --workload convergence accepts any update, and --spec has further objects'
+        : 'or omit --workload to check only the transactions',
+      assumesOrder: options.isolation === undefined,
+    },
   );
 }

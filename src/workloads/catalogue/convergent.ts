@@ -5,7 +5,7 @@ import { validated } from '../../checkers/validated.ts';
 import { type Verdict, withAssumptions, withHints } from '../../checkers/verdict.ts';
 import { canonicalText, compareCanonically, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions {

@@ -1,9 +1,13 @@
 import { forEachKey } from '../../checkers/each-key.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
+import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
 import { logGuarantees } from '../../checkers/log/guarantees.ts';
 import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 import { validated } from '../../checkers/validated.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { verdictOf } from '../../checkers/verdict.ts';
+import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
@@ -88,7 +92,11 @@ export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
   readonly partitions?: number;
   /** Whether clients poll only at the end. Default: false. */
   readonly onlyFinalReads?: boolean;
+  /** The number of polls of each client at the end. Default: 4. */
+  readonly finalPolls?: number;
 }
+
+export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads', 'finalPolls'] as const;
 
 /**
  * The Kafka workload of Jepsen and Maelstrom. `assign` takes a list of partitions. `send` of `[["send", partition,
@@ -96,8 +104,8 @@ export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
  * [[offset, value], …] }]]`. Recorded histories may also have `txn`, `subscribe` and Jepsen's client-side operations.
  */
 export function kafka(options: KafkaOptions = {}): Workload {
-  checkOptions('kafka', options, { partitions: undefined, maxWritesPerKey: undefined, onlyFinalReads: undefined });
-  const { partitions = 2, maxWritesPerKey, onlyFinalReads = false } = options;
+  checkOptionNames('kafka()', options, KAFKA_OPTIONS);
+  const { partitions = 2, maxWritesPerKey, onlyFinalReads = false, finalPolls = FINAL_FETCHES } = options;
   const poll: DrawnOperation = ['poll', [['poll']]];
   return {
     name: 'kafka',
@@ -110,7 +118,7 @@ export function kafka(options: KafkaOptions = {}): Workload {
       crash: { access: 'local' },
       'debug-topic-partitions': { access: 'local' },
     },
-    guarantees: logGuarantees().map((guarantee) =>
+    guarantees: [...logGuarantees(), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map((guarantee) =>
       validated(guarantee, { insteadOfKey: 'each step names its own partition' }),
     ),
     generator(random) {
@@ -128,8 +136,23 @@ export function kafka(options: KafkaOptions = {}): Workload {
           keys.countWrite(key);
           return ['send', [['send', String(key), id]]];
         },
-        final: () => [['assign', keys.all().map(String)], ...Array.from({ length: FINAL_FETCHES }, () => poll)],
+        final: () => [['assign', keys.all().map(String)], ...Array.from({ length: finalPolls }, () => poll)],
       };
     },
+  };
+}
+
+/**
+ * A guarantee that holds only for clients whose polls commit their offsets, and whose final polls read whole logs. Such
+ * a client records the field `committed` when an `assign` completes.
+ */
+function ifCommitting(guarantee: Guarantee): Guarantee {
+  return {
+    ...guarantee,
+    fields: ['committed'],
+    check: (history) =>
+      history.of('assign').some(({ completion }) => completion?.['committed'] !== undefined)
+        ? guarantee.check(history)
+        : verdictOf([], {}, 'no assign recorded the committed offsets'),
   };
 }

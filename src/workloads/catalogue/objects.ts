@@ -2,13 +2,17 @@ import { counterBounds } from '../../checkers/counter/check-counter.ts';
 import { forEachKey } from '../../checkers/each-key.ts';
 import { ECHO } from '../../checkers/echo/check-echo.ts';
 import { isInteger } from '../../checkers/integer.ts';
-import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import {
+  LINEARIZABLE_OPTIONS,
+  linearizable,
+  type LinearizableOptions,
+} from '../../checkers/linearizability/linearizable.ts';
 import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
 import type { Shape } from '../../checkers/signatures.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
 import { validated } from '../../checkers/validated.ts';
-import { checkOptions, type NoOptions } from '../../unknown-name-error.ts';
+import { checkOptionNames, checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface SetOptions {
@@ -96,16 +100,16 @@ export function uniqueIds(options: NoOptions = {}): Workload<{ generate(): strin
  * acquire fails with `held` unless the lock is free, and a release with `not held` unless that owner holds it.
  */
 export function lock(
-  options: NoOptions = {},
+  options: LinearizableOptions = {},
 ): Workload<{ acquire(owner: string): unknown; release(owner: string): unknown }> {
-  checkOptions('lock', options, {});
+  checkOptionNames('lock()', options, LINEARIZABLE_OPTIONS);
   return {
     name: 'lock',
     operations: {
       acquire: { access: 'write', rejections: ['held'] },
       release: { access: 'write', rejections: ['not held'] },
     },
-    guarantees: [linearizable({ spec: 'owner-mutex' })],
+    guarantees: [linearizable({ ...options, spec: 'owner-mutex' })],
     generator() {
       const acquiring = new Set<number>();
       const owner = (client: number): string => `owner-${client}`;

@@ -2,7 +2,7 @@ import { found, isFields, phrase, plainValue } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import { type CallRules, validated } from '../../checkers/validated.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 /** The value of a `charge`. */

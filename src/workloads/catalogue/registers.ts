@@ -2,7 +2,11 @@ import { ignoringMisses, type KeyOperations, REGISTER_OPERATIONS } from '../../c
 import { HINT_ON_FAIL } from '../../checkers/describe.ts';
 import type { Guarantee } from '../../checkers/guarantee.ts';
 import { toInitialValues } from '../../checkers/initial-values.ts';
-import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import {
+  LINEARIZABLE_OPTIONS,
+  linearizable,
+  type LinearizableOptions,
+} from '../../checkers/linearizability/linearizable.ts';
 import { noPhantomValues } from '../../checkers/phantoms/no-phantom-values.ts';
 import { SESSION_GUARANTEES, type SessionGuarantee } from '../../checkers/sessions/check-session-guarantees.ts';
 import { sessionGuarantees } from '../../checkers/sessions/session-guarantees.ts';
@@ -12,15 +16,22 @@ import { withSecondary } from '../../checkers/untested.ts';
 import { validated } from '../../checkers/validated.ts';
 import { withHints } from '../../checkers/verdict.ts';
 import { sameValue } from '../../history/canonical.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import { isPair } from '../../text/values.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
 
 const KEYS: readonly string[] = ['x', 'y', 'z'];
 
-const OPTIONS = { independent: undefined, readers: undefined, keyCount: undefined, maxWritesPerKey: undefined };
+export const LIN_KV_OPTIONS: readonly (keyof RegisterOptions)[] = [
+  ...LINEARIZABLE_OPTIONS,
+  'readers',
+  'keyCount',
+  'maxWritesPerKey',
+];
+export const REGISTER_OPTIONS: readonly (keyof RegisterOptions)[] = [...LIN_KV_OPTIONS, 'independent'];
 
 const OPERATIONS: Workload['operations'] = { read: { access: 'read' }, write: { access: 'write' } };
 
@@ -37,7 +48,7 @@ const WITH_SYNONYMS: Workload['operations'] = {
 };
 
 /** `KeyOptions` apply to independent registers, and make their keys integers. By default they are `x`, `y` and `z`. */
-export interface RegisterOptions extends KeyOptions {
+export interface RegisterOptions extends KeyOptions, LinearizableOptions {
   /** Whether there are several registers, so that each value is a pair `[key, value]`. Default: false. */
   readonly independent?: boolean;
   /**
@@ -49,25 +60,37 @@ export interface RegisterOptions extends KeyOptions {
 
 /** A linearizable register, initially `null`: `read`, and `write` of a unique value. */
 export function register(options: RegisterOptions = {}): Workload {
-  checkOptions('register', options, OPTIONS);
-  const { independent = false } = options;
+  checkOptionNames('register()', options, REGISTER_OPTIONS);
   return {
     name: 'register',
     operations: OPERATIONS,
-    guarantees: [linearizable({ spec: 'register', independent })],
+    guarantees: [linearizable({ ...options, spec: 'register' })],
     generator: registerGenerator(options, 0),
   };
 }
 
 /** {@link register} with `cas` of `[expected, value]`, which fails with `precondition failed` if it finds another value. */
 export function casRegister(options: RegisterOptions = {}): Workload {
-  checkOptions('casRegister', options, OPTIONS);
-  const { independent = false } = options;
+  checkOptionNames('casRegister()', options, REGISTER_OPTIONS);
   return {
     name: 'cas-register',
     operations: WITH_CAS,
-    guarantees: [linearizable({ spec: 'cas-register', independent })],
+    guarantees: [linearizable({ ...options, spec: 'cas-register' })],
     generator: registerGenerator(options, 40),
+  };
+}
+
+/**
+ * Maelstrom's lin-kv: independent {@link casRegister}s. The errors `key-does-not-exist` (20) and `precondition-failed`
+ * (22) are checked as observations of the key.
+ */
+export function linKv(options: Omit<RegisterOptions, 'independent'> = {}): Workload {
+  checkOptionNames('linKv()', options, LIN_KV_OPTIONS);
+  return {
+    ...casRegister({ ...options, independent: true }),
+    name: 'lin-kv',
+    operations: { ...OPERATIONS, cas: { access: 'write', rejections: ['key-does-not-exist', 'precondition-failed'] } },
+    guarantees: [linearizable({ ...options, spec: 'cas-register', independent: true, maelstromErrors: true })],
   };
 }
 
@@ -105,10 +128,22 @@ export function staleness(options: StalenessWorkloadOptions): Workload {
   return {
     name: 'bounded-staleness',
     operations: WITH_SYNONYMS,
-    guarantees: replicaGuarantees(options, (operations) => [
-      boundedStaleness({ bound: options.maxStaleness, operations }),
-    ]),
+    guarantees: replicaGuarantees(options, (operations) => {
+      const guarantee = boundedStaleness({ bound: options.maxStaleness, operations });
+      return ['micros' in options.maxStaleness ? requiringTimes(guarantee) : guarantee];
+    }),
     generator: registerGenerator({ independent: true }, 0),
+  };
+}
+
+/** Without times, every lag would seem to be a few nanoseconds. */
+function requiringTimes(guarantee: Guarantee): Guarantee {
+  return {
+    ...guarantee,
+    check(history) {
+      if (history.hasTimes || history.invocations.length === 0) return guarantee.check(history);
+      throw new HistoryError('the history has no timestamps; specify --max-staleness as a number of versions');
+    },
   };
 }
 
@@ -121,8 +156,8 @@ const READ: CallShape = {
 };
 
 /**
- * Guarantees about how far reads lag. They take a value that nobody wrote for the initial one, so that is checked
- * separately.
+ * Guarantees about how far reads lag. They treat a value that nobody wrote as the initial one, so a further guarantee
+ * checks for such values.
  */
 function replicaGuarantees(
   { cache = false, initial = null }: ReplicaReadOptions,

@@ -1,32 +1,27 @@
-import { isolation as isolationGuarantee } from '../../checkers/isolation/isolation.ts';
-import { parseLevel } from '../../checkers/isolation/level.ts';
-import type { IsolationOptions } from '../../checkers/isolation/check-isolation.ts';
+import {
+  TRANSACTION_CHECK_OPTIONS,
+  type TransactionCheckOptions,
+  transactionGuarantee,
+} from '../../checkers/isolation/transaction-guarantee.ts';
 import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { Random } from '../random.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
 
 /** By default there are 3 keys, which are replaced after 60 writes in all. */
-export interface TransactionOptions
-  extends KeyOptions, Omit<IsolationOptions, 'level' | 'workload' | 'onlyRequested' | 'onDecided'> {
-  /** The isolation level. Default: `strict-serializable`. */
-  readonly isolation?: string;
+export interface TransactionOptions extends KeyOptions, TransactionCheckOptions {
   /** The maximum number of steps in a transaction. Default: 4. */
   readonly maxTxnLength?: number;
 }
 
-const OPTIONS = {
-  isolation: undefined,
-  assume: undefined,
-  stepBudget: undefined,
-  memoryBytes: undefined,
-  initial: undefined,
-  keyCount: undefined,
-  maxWritesPerKey: undefined,
-  maxTxnLength: undefined,
-};
+export const TRANSACTION_OPTIONS: readonly (keyof TransactionOptions)[] = [
+  ...TRANSACTION_CHECK_OPTIONS,
+  'keyCount',
+  'maxWritesPerKey',
+  'maxTxnLength',
+];
 
 const TXN: Workload['operations'] = {
   txn: { access: 'write', readSteps: ['r', 'range', 'predicate'] },
@@ -44,19 +39,19 @@ const WRITES_PER_GENERATION = 60;
 
 /** Elle's list-append: `txn` of the steps `["append", key, element]` and `["r", key, null]`, which returns the list. */
 export function listAppend(options: TransactionOptions = {}): Workload {
-  checkOptions('listAppend', options, OPTIONS);
+  checkOptionNames('listAppend()', options, TRANSACTION_OPTIONS);
   return transactional('list-append', TXN, options, (_random, key, value) => ['append', key, value]);
 }
 
 /** Elle's rw-register: `txn` of the steps `["w", key, value]` with unique values and `["r", key, null]`. */
 export function rwRegister(options: TransactionOptions = {}): Workload {
-  checkOptions('rwRegister', options, OPTIONS);
+  checkOptionNames('rwRegister()', options, TRANSACTION_OPTIONS);
   return transactional('rw-register', { ...TXN, ...SINGLE }, options, (_random, key, value) => ['w', key, value]);
 }
 
 /** {@link rwRegister} with `["delete", key]`. Recorded histories may also have counters, ranges and predicates. */
 export function keyValue(options: TransactionOptions = {}): Workload {
-  checkOptions('keyValue', options, OPTIONS);
+  checkOptionNames('keyValue()', options, TRANSACTION_OPTIONS);
   return transactional(
     'key-value',
     { ...TXN, ...SINGLE, inc: { access: 'write' }, delete: { access: 'write' } },
@@ -72,19 +67,13 @@ export function keyValue(options: TransactionOptions = {}): Workload {
 function transactional(
   name: TransactionKind,
   operations: Workload['operations'],
-  {
-    isolation = 'strict-serializable',
-    keyCount = 3,
-    maxWritesPerKey,
-    maxTxnLength = 4,
-    ...options
-  }: TransactionOptions,
+  { keyCount = 3, maxWritesPerKey, maxTxnLength = 4, ...options }: TransactionOptions,
   write: (random: Random, key: number, value: number) => readonly unknown[],
 ): Workload {
   return {
     name,
     operations,
-    guarantees: [isolationGuarantee({ ...options, level: parseLevel(isolation), workload: name })],
+    guarantees: [transactionGuarantee(name, options)],
     generator(random) {
       let writes = 0;
       const keys = new RotatingKeys(

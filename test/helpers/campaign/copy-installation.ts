@@ -11,7 +11,7 @@ const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
  */
 export function copyInstallation(options: { readonly change?: true; readonly without?: readonly string[] }): string {
   const folder = temporaryFolder();
-  for (const part of ['dist', 'package.json', 'histories/schema'])
+  for (const part of ['dist', 'src', 'package.json', 'histories/schema'])
     cpSync(join(ROOT, part), join(folder, part), { recursive: true, filter: (path) => !path.endsWith('.d.ts') });
   mkdirSync(join(folder, 'node_modules'));
   for (const name of readdirSync(join(ROOT, 'node_modules')))

@@ -110,8 +110,8 @@ function fillDisk({ args, cwd, file, random }: Shard): boolean {
 async function runOverRedis({ args, cwd, file, random }: Shard, due: Disturbances): Promise<readonly Hit[]> {
   const redis = await startRedis(cwd);
   const relay = await startRelay(redis.url);
-  const worker = startBuilt(['worker', '--engine', relay.url, '--workers', '1'], cwd);
-  const campaign = startBuilt([...args, '--engine', relay.url], cwd);
+  const worker = startBuilt(['worker', '--queue', relay.url, '--workers', '1'], cwd);
+  const campaign = startBuilt([...args, '--queue', relay.url], cwd);
   void worker.ended.then(() => campaign.child.kill('SIGKILL'));
   const hits: Hit[] = [];
   try {

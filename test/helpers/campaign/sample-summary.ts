@@ -24,6 +24,8 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
     broken: [],
     canary: null,
     report: null,
+    expected: null,
+    lastRun: null,
     ...given,
   };
 }

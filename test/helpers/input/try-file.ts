@@ -9,8 +9,7 @@ import { checkWithPorcupine } from '../../../src/checkers/linearizability/second
 import { type SpecName, specNames, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
 import { overallVerdict, type Verdict } from '../../../src/checkers/verdict.ts';
 import { checkGuarantees } from '../../../src/claims/check-claim.ts';
-import { workloadCheck } from '../../../src/cli/workload-check.ts';
-import { catalogueEntry } from '../../../src/workloads/catalogue/catalogue.ts';
+import { workloadNamed } from '../../../src/workloads/catalogue/catalogue.ts';
 import type { Columns } from '../../../src/history/columns.ts';
 import { HistoryError } from '../../../src/history/history-error.ts';
 import type { History } from '../../../src/history/history.ts';
@@ -166,7 +165,8 @@ function compareLevels(trial: Trial, history: History, large?: History): void {
 }
 
 function compareWorkload(trial: Trial, workload: string, history: History, shifted?: History): void {
-  const { evaluate } = workloadCheck(catalogueEntry(workload), { maxStaleness: '1' }, {});
+  const claim = workloadNamed(workload, workload === 'bounded-staleness' ? { maxStaleness: { versions: 1 } } : {});
+  const evaluate = (one: History) => checkGuarantees(one, claim);
   const said = sayingOf(() => overall(evaluate(history)));
   count(trial.tally, `by a workload: ${said}`);
   const large = ADDING.includes(workload) ? withLargeAmounts(history) : shifted;

@@ -1,46 +1,58 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { onTestFinished, vi } from 'vitest';
+import { declarationsFor } from '../../../src/claims/declare.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
-import type { LiveSession } from '../../../src/live-search/attempt.ts';
-import type { OpenedTest } from '../../../src/live-search/open-test.ts';
-import type { Ending, LivePlan } from '../../../src/live/live-run.ts';
+import { withClientView } from '../../../src/live/fault-effects.ts';
+import { liveSystem } from '../../../src/live/live-system.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import { command } from '../../../src/service/command.ts';
-import { completeTest } from '../../../src/service/harness/define-test.ts';
+import { asServiceTest, completeTest } from '../../../src/system/load-test.ts';
+import { command } from '../../../src/system/nodes/command.ts';
+import type { Plan } from '../../../src/system/plan.ts';
+import type { Ending } from '../../../src/system/run.ts';
+import type { System } from '../../../src/system/system.ts';
+import type { ServiceTest, TestDefinition } from '../../../src/system/test-definition.ts';
 import { counter } from '../../../src/workloads/catalogue/objects.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
-/** A counter on one server, with one client. */
-export const COUNTER_TEST: OpenedTest = {
-  ...completeTest(
-    { nodes: { api: command(['server']) }, workload: counter(), clients: 1, client: () => ({}) },
-    'tally.ts',
-  ),
-  setting: 'default',
-  module: './tally.ts',
-};
+/** A counter on one server, with one client. By default, a live run of it has one crash and one pause. */
+export function counterTest(changes: Partial<TestDefinition> = {}): ServiceTest {
+  const definition: TestDefinition = {
+    nodes: { api: command(['server']) },
+    workload: counter(),
+    clients: 1,
+    client: () => ({}),
+    faults: ['crash', 'pause'],
+    timeLimitMillis: 7_000,
+    ...changes,
+  };
+  return asServiceTest(completeTest(definition, { file: 'tally.ts', exportName: 'default', overrides: {} }));
+}
 
 /** The behaviour of a made-up server. By default it is correct, and refuses all requests during faults. */
 export interface FakeServer {
   /** Whether it loses its count at the end of this fault. */
-  forgets?(fault: Fault, plan: LivePlan): boolean;
+  forgets?(fault: Fault, plan: Plan): boolean;
   /** The error of a request; undefined for success. */
   errorOf?(f: string, isFaulty: boolean): string | undefined;
   /** Ends the run before the final operations. */
   readonly ending?: Ending;
+  /** Ends the run before any operation, with this message. */
+  readonly startError?: string;
   /** Called at the start of each run. */
-  onStart?(plan: LivePlan, directory: string): void;
+  onStart?(plan: Plan, directory: string): void;
 }
+
+export const FORGETFUL: FakeServer = { forgets: ({ kind }) => kind === 'crash' };
 
 const STEP_MICROS = 50_000;
 
-/** A session whose runs take no time and start no process. */
-export function fakeSession(server: FakeServer = {}, test: OpenedTest = COUNTER_TEST): LiveSession {
+/** The live system of `counterTest`, with runs that take no time and start no process. */
+export function fakeLiveSystem(server: FakeServer = {}, changes: Partial<TestDefinition> = {}): System {
   const { errorOf = (_, isFaulty) => (isFaulty ? 'connection refused' : undefined) } = server;
-  const run: LiveSession['run'] = async (_, plan, { directory, signal, onOperation }) => {
-    mkdirSync(join(directory, 'logs'));
-    writeFileSync(join(directory, 'logs', 'api.log'), 'listening\n');
+  const test = counterTest(changes);
+  return liveSystem(test, async (_, plan, { directory = '', signal, onOperation }) => {
     server.onStart?.(plan, directory);
     const operations: Operation[] = [];
     let [micros, count] = [0, 0];
@@ -63,14 +75,14 @@ export function fakeSession(server: FakeServer = {}, test: OpenedTest = COUNTER_
       if (f === 'add') count++;
       record(0, 'ok', f, argument ?? count);
     };
-    const end = (ending: Ending) => {
-      const logs = [{ micros: -1_000, node: 'api', stream: 'stdout', text: 'listening', operation: -1 } as const];
-      return { history: new History(operations), logs, ending };
+    const end = (ending?: Ending) => {
+      const output = [{ micros: -1_000, node: 'api', stream: 'stdout', text: 'listening', operation: -1 } as const];
+      return withClientView({ history: new History(operations), output, ...(ending && { ending }) });
     };
-    if (server.ending?.type === 'failed-to-start') return end(server.ending);
-    record('nemesis', 'info', 'topology', plan.topology);
+    if (server.startError !== undefined) return end({ type: 'failed', message: server.startError });
+    record('nemesis', 'info', 'topology', plan.topology, { declarations: declarationsFor(test.workload) });
     let active: Fault | undefined;
-    for (let step = 0; micros < plan.live.durationMicros; micros = ++step * STEP_MICROS) {
+    for (let step = 0; micros < plan.durationMicros!; micros = ++step * STEP_MICROS) {
       if (signal?.aborted === true) return end({ type: 'stopped' });
       const due = plan.faults.find(
         ({ atMicros, durationMicros }) => micros >= atMicros && micros < atMicros + durationMicros,
@@ -88,7 +100,17 @@ export function fakeSession(server: FakeServer = {}, test: OpenedTest = COUNTER_
     if (server.ending !== undefined) return end(server.ending);
     record('nemesis', 'info', 'final', null);
     perform('read', false);
-    return end({ type: 'completed' });
-  };
-  return { test, directory: temporaryFolder(), run };
+    return end();
+  });
+}
+
+/** Writes a test file that exports this very system, for commands that run in this thread. */
+export function exportSystem(system: System, name = 'default'): string {
+  const file = join(temporaryFolder(), 'tally.js');
+  writeFileSync(file, `const system = globalThis.exportedSystem; export { system as ${name} };`);
+  vi.stubGlobal('exportedSystem', system);
+  // Commands set it.
+  vi.stubEnv('CAPCHECK_MODULE', undefined);
+  onTestFinished(() => void vi.unstubAllGlobals().unstubAllEnvs());
+  return file;
 }

@@ -1,15 +1,15 @@
-import type { LiveKind } from '../../../src/live/fault-kinds.ts';
+import type { LiveKind } from '../../../src/live/doctor.ts';
 
 /** A fault of the leader, or of the named host, that lasts for some seconds. */
 export type ShortFault = readonly [fault: LiveKind, seconds: number, host?: string];
 
-/** A short run that shows the documented behaviour of one setting of a store. */
+/** A short run that shows the documented behaviour of one variant of a store. */
 export interface StoreCase {
   readonly store: string;
-  readonly setting: string;
-  /** They occur one after another. A safe setting has at least those that break its unsafe counterpart. */
+  readonly variant: string;
+  /** They occur one after another. A safe variant has at least those that break its unsafe counterpart. */
   readonly faults: readonly ShortFault[];
-  /** The guarantee that must be violated, and the kinds of anomalies of which it must show one. None for a safe setting. */
+  /** The guarantee that must be violated, and the kinds of anomalies of which it must show one. None for a safe variant. */
   readonly violates?: readonly [guarantee: string, anomaly: RegExp];
   /** Runs the command without privileges. */
   readonly asNobody?: true;
@@ -25,31 +25,31 @@ const crash: ShortFault = ['crash', 1];
 
 /** The slowest come first, so that concurrent runs end at about the same time. */
 export const STORE_CASES: readonly StoreCase[] = [
-  { store: 'kafka', setting: 'acks-all', faults: [partition(7)] },
-  { store: 'galera', setting: 'sync-wait', faults: [['partition', 4, 'n1']] },
-  { store: 'mongodb', setting: 'majority', faults: [partition(5)] },
-  { store: 'kafka', setting: 'acks-1', faults: [partition(7)], violates: ['no-lost-record', /lost-write|unseen/] },
-  { store: 'galera', setting: 'local-reads', faults: [['partition', 4, 'n1']], violates: STALE_READ },
-  { store: 'mongodb', setting: 'w1', faults: [partition(5)], violates: LOST_ELEMENT },
-  { store: 'zookeeper', setting: 'write-before-read', faults: [partition(4)] },
-  { store: 'galera', setting: 'repeatable-read', faults: [], violates: ['snapshot-isolation', LOST_UPDATE] },
-  { store: 'mongodb', setting: 'local-reads', faults: [partition(5)], violates: ['linearizable-cas-register', /./] },
-  { store: 'zookeeper', setting: 'default', faults: [partition(4)], violates: STALE_READ },
-  { store: 'mongodb', setting: 'snapshot', faults: [partition(5)] },
-  { store: 'nats', setting: 'sync-always', faults: [['power-loss', 1, 'n']] },
-  { store: 'nats', setting: 'default', faults: [['power-loss', 1, 'n']], violates: LOST_ELEMENT },
-  { store: 'redis-cluster', setting: 'wait', faults: [partition(5)] },
-  { store: 'redis-cluster', setting: 'default', faults: [partition(5)], violates: LOST_ELEMENT },
-  { store: 'redis', setting: 'default', faults: [partition(5)], violates: LOST_COMMIT },
-  { store: 'redis', setting: 'min-replicas', faults: [partition(5)], violates: LOST_COMMIT, asNobody: true },
-  { store: 'etcd', setting: 'linearizable', faults: [partition(4), crash] },
-  { store: 'etcd', setting: 'serializable', faults: [partition(4)], violates: STALE_READ, asNobody: true },
-  { store: 'postgres', setting: 'synchronous-standby', faults: [['fail-over', 2]], asNobody: true },
-  { store: 'postgres', setting: 'asynchronous-standby', faults: [['fail-over', 2]], violates: LOST_COMMIT },
-  { store: 'postgres', setting: 'serializable', faults: [['crash', 2, 'db']] },
-  { store: 'mariadb', setting: 'serializable', faults: [['crash', 2, 'db']] },
-  { store: 'mariadb', setting: 'snapshot', faults: [['crash', 2, 'db']], asNobody: true },
-  { store: 'mariadb', setting: 'repeatable-read', faults: [], violates: ['snapshot-isolation', LOST_UPDATE] },
-  { store: 'postgres', setting: 'repeatable-read', faults: [], violates: ['serializable', /G2-item/] },
-  { store: 'postgres', setting: 'read-committed', faults: [], violates: ['serializable', LOST_UPDATE] },
+  { store: 'kafka', variant: 'acks-all', faults: [partition(7)] },
+  { store: 'galera', variant: 'sync-wait', faults: [['partition', 4, 'n1']] },
+  { store: 'mongodb', variant: 'majority', faults: [partition(5)] },
+  { store: 'kafka', variant: 'acks-1', faults: [partition(7)], violates: ['no-lost-record', /lost-write|unseen/] },
+  { store: 'galera', variant: 'local-reads', faults: [['partition', 4, 'n1']], violates: STALE_READ },
+  { store: 'mongodb', variant: 'w1', faults: [partition(5)], violates: LOST_ELEMENT },
+  { store: 'zookeeper', variant: 'write-before-read', faults: [partition(4)] },
+  { store: 'galera', variant: 'repeatable-read', faults: [], violates: ['snapshot-isolation', LOST_UPDATE] },
+  { store: 'mongodb', variant: 'local-reads', faults: [partition(5)], violates: ['linearizable-cas-register', /./] },
+  { store: 'zookeeper', variant: 'default', faults: [partition(4)], violates: STALE_READ },
+  { store: 'mongodb', variant: 'snapshot', faults: [partition(5)] },
+  { store: 'nats', variant: 'sync-always', faults: [['power-loss', 1, 'n']] },
+  { store: 'nats', variant: 'default', faults: [['power-loss', 1, 'n']], violates: LOST_ELEMENT },
+  { store: 'redis-cluster', variant: 'wait', faults: [partition(5)] },
+  { store: 'redis-cluster', variant: 'default', faults: [partition(5)], violates: LOST_ELEMENT },
+  { store: 'redis', variant: 'default', faults: [partition(5)], violates: LOST_COMMIT },
+  { store: 'redis', variant: 'min-replicas', faults: [partition(5)], violates: LOST_COMMIT, asNobody: true },
+  { store: 'etcd', variant: 'linearizable', faults: [partition(4), crash] },
+  { store: 'etcd', variant: 'serializable', faults: [partition(4)], violates: STALE_READ, asNobody: true },
+  { store: 'postgres', variant: 'synchronous-standby', faults: [['fail-over', 2]], asNobody: true },
+  { store: 'postgres', variant: 'asynchronous-standby', faults: [['fail-over', 2]], violates: LOST_COMMIT },
+  { store: 'postgres', variant: 'serializable', faults: [['crash', 2, 'db']] },
+  { store: 'mariadb', variant: 'serializable', faults: [['crash', 2, 'db']] },
+  { store: 'mariadb', variant: 'snapshot', faults: [['crash', 2, 'db']], asNobody: true },
+  { store: 'mariadb', variant: 'repeatable-read', faults: [], violates: ['snapshot-isolation', LOST_UPDATE] },
+  { store: 'postgres', variant: 'repeatable-read', faults: [], violates: ['serializable', /G2-item/] },
+  { store: 'postgres', variant: 'read-committed', faults: [], violates: ['serializable', LOST_UPDATE] },
 ];

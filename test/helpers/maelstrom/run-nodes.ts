@@ -9,7 +9,7 @@ import type { MaelstromOptions } from '../../../src/program/workloads/options.ts
 import { FINAL_OPERATIONS_MICROS } from '../../../src/program/workloads/program-workload.ts';
 import { scheduleOperations } from '../../../src/program/workloads/schedule.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { runPhases } from '../../../src/search/simulate.ts';
+import { runPhases } from '../../../src/system/run-phases.ts';
 import type { Future } from '../../../src/simulation/future.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Program } from '../../../src/simulation/node.ts';
@@ -79,7 +79,7 @@ export function runNodes(name: string, node: FakeNode, options: RunOptions = {})
     build() {},
   });
   const plan = drawPlan(system, { seed, operations, preset: faults === undefined ? 'none' : 'faults' });
-  const { history } = runPhases(system, plan, {}, (simulation, run) => {
+  const { history } = runPhases(plan, { system }, (simulation, run) => {
     const wire = new Wire(simulation);
     addServices(simulation, wire);
     for (const server of servers)

@@ -1,6 +1,5 @@
-import type { Settings } from '../../../src/system/system.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import type { Plan } from '../../../src/search/plan.ts';
+import type { Plan, Settings } from '../../../src/system/plan.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';
 import { drawPlan } from '../bundled.ts';
 

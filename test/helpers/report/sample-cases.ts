@@ -151,6 +151,7 @@ export function caseOf(
     run: {
       history,
       trace: undefined,
+      isSimulated: true,
       plan: {
         format: 'capcheck-plan/1',
         system,

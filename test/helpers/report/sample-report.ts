@@ -4,10 +4,10 @@ import { composeRecall } from '../../../src/cli/recall-document.ts';
 import type { FailureCase, Measured } from '../../../src/report/report-view.ts';
 import { type Page, renderReport } from '../../../src/report/write-report.ts';
 import { measureBoundary } from '../../../src/search/boundary.ts';
-import type { PlanRequest } from '../../../src/search/plan.ts';
+import type { PlanRequest } from '../../../src/system/plan.ts';
 import { recall } from '../../../src/search/recall/recall.ts';
 import type { RunResult } from '../../../src/search/run-result.ts';
-import { ALL_SYSTEMS, drawPlan, readCase, runPlan, systemNamed, SYSTEMS } from '../bundled.ts';
+import { ALL_SYSTEMS, drawPlan, readCase, simulatePlan, systemNamed, SYSTEMS } from '../bundled.ts';
 
 /** Saved cases, one for each distinct feature of a page. */
 const KEPT: readonly string[] = [
@@ -47,24 +47,28 @@ export interface SampleReport {
 
 /** Runs and renders the sample report; takes some seconds. */
 export async function makeSampleReport(): Promise<SampleReport> {
-  const cases = [...KEPT.map(keptCase), wholeCase()];
+  const cases = [...(await Promise.all(KEPT.map(keptCase))), wholeCase()];
   const results = [...correctRuns(), ...cases.map(({ result }) => result)];
   const measured = {
-    boundary: measureBoundary([systemNamed('dynamo')], { first: 1, last: SEEDS }, OPERATIONS),
+    boundary: await measureBoundary([systemNamed('dynamo')], { first: 1, last: SEEDS }, OPERATIONS),
     recall: composeRecall('0.0.0', await recall([systemNamed('synod')], RECALL), RECALL),
   };
   return { results, cases, measured, pages: renderReport(ALL_SYSTEMS, results, cases, measured) };
 }
 
-function keptCase(name: string): FailureCase {
+async function keptCase(name: string): Promise<FailureCase> {
   const caseFile = `histories/${name}.case.json`;
   const path = fileURLToPath(new URL(`../../../${caseFile}`, import.meta.url));
   const recorded = readCase(path);
-  return { ...loadFailureCase(systemNamed(recorded.plan.system), path, recorded), caseFile, codeVersion: 'sample' };
+  return {
+    ...(await loadFailureCase({ system: systemNamed(recorded.plan.system), path, recorded })),
+    caseFile,
+    codeVersion: 'sample',
+  };
 }
 
 function wholeCase(): FailureCase {
-  const { run, result } = runPlan(drawPlan(WHOLE), { trace: true });
+  const { run, result } = simulatePlan(drawPlan(WHOLE), { trace: true });
   return { caseFile: 'reports/cases/whole.case.json', result, run };
 }
 
@@ -73,7 +77,7 @@ function correctRuns(): readonly RunResult[] {
     CORRECT.flatMap((preset) =>
       Array.from({ length: SEEDS }, (_, i) => {
         const request = { system, variant: null, preset, seed: i + 1, pastContract: null, operations: OPERATIONS };
-        return runPlan(drawPlan(request)).result;
+        return simulatePlan(drawPlan(request)).result;
       }),
     ),
   );

@@ -1,7 +1,7 @@
 import type * as Pg from 'pg';
 import { expect, it } from 'vitest';
-import type { PreparedNode } from '../../../src/service/node-definition.ts';
-import { postgres } from '../../../src/service/stores/postgres.ts';
+import type { PreparedNode } from '../../../src/system/node-definition.ts';
+import { postgres } from '../../../src/stores/postgres/postgres.ts';
 import { on } from '../service-run.ts';
 import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';
 

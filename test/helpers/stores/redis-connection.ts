@@ -1,8 +1,8 @@
 // Talks to an engine of `redis()` without a client library or a network, so that both engines see the same times.
-import type { Machine } from '../../../src/service/node-definition.ts';
-import { parseValue, type Value } from '../../../src/service/stores/redis/decoder.ts';
-import type { RedisEngine } from '../../../src/service/stores/redis/engine.ts';
-import { MICROS_PER_MILLI } from '../../../src/units.ts';
+import type { Machine } from '../../../src/system/node-definition.ts';
+import { parseValue, type Value } from '../../../src/stores/redis/decoder.ts';
+import type { RedisEngine } from '../../../src/stores/redis/engine.ts';
+import { MICROS_PER_MILLI } from '../../../src/support/units.ts';
 import { runHosts } from '../service-run.ts';
 
 /** A string is the text of a bulk string. Other scalars keep the mark of their type: `:1`, `+OK`, `-ERR …`. */

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { packageFile } from '../../../src/package-files.ts';
-import type { Machine, NodeDefinition, PreparedNode } from '../../../src/service/node-definition.ts';
+import { packageFile } from '../../../src/support/package-files.ts';
+import type { Machine, NodeDefinition, PreparedNode } from '../../../src/system/node-definition.ts';
 import { runHosts, type RunOptions } from '../service-run.ts';
 
 const ROOT = fileURLToPath(packageFile(''));
@@ -12,7 +12,7 @@ export const START_MILLIS: number = Date.UTC(2030, 0, 1);
 export type Load = <Module>(name: string) => Promise<Module>;
 
 export function prepare(definition: NodeDefinition, directory: string = ROOT): Promise<PreparedNode> {
-  return definition.prepare({ role: 'store', directory });
+  return definition.prepare!({ role: 'store', directory });
 }
 
 /** Runs a function as a simulated process on the host `app`, beside stores, and returns its result. */

@@ -6,14 +6,15 @@ import { pairOf, resultOf } from '../../../src/checkers/values.ts';
 import { verdictOf } from '../../../src/checkers/verdict.ts';
 import { scoreRuns } from '../../../src/claims/scorecard.ts';
 import { writeReport } from '../../../src/report/write-report.ts';
+import type { CheckedRun } from '../../../src/search/check-run.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { type CheckedRun, runPlan } from '../../../src/search/run-plan.ts';
+import { simulatePlan } from '../../../src/search/run-plan.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrink-plan.ts';
 import { signatureOf } from '../../../src/search/shrink/signature.ts';
-import { REGISTER } from '../../helpers/register-system.ts';
-import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 import { defineSystem } from '../../../src/system/define-system.ts';
 import { cite, sentence } from '../../../src/text/sentence.ts';
+import { REGISTER } from '../../helpers/register-system.ts';
+import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 /** Defined only in this file: no catalogue or table in src refers to it. */
 const NEVER_EMPTY_AGAIN: Guarantee = {
@@ -47,7 +48,7 @@ const SYSTEM = defineSystem({
 
 function run(seed: number, variant: string | null): CheckedRun {
   const request = { system: SYSTEM.name, seed, variant, pastContract: null, operations: 60 };
-  return runPlan(SYSTEM, drawPlan(SYSTEM, { ...request, preset: 'chaos-monkey' }));
+  return simulatePlan(SYSTEM, drawPlan(SYSTEM, { ...request, preset: 'chaos-monkey' }));
 }
 
 const checked = [1, 2, 3, 4, 5, 6].map((seed) => run(seed, 'unsynced-write'));
@@ -67,7 +68,7 @@ test('its failures are shrunk, and the report describes the guarantee and its an
   const signature = { guarantee: NEVER_EMPTY_AGAIN.name, kind: 'emptied' };
   const shrunk = await shrinkPlan(SYSTEM, plan, { signature, budget: 150 });
   expect(shrunk!.plan.operations.length).toBeLessThan(plan.operations.length);
-  const smallest = runPlan(SYSTEM, shrunk!.plan);
+  const smallest = simulatePlan(SYSTEM, shrunk!.plan);
   const failure = { caseFile: 'own.case.json', run: { ...smallest.run, trace: undefined }, result: smallest.result };
   const folder = temporaryFolder();
   await writeReport(folder, [SYSTEM], [...checked.map(({ result }) => result), run(1, null).result], [failure]);

@@ -1,6 +1,6 @@
-import * as capcheck from 'capcheck';
-import * as checkers from 'capcheck/checkers';
-import { defineSystem } from 'capcheck/simulation';
+import * as checkers from 'capcheck/unstable/checkers';
+import * as search from 'capcheck/unstable/search';
+import { defineSystem } from 'capcheck/unstable/simulation';
 import { describe, expect, test } from 'vitest';
 import { DIALECT } from '../../../src/models/kafka/checks/log-guarantees.ts';
 import { checkClaim } from '../../../src/claims/check-claim.ts';
@@ -176,8 +176,8 @@ function loneWriter(update: string) {
 test('a CP store that acknowledges updates on a minority side is violated under any name for them', () => {
   const [first, ...others] = ['write', 'put', 'read', 'open', 'look', alias('update')].map((update) => {
     const system = loneWriter(update);
-    const plan = capcheck.drawPlan(system, { seed: 1, preset: 'split-brain' });
-    return capcheck.runPlan(system, plan).result.claimResult;
+    const plan = search.drawPlan(system, { seed: 1, preset: 'split-brain' });
+    return search.simulatePlan(system, plan).result.claimResult;
   });
   expect(first!.verdict).toBe('violated');
   for (const other of others) expect(withoutWording(other)).toEqual(withoutWording(first!));

@@ -3,7 +3,7 @@ import { scoreRuns } from '../../../src/claims/scorecard.ts';
 import { Cluster } from '../../../src/checkers/cluster/cluster.ts';
 import { pairOf } from '../../../src/checkers/values.ts';
 import { placementOf, regionOf } from '../../../src/models/evcache/placement.ts';
-import { drawPlan, runPlan } from '../../helpers/bundled.ts';
+import { drawPlan, simulatePlan } from '../../helpers/bundled.ts';
 
 test.each([
   ['netflix', ['stale-reads', 'degraded-answers']],
@@ -11,7 +11,7 @@ test.each([
 ])('partitions cost %s more %j than fault-free runs do', (system, names) => {
   const [faultFree, split] = (['none', 'split-brain'] as const).map((preset) => {
     const request = { system, variant: null, preset, pastContract: null, operations: 200 };
-    const results = Array.from({ length: 10 }, (_, i) => runPlan(drawPlan({ ...request, seed: i + 1 })).result);
+    const results = Array.from({ length: 10 }, (_, i) => simulatePlan(drawPlan({ ...request, seed: i + 1 })).result);
     return new Map(scoreRuns(results).tradeoffs.map(({ name, observed, of }) => [name, observed / of]));
   });
   for (const name of names) expect(split?.get(name), name).toBeGreaterThan(faultFree?.get(name) ?? Infinity);
@@ -23,7 +23,7 @@ test('evcache in one region has stale hits in partitions, and none without fault
     const request = { system: 'evcache', variant: null, preset, pastContract: null, operations: 200 };
     const results = Array.from({ length: 60 }, (_, i) => drawPlan({ ...request, seed: i + 1 }))
       .filter(({ topology }) => new Set(topology.servers.map(({ region }) => region)).size === 1)
-      .map((plan) => runPlan(plan).result);
+      .map((plan) => simulatePlan(plan).result);
     return scoreRuns(results).tradeoffs.find(({ name }) => name === 'stale-hits')?.observed;
   });
   expect(faultFree).toBe(0);
@@ -35,7 +35,7 @@ test('evcache resurrects entries without any fault, but only if it has two regio
     drawPlan({ system: 'evcache', variant: null, preset: 'none', pastContract: null, operations: 200, seed: i + 1 }),
   )
     .filter((plan) =>
-      runPlan(plan).result.claimResult.tradeoffs.some(
+      simulatePlan(plan).result.claimResult.tradeoffs.some(
         ({ name, observed }) => name === 'resurrected-entries' && observed > 0,
       ),
     )
@@ -48,7 +48,7 @@ const PARTITIONS = { variant: null, preset: 'split-brain', pastContract: null, o
 test('dynamodb resurrects items in partitions, and has load to recover under afterwards', () => {
   const plans = Array.from({ length: 60 }, (_, i) => drawPlan({ ...PARTITIONS, system: 'dynamodb', seed: i + 1 }));
   const withDeletes = plans.filter(({ operations }) => operations.some(({ f }) => f === 'delete'));
-  const results = withDeletes.slice(0, 10).map((plan) => runPlan(plan).result);
+  const results = withDeletes.slice(0, 10).map((plan) => simulatePlan(plan).result);
   expect(scoreRuns(results).tradeoffs.find(({ name }) => name === 'resurrected-entries')?.observed).toBeGreaterThan(0);
   for (const { claimResult } of results)
     expect(claimResult.guarantees.find(({ name }) => name === 'goodput-recovery')?.verdict.verdict).toBe('holds');
@@ -57,7 +57,7 @@ test('dynamodb resurrects items in partitions, and has load to recover under aft
 test('in partitions, evcache acknowledges every write that reaches the servers of its key in two zones', () => {
   const reached = Array.from({ length: 20 }, (_, i) => {
     const plan = drawPlan({ ...PARTITIONS, system: 'evcache', seed: i + 1 });
-    const { history } = runPlan({ ...plan, faults: plan.faults.filter(({ kind }) => kind === 'partition') }).run;
+    const { history } = simulatePlan({ ...plan, faults: plan.faults.filter(({ kind }) => kind === 'partition') }).run;
     const { servers, clients } = plan.topology;
     const cluster = Cluster.of(history)!;
     const numberOf = (server: string): number => servers.findIndex(({ name }) => name === server);

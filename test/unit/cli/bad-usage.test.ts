@@ -8,7 +8,7 @@ import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 import { BUNDLED_MODULE } from '../../helpers/bundled.ts';
 
 /** Lists that grow with the project; their contents are tested where they are defined. */
-const GROWING = /Available: (spanner|--variant|tour|none|external-consistency|disks-of-all-replicas), .*\.$/m;
+const GROWING = /Available: (spanner|--variant|init|none|external-consistency|disks-of-all-replicas), .*\.$/m;
 
 describe('an invalid command line exits with 254 and one sentence', () => {
   test.each([
@@ -17,7 +17,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['--vrsion'], 'unknown option "--vrsion". Did you mean "--version"? Available: --version, --help.'],
     [['run', '--engin=redis://me:secret@host:6379'], 'unknown option "--engin=redis://me:***@host:6379". Available: …'],
     [['rnu'], 'unknown command "rnu". Did you mean "run"? Available: …'],
-    [['run', '--faults', 'split-brian'], 'unknown preset "split-brian". Did you mean "split-brain"? Available: …'],
+    [['run', '--faults', 'split-brian'], 'unknown fault "split-brian". Did you mean "split-brain"? Available: …'],
     [['run', '--guarantee', 'livenes'], 'unknown guarantee "livenes". Did you mean "liveness"? Available: …'],
     [['run', 'dynamo', '--guarantee', 'external-consistency'], 'dynamo does not claim external-consistency.'],
     [['run', '--seed', '1.5'], 'invalid --seed "1.5": expected an integer from 0 to 9007199254740991.'],
@@ -43,15 +43,18 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [
       ['run', 'synod', '--exhaustive', '--seeds', '1..3'],
-      '--exhaustive enumerates all schedules and cannot be used with --seeds.',
+      '--seeds cannot be used with --exhaustive, which enumerates all schedules.',
     ],
     [
-      ['run', 'synod', '--exhaustive', '--faults', 'everything'],
-      'invalid --faults "everything": expected an integer from 1 to 4.',
+      ['run', 'synod', '--exhaustive', '--max-faults', 'everything'],
+      'invalid --max-faults "everything": expected an integer from 1 to 4.',
     ],
+    [['run', 'synod', '--node-count', '3'], '--node-count requires --bin or `run --exhaustive`.'],
+    [['run', 'synod', '--max-faults', '1'], '--max-faults requires --exhaustive.'],
+    [['run', 'synod', '--rate', '3'], '--rate requires --bin; a test file has its own settings.'],
     [
-      ['run', 'synod', '--nodes', '3'],
-      '--nodes requires --exhaustive; otherwise each system chooses its own cluster size.',
+      ['run', 'synod', '--time-limit', '10'],
+      '--time-limit applies only to the tests of defineTest and --bin, not to synod.',
     ],
     [['run', '--reporter', 'html'], 'unknown reporter "html". Available: console, json, junit, github.'],
     [
@@ -64,8 +67,8 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [['campaign', '--shard', '4/3'], 'invalid --shard "4/3": expected i/n, such as 1/3, 2/3 or 3/3 (n up to 10000).'],
     [
-      ['campaign', '--time-limit', '10'],
-      'invalid --time-limit "10": expected a duration such as 90s, 10m or 1.5h, up to 500h.',
+      ['campaign', '--max-time', '10'],
+      'invalid --max-time "10": expected a duration such as 90s, 10m or 1.5h, up to 500h.',
     ],
     [['campaign', '--bail', 'x'], 'invalid --bail "x": expected an integer from 1 to 1000000.'],
     [
@@ -79,7 +82,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['replay', 'dynamo'], 'replaying dynamo requires a seed, as in: capcheck replay dynamo --seed 1.'],
     [
       ['replay', 'dynamo', '--seed', '1'],
-      'replaying a seed requires --faults PRESET (see `capcheck list`) or --past-contract.',
+      'replaying a seed requires --faults (see `capcheck list`) or --past-contract.',
     ],
     [['replay', 'no.json', '--variant', 'x'], '--variant requires --seed; a case file has its own plan.'],
     [['replay', 'no.json', '--scenario', 'x'], '--scenario requires --seed; a case file has its own plan.'],
@@ -94,7 +97,6 @@ describe('an invalid command line exits with 254 and one sentence', () => {
       '--spec, --claim and --isolation (with or without --workload) are mutually exclusive.',
     ],
     [['check', 'h.jsonl', '--claim', 'dynamo', '--initial', '1'], '--initial does not apply to --claim.'],
-    [['check', 'h.jsonl', '--workload', 'rw-register'], '--workload rw-register requires --isolation LEVEL.'],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--assume', 'wfr'],
       'list-append supports only --assume timestamps: its reads already reveal the version order.',
@@ -103,46 +105,49 @@ describe('an invalid command line exits with 254 and one sentence', () => {
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'rw-register', '--assume', 'wfr,liar'],
       'unknown assumption "liar". Available: initial-state, writes-follow-reads, sequential-keys, linearizable-keys, timestamps.',
     ],
-    [['check', 'h.jsonl', '--spec', 'set', '--visualize', 'x.html'], '--visualize requires --engine porcupine.'],
+    [['check', 'h.jsonl', '--spec', 'set', '--visualize', 'x.html'], '--visualize requires --checker porcupine.'],
     [
-      ['check', 'a.jsonl', 'b.jsonl', '--spec', 'set', '--engine', 'porcupine', '--visualize', 'x.html'],
+      ['check', 'a.jsonl', 'b.jsonl', '--spec', 'set', '--checker', 'porcupine', '--visualize', 'x.html'],
       '--visualize requires a single history.',
     ],
     [
-      ['check', 'h.jsonl', '--spec', 'set', '--engine', 'porcupne'],
-      'unknown engine "porcupne". Did you mean "porcupine"? Available: porcupine.',
+      ['check', 'h.jsonl', '--spec', 'set', '--checker', 'porcupne'],
+      'unknown checker "porcupne". Did you mean "porcupine"? Available: porcupine.',
     ],
     [
-      ['check', 'h.jsonl', '--spec', 'set', '--engine', 'porcupine', '--memory', '5'],
-      '--engine porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
+      ['check', 'h.jsonl', '--spec', 'set', '--checker', 'porcupine', '--memory', '5'],
+      '--checker porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
     ],
     [
       ['check', 'h.jsonl', '--workload', 'bank', '--dot', 'x.dot'],
-      '--dot does not apply to workload bank, which accepts --only, --isolation, --initial, --negative-balances, --independent.',
+      '--dot does not apply to workload bank, which reports no cycles.',
     ],
     [
       ['check', 'a.jsonl', 'b.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--dot', 'x.dot'],
       '--dot requires a single history.',
     ],
     ...[
+      ['--workers', '2'],
+      ['--checker', 'porcupine'],
+    ].map((flags): [string[], string] => [
+      ['check', 'h.jsonl', '--workload', 'long-fork', ...flags],
+      `${flags[0]} does not apply to workload long-fork, only to checks of linearizability.`,
+    ]),
+    ...[
       ['--initial', '1'],
       ['--independent'],
-      ['--workers', '2'],
       ['--memory', '5'],
       ['--steps', '5'],
-      ['--engine', 'porcupine'],
-      ['--visualize', 'x.html'],
       ['--assume', 'wfr'],
       ['--negative-balances'],
       ['--at-least-once'],
-      ['--dot', 'x.dot'],
     ].map(([flag = '', value]): [string[], string] => [
       ['check', 'h.jsonl', '--workload', 'long-fork', flag, ...(value === undefined ? [] : [value])],
       `${flag} does not apply to workload long-fork, which accepts --only, --isolation.`,
     ]),
     [
-      ['check', 'h.jsonl', '--spec', 'set', '--engine', 'porcupine', '--workers', '2'],
-      '--engine porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
+      ['check', 'h.jsonl', '--spec', 'set', '--checker', 'porcupine', '--workers', '2'],
+      '--checker porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
     ],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--assume', 'timestamps,wfr'],
@@ -163,7 +168,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['check', 'h.jsonl', '--spec', 'set', '--map', 'ts'], 'invalid --map ts: expected FROM=TO, such as ts=time.'],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-apend'],
-      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, set, counter, g-counter, pn-counter, convergence, echo, unique-ids, queue, stream, kafka, payments, list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
+      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, set, broadcast, counter, g-counter, pn-counter, convergence, echo, unique-ids, queue, stream, kafka, payments, list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads, health-check.',
     ],
     [
       ['check', 'h.jsonl', '--claim', 'dynamo', '--format', 'ednn'],

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { formatFindings } from '../../../src/cli/findings-text.ts';
+import { formatFindings } from '../../../src/cli/check/findings-text.ts';
 import { checkContent, linesOf, readBack, written } from '../../helpers/check-content.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';

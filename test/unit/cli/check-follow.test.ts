@@ -31,7 +31,7 @@ async function follow(
 describe('check --follow', () => {
   test('reports a violation like a check of the file so far, without waiting for more', async () => {
     const { file, note, ended } = await follow(readBack, ...REGISTER);
-    expect(note).toContain('checking linearizable register online; it keeps the state of the object');
+    expect(note).toContain('checking linearizable-register online; it keeps the state of the object');
     appendFileSync(file, linesOf('2 invoke write 2') + STALE_READ);
     const { code, out } = await ended;
     const offline = await runCliHere('check', file, ...REGISTER);

@@ -20,6 +20,7 @@ describe('several files', () => {
     [['good.jsonl', 'stale.jsonl'], 1, 'violated', ['holds', 'violated']],
     [['stale.jsonl', 'good.jsonl'], 1, 'violated', ['violated', 'holds']],
     [['empty.jsonl', 'stale.jsonl'], 1, 'violated', ['vacuous', 'violated']],
+    [['good.jsonl', 'empty.jsonl'], 2, 'vacuous', ['holds', 'vacuous']],
     [['good.jsonl', 'good.jsonl'], 0, 'holds', ['holds', 'holds']],
   ])('%j: the worst verdict wins', async (names, expected, verdict, verdicts) => {
     const { code, out, folder } = await checkAll(...names);
@@ -29,7 +30,7 @@ describe('several files', () => {
       results: names.map((name, at) => ({
         file: join(folder, name),
         verdict: verdicts[at],
-        guarantees: [{ name: 'linearizable register', verdict: { verdict: verdicts[at] } }],
+        guarantees: [{ name: 'linearizable-register', verdict: { verdict: verdicts[at] } }],
       })),
     });
   });
@@ -77,7 +78,7 @@ describe('--format', () => {
   });
 });
 
-describe.each([[[]], [['--engine', 'porcupine']]])('--spec with %j', (engine) => {
+describe.each([[[]], [['--checker', 'porcupine']]])('--spec with %j', (engine) => {
   const ask = (content: string, ...flags: readonly string[]) => checkContent('h.jsonl', content, ...flags, ...engine);
 
   test('--only leaves all other operations out', async () => {

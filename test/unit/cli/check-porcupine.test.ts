@@ -11,14 +11,14 @@ function ask(answer: string, ...flags: readonly string[]): Promise<{ code: numbe
   const file = join(temporaryFolder(), 'h.jsonl');
   const { operations } = historyOf(...WRITES, `1 ok read ${answer}`);
   writeFileSync(file, operations.map((operation) => `${JSON.stringify(operation)}\n`).join(''));
-  return runCliHere('check', file, '--spec', 'register', '--engine', 'porcupine', ...flags);
+  return runCliHere('check', file, '--spec', 'register', '--checker', 'porcupine', ...flags);
 }
 
 test('Porcupine finds the stale read, and its page shows it', async () => {
   const page = join(temporaryFolder(), 'page.html');
   const { code, out } = await ask('1', '--visualize', page);
   expect(code).toBe(1);
-  expect(out).toContain('linearizable register, by porcupine: violated');
+  expect(out).toContain('linearizable-register-by-porcupine: violated');
   expect(out).toContain('read → 1 (operation 4) is impossible');
   expect(readFileSync(page, 'utf8')).toContain('read → 1');
 });

@@ -14,15 +14,17 @@ const timed = (...lines: readonly string[]): string =>
     .map((record) => `${JSON.stringify(record)}\n`)
     .join('');
 
-test.each(['--spec cas-register', '--spec cas-register --engine porcupine', '--sessions --only write', '--progress'])(
-  'a fault without a success is noted with %s',
-  async (flags) => {
-    const content = flags.includes('sessions') ? STALLED.replace(/"value":(\d)/g, '"value":["k",$1]') : STALLED;
-    const { out } = await check(content, flags);
-    expect(out).toContain('note: no operation succeeded under the partition at 0.060 s');
-    expect(out.includes('note: never succeeded: cas (4 invoked: 4 failed)')).toBe(!flags.includes('--only'));
-  },
-);
+test.each([
+  '--spec cas-register',
+  '--spec cas-register --checker porcupine',
+  '--workload session-guarantees --only write',
+  '--progress',
+])('a fault without a success is noted with %s', async (flags) => {
+  const content = flags.includes('sessions') ? STALLED.replace(/"value":(\d)/g, '"value":["k",$1]') : STALLED;
+  const { out } = await check(content, flags);
+  expect(out).toContain('note: no operation succeeded under the partition at 0.060 s');
+  expect(out.includes('note: never succeeded: cas (4 invoked: 4 failed)')).toBe(!flags.includes('--only'));
+});
 
 test('transactions are counted while they are streamed', async () => {
   const content = `${linesOf('0 invoke txn [["append",1,1]]', '0 ok txn [["append",1,1]]', '"nemesis" info kill')}${linesOf('0 invoke txn [["append",1,2]]', '0 fail txn [["append",1,2]]')}`;

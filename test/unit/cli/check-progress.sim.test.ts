@@ -49,7 +49,7 @@ test.each([
 
 test.each([
   ['--spec stack --steps 150000', STACK],
-  ['--spec stack --engine porcupine --steps 500000', STACK],
+  ['--spec stack --checker porcupine --steps 500000', STACK],
   ['--isolation serializable --steps 600000', shuffledTransactions()],
   ['--isolation serializable --workload key-value --steps 1000000', shuffledTransactions()],
 ])('a long search in a small file starts one: %s', async (flags, content) => {

@@ -37,7 +37,7 @@ describe('lin-kv', () => {
   });
 
   test.each([
-    ['--workload lin-kv --engine porcupine', 1],
+    ['--workload lin-kv --checker porcupine', 1],
     ['--workload lin-kv --initial 0', 1],
     ['--workload lin-kv --ignore-errors', 0],
     ['--workload lin-kv --only read --only write', 0],
@@ -110,7 +110,7 @@ describe('--rejection', () => {
   test.each([
     ['--spec cas-register --rejection gone=missing', 'absent, present, mismatch, absent-or-mismatch'],
     ['--spec cas-register --rejection gone', 'not-found=absent'],
-    ['--spec counter --rejection gone=absent', 'defines no conditions'],
+    ['--spec counter --rejection gone=absent', 'unknown counter condition "absent". Available: none.'],
     ['--spec register --rejection gone=absent --ignore-errors', 'mutually exclusive'],
     ['--workload set --rejection gone=absent', 'does not apply'],
   ])('%s is rejected', async (wrong, message) => {

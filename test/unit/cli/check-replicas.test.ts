@@ -121,7 +121,13 @@ describe('values that nobody wrote', () => {
       'no client had deleted it',
     ],
     ['an initial value', '--max-staleness 0 --initial 7', calls('read → 7', ...later), HOLDS, 'holds'],
-    ['an invented value in a session', '--sessions', calls('1: read → 7', ...later), VIOLATED, 'phantom-value'],
+    [
+      'an invented value in a session',
+      '--workload session-guarantees',
+      calls('1: read → 7', ...later),
+      VIOLATED,
+      'phantom-value',
+    ],
     [
       'written values alone do not test the bound',
       '--max-staleness 5',

@@ -122,9 +122,9 @@ describe('values that a spec rejects are reported with the line of the invocatio
 });
 
 test.each([
-  ['--renumber', 0],
-  ['--no-renumber', 254],
-])('a client that continues after info, with %s, exits with %i', async (flag, code) => {
+  [[], 0],
+  [['--no-renumber'], 254],
+])('a client that continues after info, with %j, exits with %i', async (flags, code) => {
   const content = linesOf('0 invoke write 1', '0 info write 1', '0 invoke read', '0 ok read 1');
-  expect(await checkContent('h.jsonl', content, '--spec', 'register', flag)).toMatchObject({ code });
+  expect(await checkContent('h.jsonl', content, '--spec', 'register', ...flags)).toMatchObject({ code });
 });

@@ -19,7 +19,7 @@ describe("the register of Jepsen's etcd tests", () => {
     ['a read that finds no key after a write', history.replace('[2 4]', '[nil nil]'), 1],
   ])('%s', async (_, content, code) => {
     expect((await check(content, flags)).code).toBe(code);
-    expect((await check(content, `${flags} --engine porcupine`)).code).toBe(code);
+    expect((await check(content, `${flags} --checker porcupine`)).code).toBe(code);
   });
 
   test('a read of a key that does not exist yet has no version', async () => {
@@ -67,7 +67,7 @@ describe('puts with an expected version, as in MIT 6.5840', () => {
       .map((record) => `${JSON.stringify(record)}\n`)
       .join('');
 
-  test.each(['', ' --rename 0=get,1=put', ' --engine porcupine'])('a correct history holds%s', async (flags) => {
+  test.each(['', ' --rename 0=get,1=put', ' --checker porcupine'])('a correct history holds%s', async (flags) => {
     expect((await check(fixture('put-with-version.jsonl'), `--spec versioned-key-value${flags}`)).code).toBe(0);
   });
 

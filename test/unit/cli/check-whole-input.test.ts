@@ -49,7 +49,7 @@ describe('keys', () => {
     ],
     [
       'a key on the invocation of a read alone',
-      '--sessions',
+      '--workload session-guarantees',
       calls('write @a 1', 'write @a 2', 'read @a → 1'),
       VIOLATED,
       'read-your-writes: violated',

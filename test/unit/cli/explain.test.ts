@@ -10,7 +10,7 @@ const CASE = fileURLToPath(new URL('../../../histories/spanner/no-commit-wait.ca
 
 test('explain describes what is required and what is not, and writes a document', async () => {
   const out = join(temporaryFolder(), 'why.json');
-  const effort = ['--futures', '2', '--steps', '3', '--workers', '1', '--out', out];
+  const effort = ['--futures', '2', '--rerun-steps', '3', '--workers', '1', '--explanation', out];
   const { code, out: text } = await runCliHere('explain', CASE, ...effort);
   expect(code).toBe(1);
   const titles = text.split('\n').filter((line) => line !== '' && !line.startsWith(' ') && line.endsWith(':'));

@@ -18,6 +18,7 @@ test.each(NAMES)('the examples of %s use only documented options', async (name) 
   expect(help).not.toContain('undefined');
   for (const example of examples) {
     expect(example.trim()).toMatch(new RegExp(`^capcheck ${name}\\b`));
-    for (const [option] of example.matchAll(/--[\w-]+/g)) expect(explained).toContain(`  ${option}`);
+    for (const [option] of example.matchAll(/--[\w-]+/g))
+      expect(explained).toMatch(new RegExp(`^  (\\S+, )?${option}[ ,]`, 'm'));
   }
 });

@@ -1,42 +1,48 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Verdict } from '../../../src/checkers/verdict.ts';
-import { LiveCounterpart } from '../../../src/cli/live-counterpart.ts';
 import {
   type Comparison,
   countAnswers,
-  differencesOf,
   counterpartPage,
+  differencesOf,
 } from '../../../src/report/counterpart-page.tsx';
-import { ScenarioFile } from '../../../src/search/scenario-file.ts';
-import { command } from '../../../src/service/command.ts';
-import { COUNTER_TEST, fakeSession } from '../../helpers/live/fake-runner.ts';
+import { readCaseFile } from '../../../src/search/case-file.ts';
+import { command } from '../../../src/system/nodes/command.ts';
+import { exportSystem, fakeLiveSystem } from '../../helpers/live/fake-runner.ts';
 import { Recording } from '../../helpers/recording.ts';
+import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
-import { ALL_SYSTEMS } from '../../helpers/bundled.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/reference/live.md', import.meta.url), 'utf8');
 /** The scenario that the page shows. */
 const SCENARIO = /^```json\n(.*?)^```$/ms.exec(PAGE)?.[1] ?? '';
 
-const KAFKA = { ...COUNTER_TEST, name: 'kafka', setting: 'acks-1', nodes: { n: command(['kafka'], { count: 3 }) } };
-
-function counterpartOf(text: string): LiveCounterpart | undefined {
-  const path = join(temporaryFolder(), 'scenario.json');
-  writeFileSync(path, text);
-  return LiveCounterpart.of(ALL_SYSTEMS, KAFKA, ScenarioFile.read(ALL_SYSTEMS, path));
+/** Runs a scenario for 30 seconds on a fake cluster. */
+async function runScenario(text: string) {
+  const out = temporaryFolder();
+  const path = join(out, 'scenario.json');
+  writeFileSync(path, text.replace('"steps"', '"workload": { "operations": 20 }, "steps"'));
+  const system = fakeLiveSystem({}, { nodes: { n: command(['kafka'], { count: 3 }) }, timeLimitMillis: 30_000 });
+  const file = exportSystem(system, 'acks_1');
+  const result = await runCliHere('live', file, '--variant', 'acks-1', '--scenario', path, '--out', out);
+  return { ...result, folder: join(out, 'runs/tally/seed-1') };
 }
 
-test('the times of a scenario are stretched to the length of the real run', () => {
-  expect(counterpartOf(SCENARIO)!.plannerOf(fakeSession({}, KAFKA), 30_000)(1)).toMatchObject({
+test('a scenario is stretched to the length of the real run, and runs on the model with the same weakness', async () => {
+  const { err, folder } = await runScenario(SCENARIO);
+  expect(err).toContain('tally and its model kafka acks-one:');
+  expect(readCaseFile(join(folder, 'case.json')).plan).toMatchObject({
     faults: [{ kind: 'partition', deaf: { n1: ['n2', 'n3'] }, atMicros: 6_000_000, durationMicros: 9_000_000 }],
-    live: { durationMicros: 30_000_000 },
+    durationMicros: 30_000_000,
   });
+  expect(readFileSync(join(folder, 'counterpart.html'), 'utf8')).toMatch(/no fault.*partition/s);
 });
 
-test('a scenario that names no system has no counterpart', () => {
-  expect(counterpartOf(SCENARIO.replace('"system": "kafka",', ''))).toBeUndefined();
+test('a scenario that names no system has no counterpart', async () => {
+  const { err, folder } = await runScenario(SCENARIO.replace('"system": "kafka",', ''));
+  expect(err).not.toContain('its model');
+  expect(readCaseFile(join(folder, 'case.json')).plan.faults).toMatchObject([{ atMicros: 2_000_000 }]);
 });
 
 /** A store that rejects requests during a partition. */
@@ -48,14 +54,6 @@ const REAL = new Recording(['n1', 'n2', 'n3'])
   .heal()
   .perform(0, 'send', [['send', '0', 3]])
   .history();
-
-test('the model with the weakness of the setting runs the same scenario', () => {
-  const verdict: Verdict = { verdict: 'holds', exercised: {} };
-  const counterpart = counterpartOf(SCENARIO.replace('"steps"', '"workload": { "operations": 100 }, "steps"'))!;
-  const comparison = counterpart.compare(REAL, [{ name: 'no-lost-record', verdict }], 1);
-  expect(comparison).toMatchObject({ system: 'kafka acks-one', runs: 1, guarantees: [{ real: 'holds' }] });
-  expect([...comparison.simulated.keys()].sort()).toEqual(['no fault', 'partition']);
-});
 
 test('differences between a store and its model are reported on the console and on the page', () => {
   const answers = { ok: 99, fail: 1, info: 0 };
@@ -83,8 +81,8 @@ test('differences between a store and its model are reported on the console and 
 });
 
 test.each([
-  [SCENARIO.replace('partition', 'loss'), 'unknown live fault "loss"'],
+  [SCENARIO.replace('partition', 'loss'), 'only the simulation has it'],
   [SCENARIO.replace('"2s"', '"20s"'), '20s must be before the heal'],
-])('a scenario that cannot run on the store is rejected: %#', (text, message) => {
-  expect(() => counterpartOf(text)!.plannerOf(fakeSession({}, KAFKA))).toThrow(message);
+])('a scenario that cannot run on the store is rejected: %#', async (text, message) => {
+  expect(await runScenario(text)).toMatchObject({ code: 254, err: expect.stringContaining(message) });
 });

@@ -1,10 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { LivePlan } from '../../../src/live/live-run.ts';
-import { planLive } from '../../../src/live/plan-live.ts';
 import { writeCase } from '../../../src/search/case-file.ts';
-import { COUNTER_TEST } from '../../helpers/live/fake-runner.ts';
+import { drawPlan } from '../../../src/search/draw-plan.ts';
+import type { Plan } from '../../../src/system/plan.ts';
+import { fakeLiveSystem } from '../../helpers/live/fake-runner.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
@@ -26,7 +26,7 @@ function fileWith(name: string, text: string): string {
 }
 
 const TEST = `
-import { command, counter, defineTest } from 'capcheck/service';
+import { command, counter, defineTest, listAppend } from 'capcheck';
 const base = { workload: counter(), client: () => ({}) };
 export default defineTest({ ...base, nodes: { api: command(['server']) } });
 export const twoNodes = defineTest({ ...base, nodes: { api: command(['server'], { count: 2 }) } });
@@ -35,15 +35,16 @@ export const uninstalled = defineTest({ ...base, nodes: { api: command(['server'
 `;
 
 test.each([
-  [['live'], 'missing test: expected a file, or one of etcd, '],
+  [['live'], 'a live run needs one test: a file, or one of etcd, '],
   [['live', 'redsi'], 'unknown store "redsi". Did you mean "redis"?'],
   [['live', './no.ts'], 'file not found: "./no.ts".'],
 ])('%j is rejected', expectRejection);
 
 test.each([
-  [['--setting', 'two-node'], 'unknown setting "two-node". Did you mean "two-nodes"?'],
-  [['--setting', 'uninstalled'], 'tally requires no-such-server (make it).'],
-  [['--faults', 'crash,loss'], 'unknown fault "loss"'],
+  [['--variant', 'two-node'], 'unknown variant "two-node". Did you mean "two-nodes"?'],
+  [['--variant', 'uninstalled'], 'tally/uninstalled requires no-such-server (make it).'],
+  [['--faults', 'crash,loss'], 'cannot inject loss: only the simulation has it'],
+  [['--workers', '2'], '--workers must be 1'],
   [['--faults', 'fail-over'], 'cannot inject fail-over'],
   [['--faults', 'crash', '--scenario', 'a.json'], '--faults and --scenario are mutually exclusive'],
   [['--seed', '1', '--seeds', '1..2'], '--seed and --seeds are mutually exclusive'],
@@ -63,9 +64,12 @@ test('an impossible step of a scenario is reported with its line', async () => {
   );
 });
 
-const PLAN = planLive(COUNTER_TEST, { seed: 1, faults: ['crash', 'partition'] });
+const PLAN = {
+  ...drawPlan(fakeLiveSystem(), { seed: 1, preset: 'crash+partition' }),
+  options: { live: true },
+} as const;
 
-function caseWith(changes: Partial<LivePlan> = {}): string {
+function caseWith(changes: Partial<Plan> = {}): string {
   const path = join(temporaryFolder(), 'case.json');
   writeCase(path, { format: 'capcheck-case/1', plan: { ...PLAN, ...changes } });
   return path;
@@ -77,39 +81,32 @@ test.each(['replay', 'shrink'])('%s never loads a file that a case names', async
     'evil.js',
     `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(marker)}, '');`,
   );
-  await expectRejection([command, caseWith({ system })], 'name its test file with --module FILE');
+  await expectRejection([command, caseWith({ system })], 'name its file with --module FILE');
   expect(existsSync(marker)).toBe(false);
 });
 
-test.each<[string, Partial<LivePlan>, readonly string[], string]>([
-  ['replay', { system: 'other' }, [], 'this is a run of "other", but '],
-  [
-    'replay',
-    { live: { ...PLAN.live, setting: 'two-nodes' } },
-    [],
-    'the plan has the nodes api, but the test has api1, api2.',
-  ],
+test.each<[string, Partial<Plan>, readonly string[], string]>([
+  ['replay', { system: 'other' }, [], 'this is a case of the test "other"'],
+  ['replay', { system: 'tally/two-nodes' }, [], 'the plan has the nodes api, but the test has api1, api2.'],
   ['replay', { seed: -1 }, [], 'field "plan.seed"'],
-  ['replay', {}, ['--inspect', '1'], '--inspect does not apply to the case of a live run.'],
-  ['shrink', {}, ['--budget', '1'], '--budget does not apply to the case of a live run.'],
-  ['shrink', {}, [], 'records no violation'],
-  ['shrink', {}, ['--guarantee', 'nothing'], 'unknown guarantee "nothing"'],
+  ['replay', {}, ['--inspect', '1'], '--inspect applies only to exact replays.'],
+  ['replay', {}, ['--trace', 'trace.jsonl'], '--trace applies only to'],
+  ['shrink', {}, ['--workers', '2'], '--workers must be 1'],
+  ['shrink', {}, [], 'violates nothing'],
+  ['shrink', {}, ['--guarantee', 'nothing'], 'unknown tally guarantee "nothing"'],
 ])('%s rejects a live case with %j %j', (command, changes, flags, message) =>
   expectRejection([command, caseWith(changes), '--module', fileWith('tally.ts', TEST), ...flags], message),
 );
 
 test('commands that need the simulation reject a live case, and the reverse', async () => {
-  await expectRejection(['explain', caseWith()], 'only `replay` and `shrink` accept it');
+  await expectRejection(['explain', caseWith(), '--module', fileWith('tally.ts', TEST)], 'use `replay` and `shrink`');
   await expectRejection(
-    ['replay', 'kafka', '--seed', '1', '--attempts', '2'],
-    '--attempts applies only to the case of a live run.',
+    ['replay', 'kafka', '--seed', '1', '--faults', 'none', '--attempts', '2'],
+    '--attempts applies only to',
   );
 });
 
 test('an unknown isolation level is rejected when the file is loaded, not after the run', async () => {
-  const text = `import { listAppend } from 'capcheck/simulation';${TEST}`.replace(
-    'counter()',
-    "listAppend({ isolation: 'snapshot' })",
-  );
+  const text = TEST.replace('counter()', "listAppend({ isolation: 'snapshot' })");
   await expectRejection(['live', fileWith('tally.ts', text)], 'snapshot-isolation');
 });

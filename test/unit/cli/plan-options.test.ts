@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { chooseSettings } from '../../../src/cli/plan-options.ts';
 import { CATALOG, SYSTEMS } from '../../helpers/bundled.ts';
 
-const OPS = { ops: '200' };
+const OPS = { ops: 200 };
 
 describe('selection of runs', () => {
   test('defaults to every system, under each preset that its fault model allows', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Lines } from '../../../src/cli/run-with-progress.ts';
+import { Lines } from '../../../src/cli/progress.ts';
 
 function startLines(total: number, before = 0) {
   const clock = { millis: 1000 };

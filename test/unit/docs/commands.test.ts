@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { buildProgram } from '../../../src/cli/program.ts';
 import { processTerminal } from '../../../src/cli/terminal.ts';
-import { entryFile, readManifest } from '../../../src/package-files.ts';
+import { entryFile, readManifest } from '../../../src/support/package-files.ts';
 import { SYSTEMS } from '../../helpers/bundled.ts';
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
@@ -10,14 +10,11 @@ const program = await buildProgram(undefined, processTerminal(), entryFile('mode
 
 /** The commands and options in the `npx capcheck` lines of a text that do not exist. */
 function unknownWords(text: string): string[] {
-  const lines = text
-    .replaceAll('\\\n', ' ')
-    .replaceAll(/--maelstrom '([^']*)'(.*)/g, '--maelstrom$2\nnpx capcheck maelstrom $1')
-    .matchAll(/npx capcheck ([a-z]+)([^\n`#|&]*)/g);
+  const lines = text.replaceAll('\\\n', ' ').matchAll(/npx capcheck ([a-z]+)([^\n`#|&]*)/g);
   return [...lines].flatMap(([, name, rest]) => {
     const command = program.commands.find((known) => known.name() === name);
     if (command === undefined) return [name!];
-    const options = new Set(['--help', ...command.options.map(({ long }) => long)]);
+    const options = new Set(['--help', ...command.options.flatMap(({ long, short }) => [long, short])]);
     return (rest!.match(/--[a-z-]+/g) ?? []).filter((option) => !options.has(option));
   });
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { DEFINITE_FAILURES } from '../../../src/live/client-errors.ts';
-import { LIVE_KINDS } from '../../../src/live/fault-kinds.ts';
+import { LIVE_KINDS } from '../../../src/live/doctor.ts';
+import { DEFINITE_FAILURES } from '../../../src/system/client-errors.ts';
 
 /** A page's tables, one row per line, without column padding. */
 function rowsOf(page: string): string {

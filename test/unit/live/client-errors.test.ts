@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { expect, test } from 'vitest';
-import { outcomeOf, Refused } from '../../../src/live/client-errors.ts';
+import { outcomeOf, Refused } from '../../../src/system/client-errors.ts';
 
 /** An error with the class name, message and fields that were observed from a library. */
 function errorOf(className: string, message: string, fields: object = {}): Error {

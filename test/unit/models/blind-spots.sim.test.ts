@@ -4,7 +4,7 @@ import { checkTwoPhaseCommit } from '../../../src/models/spanner/checks/two-phas
 import { checkConfiguredReplication } from '../../../src/models/dynamo/checks/configured-replication.ts';
 import { checkLeaseDisjointness } from '../../../src/checkers/leases/lease-disjointness.ts';
 import { History } from '../../../src/history/history.ts';
-import type { Plan } from '../../../src/search/plan.ts';
+import type { Plan } from '../../../src/system/plan.ts';
 import { drawPlan, simulate } from '../../helpers/bundled.ts';
 import type { MicroOperation } from '../../../src/models/spanner/workload.ts';
 

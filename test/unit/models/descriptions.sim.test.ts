@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ALL_SYSTEMS, drawPlan, runPlan } from '../../helpers/bundled.ts';
+import { ALL_SYSTEMS, drawPlan, simulatePlan } from '../../helpers/bundled.ts';
 import { scaled } from '../../helpers/scale.ts';
 
 const SEEDS = Array.from({ length: scaled(20) }, (_, i) => i + 1);
@@ -10,7 +10,7 @@ test.each(ALL_SYSTEMS)('$name declares and can describe everything that it recor
   const texts = new Set<string | undefined>();
   for (const seed of SEEDS) {
     const request = { system: name, variant: null, preset: 'everything', pastContract: null, seed, operations: 100 };
-    for (const { process, type, f, value } of runPlan(drawPlan(request)).run.history.operations) {
+    for (const { process, type, f, value } of simulatePlan(drawPlan(request)).run.history.operations) {
       if (process === 'nemesis') continue;
       if (typeof process === 'string') {
         const declaration = claim.observations?.[f];

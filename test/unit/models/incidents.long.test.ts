@@ -2,15 +2,15 @@ import { expect, test } from 'vitest';
 import { finalInvocations } from '../../../src/checkers/cluster/final-phase.ts';
 import { ATTEMPT_MICROS } from '../../../src/models/dynamodb/config.ts';
 import { renderReport } from '../../../src/report/write-report.ts';
-import type { Plan } from '../../../src/search/plan.ts';
-import { drawPlan, runPlan, SYSTEMS } from '../../helpers/bundled.ts';
+import type { Plan } from '../../../src/system/plan.ts';
+import { drawPlan, simulatePlan, SYSTEMS } from '../../helpers/bundled.ts';
 
 function planOf(system: string, variant: string | null, preset: string, seed = 1): Plan {
   return drawPlan({ system, variant, seed, preset, pastContract: null, operations: 200 });
 }
 
 function violatedBy(plan: Plan): readonly string[] {
-  return runPlan(plan).result.claimResult.guarantees.flatMap(({ name, verdict }) =>
+  return simulatePlan(plan).result.claimResult.guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? name : [],
   );
 }
@@ -44,13 +44,13 @@ test.each([
 
 test('christmas-eve-2012: only devices that can leave their region are evacuated in time', () => {
   const plan = planOf('netflix', null, 'christmas-eve-2012');
-  const { guarantees } = runPlan(plan).result.claimResult;
+  const { guarantees } = simulatePlan(plan).result.claimResult;
   expect(guarantees.find(({ name }) => name === 'timely-evacuation')?.verdict.verdict).toBe('holds');
   expect(violatedBy({ ...plan, variant: 'no-way-out' })).toContain('timely-evacuation');
 });
 
 test('dns-race-2025: long after the repair of DNS, health checks leave the region without addresses', () => {
-  const { history } = runPlan(planOf('dynamodb', 'outdated-work', 'dns-race-2025')).run;
+  const { history } = simulatePlan(planOf('dynamodb', 'outdated-work', 'dns-race-2025')).run;
   // The first three of the six clients are in the east.
   const east = finalInvocations(history, 'read').find(({ invoke }) => Number(invoke.process) % 6 < 3);
   expect(east?.outcome).toBe('fail');
@@ -60,7 +60,7 @@ test('dns-race-2025: long after the repair of DNS, health checks leave the regio
 
 test('the index shows both runs of one plan side by side, on the same axes', () => {
   const sectionOf = (...plans: Plan[]): string | undefined => {
-    const cases = plans.map((plan, i) => ({ caseFile: `${i}.case.json`, ...runPlan(plan) }));
+    const cases = plans.map((plan, i) => ({ caseFile: `${i}.case.json`, ...simulatePlan(plan) }));
     const index = renderReport(SYSTEMS, [], cases).find(({ file }) => file === 'index.html');
     return index?.html.match(/id="incidents".*?<\/section>/s)?.[0];
   };

@@ -70,9 +70,9 @@ describe('presets', () => {
 
   test('an unknown name gets a suggestion and the list of presets', () => {
     expect(() => drawPlan({ system: SYSTEMS[0]!.name, seed: 1, preset: 'chaos-king' })).toThrow(
-      'unknown preset "chaos-king". Did you mean "chaos-kong"? Available: none, chaos-monkey, latency-monkey, ' +
+      'unknown fault "chaos-king". Did you mean "chaos-kong"? Available: none, chaos-monkey, latency-monkey, ' +
         'chaos-gorilla, chaos-kong, doctor, janitor, conformity, gameday, leap-second, split-brain, swizzle, ' +
-        'flapping, power-flicker, loose-cables, retry-storm, foul-network, core-heal, everything.',
+        'flapping, power-flicker, loose-cables, retry-storm, foul-network, core-heal, everything, partition, crash, ',
     );
   });
 });

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { SPLIT_BRAIN_2013 } from '../../../src/models/kafka/incidents/split-brain-2013.ts';
 import type { Scenario, Step } from '../../../src/nemesis/scenario.generated.ts';
-import { drawPlan, runPlan } from '../../helpers/bundled.ts';
+import { drawPlan, simulatePlan } from '../../helpers/bundled.ts';
 
 /** Seeds of the leap second of 2012 in which external consistency is violated. */
 function violating(variant: string | null, seeds: readonly number[]): readonly number[] {
   return seeds.filter((seed) => {
     const preset = 'leap-second-2012';
     const plan = drawPlan({ system: 'spanner', variant, seed, preset, pastContract: null, operations: 200 });
-    const { guarantees } = runPlan(plan).result.claimResult;
+    const { guarantees } = simulatePlan(plan).result.claimResult;
     return guarantees.some(({ name, verdict }) => name === 'external-consistency' && verdict.verdict === 'violated');
   });
 }
@@ -24,7 +24,7 @@ function splitBrain(variant: string | null, seeds: readonly number[]): readonly 
   return seeds.map((seed) => {
     const preset = 'split-brain-2013';
     const plan = drawPlan({ system: 'kafka', variant, seed, preset, pastContract: null, operations: 200 });
-    const { guarantees } = runPlan(plan).result.claimResult;
+    const { guarantees } = simulatePlan(plan).result.claimResult;
     return guarantees.flatMap(({ verdict }) =>
       verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : [],
     );
@@ -52,7 +52,7 @@ test('over ordered links the same script is another run of the same plan, and no
   const doubling: Step = { at: '1s', for: '6s', fault: 'duplication', with: { perMillion: 200_000 } };
   const script: Scenario = { ...SPLIT_BRAIN_2013, steps: [doubling, ...SPLIT_BRAIN_2013.steps] };
   const ordered: Scenario = { ...script, links: 'ordered' };
-  const runs = [script, ordered].map((scenario) => runPlan(drawPlan({ ...requested, scenario })));
+  const runs = [script, ordered].map((scenario) => simulatePlan(drawPlan({ ...requested, scenario })));
   const [datagrams, connections] = runs.map(({ run }) => run);
   expect(connections?.plan).toEqual({ ...datagrams?.plan, scenario: ordered, links: 'ordered' });
   expect(connections?.digest).not.toBe(datagrams?.digest);
@@ -70,7 +70,7 @@ test.each([
   const costs = seeds.map((seed) => {
     const preset = 'partition-2016';
     const plan = drawPlan({ system, variant: null, seed, preset, pastContract: null, operations: 200 });
-    const { claimResult } = runPlan(plan).result;
+    const { claimResult } = simulatePlan(plan).result;
     expect(claimResult.verdict).not.toBe('violated');
     return claimResult.availabilityCost;
   });

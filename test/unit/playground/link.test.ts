@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { planOf } from '../../../playground/edit-plan.ts';
 import { formatLink, parseLink } from '../../../playground/link.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import type { Plan } from '../../../src/search/plan.ts';
+import type { Plan } from '../../../src/system/plan.ts';
 import { systemNamed } from '../../../src/system/look-up.ts';
 
 function planIn(fragment: string): Plan {

@@ -1,11 +1,14 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { NEMESIS_NAMES } from '../../../src/program/faults.ts';
+import { PARTITION_SHAPES } from '../../../src/nemesis/partition-shapes.ts';
+import { NEMESIS_KINDS } from '../../../src/program/faults.ts';
 import { caseOf, validateCase } from '../../../src/search/case-file.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrink-plan.ts';
 import { signaturesOf } from '../../../src/search/shrink/signature.ts';
 import type { TracedMessage } from '../../../src/simulation/trace.ts';
 import { outputOf } from '../../../src/text/output-lines.ts';
+import { exportSystem } from '../../helpers/live/fake-runner.ts';
+import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { fakeProgram, type Handler, type Received } from './fake-program.ts';
 
 const NODES = ['n0', 'n1', 'n2'];
@@ -96,7 +99,7 @@ describe('the network', () => {
   test.each([
     ['uniform', 150_000, 200_000],
     ['exponential', 200_001, Infinity],
-  ])('draws %s latencies', (latencyDist, minLongest, maxLongest) => {
+  ] as const)('draws %s latencies', (latencyDist, minLongest, maxLongest) => {
     const { messages } = fakeProgram(chatty, { latency: 100, latencyDist, rate: 50 }).run().run.trace!;
     const latencies = messages.filter(isBetweenNodes).map(latencyOf);
     expect(latencies.reduce((sum, micros) => sum + micros) / latencies.length / 100_000).toBeCloseTo(1, 0);
@@ -115,6 +118,8 @@ describe('the network', () => {
     expect(new Set(messages.filter((message) => !isBetweenNodes(message)).map(deliveries))).toEqual(new Set([1]));
   });
 });
+
+const NEMESIS_NAMES = [...NEMESIS_KINDS, ...PARTITION_SHAPES, 'kill', 'clock', 'network'];
 
 test.each(NEMESIS_NAMES)('--nemesis %s injects faults, which a correct program survives', (nemesis) => {
   for (const nodes of ['n0,n1', 'n0,n1,n2,n3,n4']) {
@@ -192,7 +197,7 @@ test('the trace has readable messages, and whole lines of stderr', () => {
   expect(trace.messages[0]!.text).toMatch(/^echo \{.*"echo":".+\}$/);
 });
 
-test('a case has the options, the engine and the hash; its digest covers the content of messages', () => {
+test('a case has the engine and the hash; its digest covers the content of messages', () => {
   const recorded = (text: string) =>
     caseOf(
       fakeProgram((node, message) => {
@@ -202,7 +207,7 @@ test('a case has the options, the engine and the hash; its digest covers the con
       }).run(),
     );
   const { plan, engines, digest } = recorded('a');
-  expect(plan.program).toMatchObject({ workload: 'echo', nodes: NODES, concurrency: 6, rate: 10, latency: 0 });
+  expect(plan.runner).toBe('program');
   expect(engines).toEqual({ fake: 'wasi 0123' });
   expect(recorded('a').digest).toBe(digest);
   expect(recorded('b').digest).not.toBe(digest);
@@ -212,7 +217,7 @@ test('a case can be read again, but not without its program', () => {
   const { system, run } = fakeProgram(chatty, { nemesis: 'network,kill,clock' });
   const content: unknown = JSON.parse(JSON.stringify(caseOf(run())));
   expect(validateCase([system], 'case.json', content)).toEqual(content);
-  expect(() => validateCase([], 'case.json', content)).toThrow('name it with --bin PATH');
+  expect(() => validateCase([], 'case.json', content)).toThrow('name its file with --module FILE');
 });
 
 test('the result says that real time cannot be replayed', () => {
@@ -222,14 +227,14 @@ test('the result says that real time cannot be replayed', () => {
 });
 
 test.each([
-  ['power-loss', 'supervisor', 'simulates no disk'],
-  ['clock', 'real-time', "uses the machine's clock"],
-] as const)('%s is refused under the engine %s', (nemesis, engine, reason) => {
-  expect(() => fakeProgram(chatty, { nemesis }, engine)).toThrow(reason);
-});
-
-test('a network fault is refused with one node', () => {
-  expect(() => fakeProgram(chatty, { nemesis: 'kill,partition', nodes: 'n0' })).toThrow('no effect on a single node');
+  ['power-loss', 'supervisor', 'n0,n1', 'simulates no disk'],
+  ['clock-jump', 'real-time', 'n0,n1', "uses the machine's clock"],
+  ['partition', 'wasi', 'n0', 'a single node has no links'],
+] as const)('%s is refused under the engine %s with the nodes %s', async (fault, engine, nodes, reason) => {
+  const file = exportSystem(fakeProgram(chatty, { nodes }, engine).system);
+  const refusal = { code: 254, err: expect.stringContaining(reason) };
+  for (const faults of [fault, `kill,${fault}`])
+    expect(await runCliHere('run', file, '--nemesis', faults)).toMatchObject(refusal);
 });
 
 test('shrinking removes only the last nodes, since a program may compute ids', async () => {

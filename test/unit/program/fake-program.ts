@@ -1,10 +1,13 @@
 import type { ClockReadings, Engine, StartOptions, Step } from '../../../src/program/engines/engine.ts';
-import { flagOf, readOptions } from '../../../src/program/options.ts';
 import { programSystem } from '../../../src/program/program-system.ts';
-import { workloadOf } from '../../../src/program/workload-of.ts';
+import type { CheckedRun } from '../../../src/search/check-run.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { type CheckedRun, runPlan } from '../../../src/search/run-plan.ts';
+import { simulatePlan } from '../../../src/search/run-plan.ts';
+import { completeTest } from '../../../src/system/load-test.ts';
+import { program } from '../../../src/system/nodes/program.ts';
 import type { System } from '../../../src/system/system.ts';
+import type { MaelstromSettings } from '../../../src/system/test-definition.ts';
+import { flagOf } from '../../../src/text/plain-text.ts';
 
 export interface Received {
   readonly src: string;
@@ -42,12 +45,24 @@ export class FakeProcess {
 
 export type Handler = (process: FakeProcess, message: Received) => void;
 
+/** The flags of `capcheck maelstrom`. Lists have commas, and times are in seconds. */
+interface FakeFlags extends MaelstromSettings {
+  readonly workload?: string;
+  readonly nodes?: string;
+  readonly nemesis?: string;
+  readonly timeLimit?: number;
+  readonly recovery?: number;
+}
+
+interface FakeProgram {
+  readonly system: System;
+  readonly processes: readonly FakeProcess[];
+  readonly run: (seed?: number) => CheckedRun;
+  readonly tryOut: () => void;
+}
+
 /** The system of a program that runs in this thread: by default, three nodes under `echo` for four seconds. */
-export function fakeProgram(
-  handle: Handler,
-  flags: Readonly<Record<string, unknown>> = {},
-  name: Engine['name'] = 'wasi',
-): { system: System; processes: FakeProcess[]; run: (seed?: number) => CheckedRun } {
+export function fakeProgram(handle: Handler, flags: FakeFlags = {}, name: Engine['name'] = 'wasi'): FakeProgram {
   const processes: FakeProcess[] = [];
   const engine: Engine = {
     name,
@@ -72,10 +87,20 @@ export function fakeProgram(
       };
     },
   };
-  const options = readOptions({ workload: 'echo', nodes: 'n0,n1,n2', timeLimit: 4, rate: 10, ...flags }, flagOf);
-  const programs = [{ engine, hash: '0123', reason: undefined, role: 'fake', nodes: options.nodes }];
-  const system = programSystem({ name: 'fake', options, workload: workloadOf(options, flagOf), programs });
+  const { workload = 'echo', nodes = 'n0,n1,n2', nemesis, timeLimit = 4, recovery = 10, ...settings } = flags;
+  const definition = {
+    nodes: { fake: program('fake', { ids: nodes.split(',') }) },
+    workload,
+    faults: nemesis?.split(',') ?? [],
+    timeLimitMillis: timeLimit * 1000,
+    recoveryMillis: recovery * 1000,
+    maelstrom: { rate: 10, ...settings },
+  };
+  const test = completeTest(definition, { file: 'fake.ts', exportName: 'default', overrides: {} });
+  const system = programSystem(test, flagOf, () => ({ engine, hash: '0123', reason: undefined }));
   const run = (seed = 1): CheckedRun =>
-    runPlan(system, drawPlan(system, { ...system.defaults, seed }), { trace: true });
-  return { system, processes, run };
+    simulatePlan(system, drawPlan(system, { ...system.defaults, seed }), { trace: true });
+  const tryOut = (): void =>
+    system.runner!.tryOut!(drawPlan(system, { ...system.defaults, preset: 'none', seed: 0 }), { system });
+  return { system, processes, run, tryOut };
 }

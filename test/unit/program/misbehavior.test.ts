@@ -24,9 +24,9 @@ const PROBLEMS: readonly (readonly [kind: string, text: string, misbehave: (node
 
 describe.each(PROBLEMS)('%s: %s', (kind, text, misbehave) => {
   test('at the start fails the trial', () => {
-    const { system, processes } = fakeProgram(failingAt(0, misbehave));
-    expect(system.tryOut).toThrow(`n1 ${text}`);
-    expect(system.tryOut).toThrow(/\n {2}n1 \| the last words$/);
+    const { tryOut, processes } = fakeProgram(failingAt(0, misbehave));
+    expect(tryOut).toThrow(`n1 ${text}`);
+    expect(tryOut).toThrow(/\n {2}n1 \| the last words$/);
     expect(processes.every(({ isKilled }) => isKilled)).toBe(true);
   });
 
@@ -46,7 +46,7 @@ test.each<[string, (node: FakeProcess) => unknown]>([
   ['Expected the body {"type":"init_ok","in_reply_to":1}', (node) => node.send('c0', { type: 'init_ok' })],
   ['n1 answered init with', (node) => node.send('c0', { type: 'error', code: 10, in_reply_to: 1 })],
 ])('a failed init: %s', (text, misbehave) => {
-  expect(fakeProgram(failingAt(0, misbehave)).system.tryOut).toThrow(text);
+  expect(fakeProgram(failingAt(0, misbehave)).tryOut).toThrow(text);
 });
 
 test('a line may be written in parts', () => {
@@ -91,7 +91,7 @@ describe('a program that answers no client', () => {
   };
 
   test('fails the trial', () => {
-    expect(fakeProgram(silent).system.tryOut).toThrow(/^n\d did not answer echo, and no node[^]*\| ignoring echo$/);
+    expect(fakeProgram(silent).tryOut).toThrow(/^n\d did not answer echo, and no node[^]*\| ignoring echo$/);
   });
 
   test.each(['unique-ids', 'g-counter', 'lin-kv'])('does not pass %s', (workload) => {

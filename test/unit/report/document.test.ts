@@ -26,13 +26,11 @@ test('names are plain where the names of the run are', () => {
   expect(casePageName(sampleResult({ variant: 'no-commit-wait', seed: 17 }))).toBe(
     'case-spanner-no-commit-wait-everything-17.html',
   );
-  expect(casePageName(sampleResult({ seed: -3 }))).toBe('case-spanner-correct-everything--3.html');
+  expect(casePageName(sampleResult({ seed: -3 }))).toBe('case-spanner-everything--3.html');
 });
 
 test('a run outside the fault model gets a different page from the same seed within it', () => {
-  expect(casePageName(sampleResult({ pastContract: 'two-disks', seed: 1 }))).toBe(
-    'case-spanner-correct-past-two-disks-1.html',
-  );
+  expect(casePageName(sampleResult({ pastContract: 'two-disks', seed: 1 }))).toBe('case-spanner-past-two-disks-1.html');
 });
 
 test('a hostile name cannot escape the directory or use non-portable characters', () => {

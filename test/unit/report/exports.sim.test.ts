@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { formatEdnHistory } from '../../../src/history/edn/format-edn.ts';
 import { type CaseView, caseViewOf } from '../../../src/report/case/case-view.ts';
 import { chromeTrace, shivizLog } from '../../../src/report/exports.ts';
-import { readCase, runPlan, systemNamed } from '../../helpers/bundled.ts';
+import { readCase, simulatePlan, systemNamed } from '../../helpers/bundled.ts';
 
 // The requirements of other tools on the downloadable files, according to their sources.
 
@@ -12,7 +12,7 @@ const CASES = ['spanner/no-read-locks', 'dynamo/strict-quorum', 'kafka/no-produc
 
 function viewOf(name: string): CaseView {
   const { plan } = readCase(fileURLToPath(new URL(`../../../histories/${name}.case.json`, import.meta.url)));
-  const { run, result } = runPlan(plan, { trace: true });
+  const { run, result } = simulatePlan(plan, { trace: true });
   return caseViewOf({ caseFile: name, run, result }, systemNamed(result.system));
 }
 

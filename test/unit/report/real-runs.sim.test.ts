@@ -3,7 +3,7 @@ import { decompress } from '../../../src/report/page-html.ts';
 import { type PageData, unpackSubject } from '../../../src/report/page-data.ts';
 import { renderReport } from '../../../src/report/write-report.ts';
 import { between, everyMatch, textOf } from '../../helpers/report/html.ts';
-import { drawPlan, runPlan, SYSTEMS } from '../../helpers/bundled.ts';
+import { drawPlan, simulatePlan, SYSTEMS } from '../../helpers/bundled.ts';
 import { scaled } from '../../helpers/scale.ts';
 
 const SEEDS = Array.from({ length: scaled(3) }, (_, index) => index + 1);
@@ -12,7 +12,7 @@ describe.each(SYSTEMS.map((system) => [system.name, system] as const))('runs of 
   const variant = system.variants[0]?.name ?? null;
   const kept = SEEDS.map((seed) => {
     const request = { system: name, variant, preset: 'everything', pastContract: null, seed, operations: 60 } as const;
-    const { run, result } = runPlan(drawPlan(request), { trace: true });
+    const { run, result } = simulatePlan(drawPlan(request), { trace: true });
     return { caseFile: `reports/cases/${name}-${seed}.json`, result, run };
   });
   const results = kept.map(({ result }) => result);

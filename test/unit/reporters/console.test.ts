@@ -33,7 +33,7 @@ test('a failing campaign prints a summary and one run of each system, and counts
     '  Frequent.',
     '  stale-order: frequent',
     'reproduce: npx capcheck replay out/cases/spanner-everything-7.json',
-    'page: out/case-spanner-correct-everything-7.html',
+    'page: out/case-spanner-everything-7.html',
     '',
     'Add --verbose for 2 more kinds of failure and all verdicts.',
     'report: out/index.html',

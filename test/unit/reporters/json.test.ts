@@ -51,6 +51,7 @@ test('one document, without the per-system scores that follow from the settings'
       },
       "codeVersion": "1.0.0+code",
       "ended": "time-limit",
+      "expected": null,
       "failures": [
         {
           "anomaly": "stale-order",
@@ -74,6 +75,7 @@ test('one document, without the per-system scores that follow from the settings'
       ],
       "incomplete": null,
       "interrupted": false,
+      "lastRun": null,
       "report": null,
       "results": [
         {

@@ -5,7 +5,7 @@ import { tallyOf, type Trial } from '../../../scripts/listed-bugs/table.ts';
 import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/inject-mutants.ts';
 import { filesOf } from '../../../scripts/system-files.ts';
 import { tryMutant } from '../../../scripts/try-mutant.ts';
-import type { PlanRequest } from '../../../src/search/plan.ts';
+import type { PlanRequest } from '../../../src/system/plan.ts';
 import { systemNamed } from '../../helpers/bundled.ts';
 
 const HEAD = 'class Server { #host; constructor(host) { this.#host = host; } *run(a, b) { ';

@@ -22,8 +22,8 @@ test('within the fault model nothing may break', () => {
   expect(isAsClaimed({ ...inside, violated: { convergence: 1 } })).toBe(false);
 });
 
-test('one row for the fault model and one for each fault outside it, over the same seeds', () => {
-  const rows = measureBoundary([DYNAMO], { first: 1, last: 2 }, 60);
+test('one row for the fault model and one for each fault outside it, over the same seeds', async () => {
+  const rows = await measureBoundary([DYNAMO], { first: 1, last: 2 }, 60);
   expect(rows.map(({ fault, runs }) => [fault, runs])).toEqual(
     [null, ...DYNAMO.claim.pastContract.map(({ name }) => name)].map((name) => [name, 2]),
   );

@@ -5,15 +5,16 @@ import { runCase } from '../../../src/cli/failing-case.ts';
 import { type CaseFile, caseOf, writeCase } from '../../../src/search/case-file.ts';
 import { codeVersion } from '../../../src/search/code-version.ts';
 import { errorOf } from '../../helpers/error-of.ts';
+import { SimulationError } from '../../../src/system/run-phases.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
-import { drawPlan, readCase, runPlan, systemNamed } from '../../helpers/bundled.ts';
+import { drawPlan, readCase, simulatePlan, systemNamed } from '../../helpers/bundled.ts';
 
 let original: CaseFile;
 
 beforeAll(() => {
   const request = { system: 'dynamo', variant: 'strict-quorum', preset: 'everything', pastContract: null } as const;
-  original = caseOf(runPlan(drawPlan({ ...request, seed: 5, operations: 40 })));
+  original = caseOf(simulatePlan(drawPlan({ ...request, seed: 5, operations: 40 })));
 });
 
 test('round-trips a case, and leaves no other files', () => {
@@ -75,7 +76,7 @@ describe('an invalid case', () => {
       /^CaseError: FILE: field "plan.variant": unknown dynamo variant "strict"/,
     );
     expect(problemWith(planned({ preset: 'chaos' }))).toMatch(
-      /^CaseError: FILE: field "plan.preset": unknown preset "chaos"/,
+      /^CaseError: FILE: field "plan.preset": unknown fault "chaos"/,
     );
   });
 
@@ -108,12 +109,11 @@ describe('an invalid case', () => {
     },
   );
 
-  test('an unedited plan is not blamed for an error in the code', () => {
-    const { run, result } = runPlan({ ...spoilt(), operations: [] });
+  test('an unedited plan is not blamed for an error in the code', async () => {
+    const { run, result } = simulatePlan({ ...spoilt(), operations: [] });
     const recorded = caseOf({ run: { ...run, plan: spoilt() }, result });
-    expect(errorOf(() => runCase(systemNamed(recorded.plan.system), 'case.json', recorded))).toMatch(
-      /^SimulationError/,
-    );
+    const opened = { system: systemNamed(recorded.plan.system), path: 'case.json', recorded };
+    await expect(runCase(opened)).rejects.toThrow(SimulationError);
   });
 
   test('a diverging run is an internal error only if the plan is the recorded one', async () => {

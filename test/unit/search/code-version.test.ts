@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readManifest } from '../../../src/package-files.ts';
+import { readManifest } from '../../../src/support/package-files.ts';
 import { codeVersion, hashCode } from '../../../src/search/code-version.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
-import { checkLiveness } from '../../../src/checkers/liveness/liveness.ts';
+import { checkLiveness } from '../../../src/checkers/recovery/liveness.ts';
 import type { Verdict } from '../../../src/checkers/verdict.ts';
-import type { System, SystemPlan } from '../../../src/system/system.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { simulate } from '../../../src/search/simulate.ts';
+import { simulate } from '../../../src/search/run-plan.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Message, Request } from '../../../src/simulation/request.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
+import type { System, SystemPlan } from '../../../src/system/system.ts';
 import { ClientProgram } from '../../../src/workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../../src/workloads/planned-operation.ts';
+import { simulatePlan, systemNamed } from '../../helpers/bundled.ts';
 import { REGISTER } from '../../helpers/register-system.ts';
-import { runPlan, systemNamed } from '../../helpers/bundled.ts';
 
 /** Servers that acknowledge a write once `before` has finished. */
 function withInjectedTask(before: (host: Host<Message>) => Task<unknown>): System {
@@ -78,7 +78,8 @@ describe('an injected stuck task', () => {
 test('a key of stripe that belongs to a dead attempt forever is found with a core, too', () => {
   const request = { system: 'stripe', seed: 8, preset: 'core-heal', pastContract: null, operations: 60 } as const;
   const livenessFor = (variant: string | null): Verdict | undefined => {
-    const { guarantees } = runPlan(drawPlan(systemNamed(request.system), { ...request, variant })).result.claimResult;
+    const { guarantees } = simulatePlan(drawPlan(systemNamed(request.system), { ...request, variant })).result
+      .claimResult;
     return guarantees.find(({ name }) => name === 'liveness')?.verdict;
   };
   const verdict = livenessFor('key-without-lease');
@@ -98,7 +99,7 @@ describe.each(['spanner', 'dynamo', 'stripe', 'synod', 'kafka', 'dynamodb', 'inv
       expect(
         plan.faults.filter(({ atMicros, durationMicros }) => atMicros + durationMicros > phases.healMicros),
       ).not.toEqual([]);
-      const { guarantees } = runPlan(plan).result.claimResult;
+      const { guarantees } = simulatePlan(plan).result.claimResult;
       expect(guarantees.filter(({ verdict }) => verdict.verdict === 'violated')).toEqual([]);
       expect(guarantees.find((guarantee) => guarantee.name === 'liveness')?.verdict.verdict).toBe('holds');
     }

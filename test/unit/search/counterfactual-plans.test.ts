@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Plan } from '../../../src/search/plan.ts';
-import { drawPlan, runPlan, simulate } from '../../helpers/bundled.ts';
+import type { Plan } from '../../../src/system/plan.ts';
+import { drawPlan, simulatePlan, simulate } from '../../helpers/bundled.ts';
 
 function planOf(system: string, preset: 'everything' | 'none'): Plan {
   return drawPlan({ system, variant: null, seed: 5, preset, pastContract: null, operations: 40 });
@@ -35,6 +35,6 @@ test('with steady latencies every message of a link takes equally long', () => {
 
 test('spanner keeps its claim with exact time, whatever the faults', () => {
   const plan = planOf('spanner', 'everything');
-  const { claimResult } = runPlan({ ...plan, settings: { exactTime: true } }).result;
+  const { claimResult } = simulatePlan({ ...plan, settings: { exactTime: true } }).result;
   expect(claimResult.verdict).toBe('holds');
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { VerdictKind } from '../../../src/checkers/verdict.ts';
 import { checkClaim } from '../../../src/claims/check-claim.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { simulate } from '../../../src/search/simulate.ts';
+import { simulate } from '../../../src/search/run-plan.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';
 import { REGISTER } from '../../helpers/register-system.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SPANNER } from '../../../src/models/spanner/spanner.ts';
 import { keepWithinFaultModel } from '../../../src/nemesis/within-contract.ts';
-import type { Plan, PlanRequest } from '../../../src/search/plan.ts';
-import { drawPlan, runPlan, simulate, SYSTEMS } from '../../helpers/bundled.ts';
+import type { Plan, PlanRequest } from '../../../src/system/plan.ts';
+import { drawPlan, simulatePlan, simulate, SYSTEMS } from '../../helpers/bundled.ts';
 
 const REQUEST = { system: 'spanner', variant: null, preset: 'everything', pastContract: null, operations: 60 } as const;
 
@@ -36,7 +36,7 @@ describe('link priorities', () => {
       expect(times).toEqual(times.toSorted((a, b) => a - b));
     }
     const [first] = plans.filter(({ priorities }) => priorities !== undefined);
-    expect(first && runPlan(first).result.claimResult.verdict).toBe('holds');
+    expect(first && simulatePlan(first).result.claimResult.verdict).toBe('holds');
   });
 
   test('occur only with random faults: not with scripts, --past-contract or fault-free runs', () => {

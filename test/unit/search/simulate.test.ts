@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { simulate } from '../../../src/search/run-plan.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
+import type { Plan } from '../../../src/system/plan.ts';
 import type { SystemPlan } from '../../../src/system/system.ts';
-import type { Plan } from '../../../src/search/plan.ts';
 import { drawPlan, systemNamed } from '../../helpers/bundled.ts';
-import { simulate } from '../../../src/search/simulate.ts';
 
 const SECOND_MICROS = 1_000_000;
 const SPANNER = systemNamed('spanner');

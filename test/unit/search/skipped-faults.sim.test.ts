@@ -1,26 +1,21 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { scoreRuns } from '../../../src/claims/scorecard.ts';
 import type { History } from '../../../src/history/history.ts';
-import { LIVE_REPORTERS } from '../../../src/live-search/live-reporters.ts';
-import { scoreOf } from '../../../src/live-search/live-result.ts';
-import { plannerOf } from '../../../src/live-search/run-live-test.ts';
-import { runSeeds } from '../../../src/live-search/run-plans.ts';
-import { LIVE_ONLY_KINDS } from '../../../src/live/fault-kinds.ts';
 import { type FaultKind, FAULTS } from '../../../src/nemesis/faults/catalogue.ts';
 import type { Scenario, Step } from '../../../src/nemesis/scenario.generated.ts';
 import type { Engine } from '../../../src/program/engines/engine.ts';
-import { drawPlan, type DrawOptions } from '../../../src/search/draw-plan.ts';
-import { runPlan } from '../../../src/search/run-plan.ts';
+import { type DrawOptions, drawPlan } from '../../../src/search/draw-plan.ts';
+import { simulatePlan } from '../../../src/search/run-plan.ts';
 import { NO_FAULT, withSkippedFaults } from '../../../src/search/skipped-faults.ts';
-import { completeTest } from '../../../src/service/harness/define-test.ts';
-import { describeSystem } from '../../../src/service/harness/system-of.ts';
-import type { TestDefinition } from '../../../src/service/harness/test-definition.ts';
-import { node } from '../../../src/service/node.ts';
+import { serviceSystem } from '../../../src/service/harness/service-system.ts';
 import { defineSystem } from '../../../src/system/define-system.ts';
+import { asServiceTest, completeTest } from '../../../src/system/load-test.ts';
+import { runnerOf } from '../../../src/system/look-up.ts';
+import { node } from '../../../src/system/nodes/node.ts';
+import { MODEL_RUNNER } from '../../../src/system/run-phases.ts';
 import type { System } from '../../../src/system/system.ts';
+import type { TestDefinition } from '../../../src/system/test-definition.ts';
 import { counter } from '../../../src/workloads/catalogue/objects.ts';
-import { COUNTER_TEST, fakeSession } from '../../helpers/live/fake-runner.ts';
 import { REGISTER } from '../../helpers/register-system.ts';
 import { fakeProgram } from '../program/fake-program.ts';
 
@@ -49,6 +44,11 @@ function program(kind: FaultKind, engine: Engine['name'], nodes: string): Subjec
   return [system, { preset: 'none', scenario: scenarioOf(kind), operations: 20 }];
 }
 
+function programByDefault(kind: FaultKind, engine: Engine['name'], nodes: string): Subject {
+  const { system } = fakeProgram((process, message) => process.reply(message), { nodes, nemesis: kind }, engine);
+  return [system, { ...system.defaults }];
+}
+
 /** The faults of a test of services, on nodes that do nothing. The e2e tier runs real services. */
 function service(
   faults: NonNullable<TestDefinition['faults']>,
@@ -56,7 +56,9 @@ function service(
   { count = 2, writes = false } = {},
 ): Subject {
   const nodes = { api: { ...node('none.js', { count }), ...(isStore && { isStore }) } };
-  const system = describeSystem(completeTest({ nodes, workload: counter(), faults, client: () => ({}) }, 'shop.ts'));
+  const origin = { file: 'shop.ts', exportName: 'default', overrides: {} };
+  const test = completeTest({ nodes, workload: counter(), faults, client: () => ({}) }, origin);
+  const system = serviceSystem(asServiceTest(test));
   const holds = { ...counter().guarantees[0]!, check: () => ({ verdict: 'holds', exercised: {} }) as const };
   const build: System['build'] = (simulation, { topology }) => {
     for (const server of topology.servers)
@@ -65,12 +67,13 @@ function service(
         return { receive() {} };
       });
   };
-  return [{ ...system, build, claim: { ...system.claim, guarantees: [holds] } }, { ...system.defaults }];
+  const runner = { ...system.runner!, run: MODEL_RUNNER.run };
+  return [{ ...system, runner, build, claim: { ...system.claim, guarantees: [holds] } }, { ...system.defaults }];
 }
 
 function runAll([system, options]: Subject) {
   const runs = [1, 2, 3].map((seed) =>
-    withSkippedFaults(system, runPlan(system, drawPlan(system, { ...options, seed }))),
+    withSkippedFaults(system, simulatePlan(system, drawPlan(system, { ...options, seed }))),
   );
   return { score: scoreRuns(runs.map(({ result }) => result)), histories: runs.map(({ run }) => run.history) };
 }
@@ -81,13 +84,21 @@ const hasStarted = (history: History, kind: string): boolean =>
 describe.each<[string, (kind: FaultKind) => Subject]>([
   ['a model under a preset', (kind) => model([kind])],
   ['a model under a scenario', (kind) => scripted(kind)],
-  ['services', (kind) => service([kind], false)],
-  ['stores', (kind) => service([kind], true)],
+  // A single name may be that of a preset.
+  ['services', (kind) => service([kind, kind], false)],
+  ['stores', (kind) => service([kind, kind], true)],
   ['a program', (kind) => program(kind, 'wasi', 'n0,n1,n2')],
   ['a program in real time on one node', (kind) => program(kind, 'real-time', 'n0')],
 ])('%s', (_, subjectOf) => {
-  test.each(KINDS)('has the fault %s, or names it as skipped and does not hold', (kind) => {
-    const { score, histories } = runAll(subjectOf(kind));
+  test.each(KINDS)('has the fault %s, refuses it, or names it as skipped and does not hold', (kind) => {
+    const subject = subjectOf(kind);
+    const [system, { scenario }] = subject;
+    const support = runnerOf(system).supports(kind);
+    if (scenario !== undefined && support !== true) {
+      expect(() => runAll(subject)).toThrow(`cannot inject ${kind}: ${support}`);
+      return;
+    }
+    const { score, histories } = runAll(subject);
     const hasOccurred = score.skippedFaults === undefined && histories.some((history) => hasStarted(history, kind));
     const isSkipped = score.skippedFaults?.[0]?.kind === kind && score.verdict !== 'holds';
     expect(hasOccurred).toBe(!isSkipped);
@@ -95,7 +106,11 @@ describe.each<[string, (kind: FaultKind) => Subject]>([
 });
 
 test.each<[string, RegExp, Subject]>([
-  ...LIVE_ONLY_KINDS.map((kind): [string, RegExp, Subject] => [kind, /only `capcheck live`/, service([kind], false)]),
+  ...(['sync-error', 'fail-over'] as const).map((kind): [string, RegExp, Subject] => [
+    kind,
+    /only `capcheck live`/,
+    service([kind], false),
+  ]),
   ['crash', /no server is a possible target/, service(['crash'], true)],
   ['hot-key', /only models/, service(['hot-key'], false)],
   ['leader-transfer', /no server transferred/, service(['leader-transfer'], false)],
@@ -106,9 +121,9 @@ test.each<[string, RegExp, Subject]>([
   ['reset', /no message was in flight/, service(['reset'], false)],
   ['partition', /a single server has no links/, service(['partition'], false, { count: 1 })],
   ['delay', /not in the fault model of register/, model(['delay'])],
-  ['clock-jump', /machine's clock/, program('clock-jump', 'real-time', 'n0,n1')],
-  ['bit-rot', /no disk/, program('bit-rot', 'supervisor', 'n0,n1')],
-  ['partition', /single node/, program('partition', 'wasi', 'n0')],
+  ['clock-jump', /machine's clock/, programByDefault('clock-jump', 'real-time', 'n0,n1')],
+  ['bit-rot', /no disk/, programByDefault('bit-rot', 'supervisor', 'n0,n1')],
+  ['partition', /single node/, programByDefault('partition', 'wasi', 'n0')],
 ])('%s alone is skipped with the reason %s, and the runs are vacuous', (kind, reason, subject) => {
   const { score } = runAll(subject);
   expect(score.skippedFaults).toEqual([{ kind, reason: expect.stringMatching(reason) }]);
@@ -157,17 +172,4 @@ test('a --nemesis whose partitions cut no link tests nothing', () => {
     verdict: 'vacuous',
     skippedFaults: [{ kind: 'partition', reason: expect.stringContaining('no link') }],
   });
-});
-
-test('a live result names the faults that only the simulation has, and those that do not fit into the run', async () => {
-  const session = fakeSession({}, { ...COUNTER_TEST, faults: ['crash', 'pause', 'bit-rot'] });
-  const result = await runSeeds(session, { first: 1, last: 1 }, plannerOf(session, { durationMillis: 4_000 }));
-  const [injected] = result.runs[0]!.faults;
-  expect(scoreOf(result).skippedFaults).toEqual([
-    { kind: 'bit-rot', reason: 'only the simulation has it' },
-    { kind: injected!.kind === 'crash' ? 'pause' : 'crash', reason: expect.stringContaining('too short') },
-  ]);
-  const page = readFileSync(result.runs[0]!.page!, 'utf8');
-  for (const text of [page, ...Object.values(LIVE_REPORTERS).map((report) => report(result))])
-    expect(text).toContain('only the simulation has it');
 });

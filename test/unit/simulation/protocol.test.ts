@@ -1,4 +1,4 @@
-import type { Future, Host, Message, QuorumResult, ReplyTo, Request, Task, Wait } from 'capcheck/simulation';
+import type { Future, Host, Message, QuorumResult, ReplyTo, Request, Task, Wait } from 'capcheck/unstable/simulation';
 import { expect, expectTypeOf, test } from 'vitest';
 import { clusterWithTask } from '../../helpers/cluster.ts';
 

@@ -1,4 +1,5 @@
-import { defineSystem, drawPlan, simulate } from 'capcheck';
+import { defineSystem } from 'capcheck';
+import { drawPlan, simulate } from 'capcheck/unstable/search';
 import { expect, test } from 'vitest';
 import { COUNTER } from '../../helpers/counter-system.ts';
 
@@ -25,7 +26,10 @@ test.each([
   ['duplicate preset name "doctor"', { presets: [{ name: 'doctor', kinds: [] }] }],
   ['fault "custom-rollback"', { faults: [] }],
   ['unknown counter guarantee "answer"', { variants: [{ name: 'a', mechanisms: {}, guarantee: 'answer' }] }],
-  ['preset "rollback"', { variants: [{ name: 'a', mechanisms: {}, preset: 'rollback' }] }],
+  [
+    'unknown fault "rollback". Did you mean "rollbacks"?',
+    { variants: [{ name: 'a', mechanisms: {}, preset: 'rollback' }] },
+  ],
 ])('rejects a definition: %s', (message, change) => {
   expect(() => defineSystem({ ...COUNTER, ...change })).toThrow(message);
 });

@@ -1,21 +1,21 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { defineSystem } from 'capcheck';
+import { checkClaim } from 'capcheck/unstable/checkers';
 import {
   caseOf,
-  defineSystem,
   drawPlan,
   explainPlan,
-  checkClaim,
   readCase,
-  runPlan,
+  simulatePlan,
   shrinkPlan,
   signatureOf,
   simulate,
   writeCase,
   writeCasePage,
-} from 'capcheck';
-import { TOTAL_AVAILABILITY } from 'capcheck/checkers';
-import type { CustomFaultDefinition } from 'capcheck/simulation';
+} from 'capcheck/unstable/search';
+import { TOTAL_AVAILABILITY } from 'capcheck/unstable/checkers';
+import type { CustomFaultDefinition } from 'capcheck/unstable/simulation';
 import { expect, test } from 'vitest';
 import { COUNTER } from '../../helpers/counter-system.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
@@ -34,10 +34,10 @@ test('an invariant that holds changes neither the run nor its verdict', () => {
       return { receive: (request) => request.reply(++count) };
     },
   });
-  const { run, result } = runPlan(SYSTEM, plan);
+  const { run, result } = simulatePlan(SYSTEM, plan);
   expect(run.digest).toBe(simulate(unchecked, plan).digest);
   expect(result.claimResult.guarantees.map(({ name }) => name)).toEqual(['answers']);
-  expect(runPlan(SYSTEM, { ...plan, operations: [] }).result.claimResult.verdict).toBe('vacuous');
+  expect(simulatePlan(SYSTEM, { ...plan, operations: [] }).result.claimResult.verdict).toBe('vacuous');
 });
 
 test('a broken invariant is in the history, once for each server, and fails any claim', () => {
@@ -63,7 +63,7 @@ test('a custom fault that breaks an invariant shrinks, is explained, replays fro
   expect(explanation.faults).toMatchObject([{ isNecessary: true }]);
 
   const caseFile = join(temporaryFolder(), 'rollback.json');
-  const failure = runPlan(SYSTEM, plan, { trace: true });
+  const failure = simulatePlan(SYSTEM, plan, { trace: true });
   writeCase(caseFile, caseOf(failure));
   expect(simulate(SYSTEM, readCase([SYSTEM], caseFile).plan).digest).toBe(failure.run.digest);
   expect(() => readCase([{ ...SYSTEM, faults: [] }], caseFile)).toThrow(/"plan.faults".*fault "custom-rollback"/);
@@ -105,7 +105,7 @@ test('availability is not expected of servers that a custom fault has stopped, a
     const claim = { ...COUNTER.claim, cap: 'AP', guarantees: [TOTAL_AVAILABILITY] } as const;
     const system = defineSystem({ ...COUNTER, claim, faults: [fault], presets: [] });
     const { scenario } = scenarioOf({ fault: fault.kind, target: 'all' });
-    return runPlan(system, drawPlan(system, { seed: 1, scenario, operations: 40 })).result.claimResult;
+    return simulatePlan(system, drawPlan(system, { seed: 1, scenario, operations: 40 })).result.claimResult;
   };
   const { verdict, availabilityCost } = run({ ...outage, serverState: 'down' });
   expect(availabilityCost.answered).toBeLessThan(availabilityCost.operations);

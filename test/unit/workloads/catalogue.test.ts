@@ -6,22 +6,21 @@ import {
   type Charge,
   counter,
   defineSystem,
-  drawPlan,
   type Host,
-  checkClaim,
   kafka,
   lock,
   type Message,
   payments,
   queue,
-  Random,
   register,
   type Request,
   set,
-  simulate,
   stream,
   type Workload,
 } from 'capcheck';
+import { checkClaim } from 'capcheck/unstable/checkers';
+import { drawPlan, simulate } from 'capcheck/unstable/search';
+import { Random } from 'capcheck/unstable/simulation';
 import { expect, test } from 'vitest';
 
 type Result = { readonly type: 'ok' | 'fail'; readonly value: unknown; readonly error?: string };

@@ -1,6 +1,6 @@
 import { identityOf, sameValue } from '../../../history/canonical.ts';
 import { HistoryError, type HistoryPlace, show } from '../../../history/history-error.ts';
-import { groupBy } from '../../../group-by.ts';
+import { groupBy } from '../../../support/group-by.ts';
 import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
 import { type Integer, isInteger } from '../../integer.ts';
 import type { MicroOperation } from '../micro-operations.ts';

@@ -1,4 +1,4 @@
-import { groupBy } from '../../../group-by.ts';
+import { groupBy } from '../../../support/group-by.ts';
 import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
 import type { Anomaly } from '../../verdict.ts';
 import { type BaseKind, baseKinds, kindOf, REPORTED } from '../cycle-search.ts';

@@ -1,6 +1,6 @@
 import { buildGraph, findComponents } from '../../graph/graph.ts';
 import type { StepBudget } from '../../graph/path.ts';
-import { groupBy } from '../../../group-by.ts';
+import { groupBy } from '../../../support/group-by.ts';
 import { FAN, INITIAL, PROCESS, REALTIME, RW, WW } from '../dependencies.ts';
 import { EvidencePaths } from './evidence-paths.ts';
 import { WITHIN } from './event-graph.ts';

@@ -96,7 +96,7 @@ export function explainCore(
   });
   steps.push(...describeSpent(subhistory, citeRow, table, calls[failing]!.klass, states));
   const previous = rank > 0 ? name(returns[rank - 1]!) : windowStart;
-  const when = previous === undefined ? sentence`initially` : sentence`after ${previous}`;
+  const when = previous === undefined ? describeInitially(subhistory) : sentence`after ${previous}`;
   const kept = keptValues(subhistory);
   const { result } = model.calls[calls[failing]!.klass]!;
   const part = Array.isArray(result) ? sentence`it returned ${citeState(result)}, but ` : sentence``;
@@ -128,10 +128,14 @@ function keptValues(subhistory: Subhistory): Sentence | undefined {
   return ids.length === 0 ? undefined : cite.list(ids.map((id) => citeState(model.values.valueOf(id))));
 }
 
+function describeInitially({ model }: Subhistory): Sentence {
+  return sentence`${model.spec.initialStates?.when ?? 'initially'}`;
+}
+
 function describeStart(subhistory: Subhistory, windowStart: Sentence | undefined, states: Sentence): Sentence {
   const kept = keptValues(subhistory);
   const state = kept === undefined ? sentence`the state` : sentence`the state, considering only ${kept},`;
-  if (windowStart === undefined) return sentence`initially ${state} is ${states}`;
+  if (windowStart === undefined) return sentence`${describeInitially(subhistory)} ${state} is ${states}`;
   return sentence`after ${windowStart} and all earlier operations, ${state} can only be ${states}`;
 }
 

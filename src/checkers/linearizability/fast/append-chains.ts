@@ -1,5 +1,5 @@
 import { type CallTable, NONE } from '../call-table.ts';
-import { partitionPoint } from '../../../binary-search.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 
 /** A `put` and the texts appended to it, as in the longest read. */
 export interface AppendChain {

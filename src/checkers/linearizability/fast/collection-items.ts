@@ -1,7 +1,7 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { type CallTable, LocalNumbers, NEVER, NONE, sortedRows, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { partitionPoint } from '../../../binary-search.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 
 /** Index of the insertion in `operations` of the collection specs; the other operation is the take. */
 const INSERT = 0;

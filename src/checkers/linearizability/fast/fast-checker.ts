@@ -1,5 +1,5 @@
 import { type CallTable, NEVER, NONE, sortedRows, type ValueNumbers } from '../call-table.ts';
-import { partitionPoint } from '../../../binary-search.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 
 /** Decides in polynomial time whether the calls on one object are linearizable, if its preconditions hold. */
 export type FastChecker = (calls: CallTable, values: ValueNumbers, initial: unknown) => FastOutcome;

@@ -1,7 +1,7 @@
 import { identityOf } from '../../../history/canonical.ts';
 import { type CallTable, NEVER, NONE, pointOf, PointOrder, sortedRows, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, type FastViolation, inapplicable, violation } from './fast-checker.ts';
-import { partitionPoint } from '../../../binary-search.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 
 /** Positions in the set's `operations`. */
 const ADD = 0;

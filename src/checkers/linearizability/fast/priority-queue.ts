@@ -12,7 +12,7 @@ import {
 import { BitTree } from './bit-tree.ts';
 import { coverOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { partitionPoint } from '../../../binary-search.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 
 /**
  * Decides a priority queue in O(n log n), provided that no item is inserted twice. An item must be taken at an instant

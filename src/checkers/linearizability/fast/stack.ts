@@ -12,7 +12,7 @@ import { BitTree } from './bit-tree.ts';
 import { barriersOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { powerOfTwoFrom } from '../../capacity.ts';
-import { partitionPoint } from '../../../binary-search.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 
 const POP = 0;
 const EMPTY = 1;

@@ -1,7 +1,7 @@
 import { History } from '../../../history/history.ts';
 import { HistoryError } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { cite, type Sentence, sentence, sentenceOf } from '../../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
 import type { Anomaly, Verdict, Violated } from '../../verdict.ts';
 import type { Core } from '../certificate.ts';
 import { checkLinearizability } from '../check-linearizability.ts';
@@ -60,7 +60,7 @@ function optionsFrom({ state }: Cut, { options, spec, initial, rejections }: Obj
   ]);
   const resumed: Spec = {
     ...spec,
-    initialStates: { expected: 'any state', from: (given) => given },
+    initialStates: { expected: 'any state', from: (given) => given, when: 'after the earlier operations,' },
     conditions: Object.fromEntries(conditions),
   };
   const errors = options.rejections === false ? false : rejections.conditions;
@@ -81,22 +81,13 @@ function inWholeHistory(core: Core, entries: readonly Operation[], cut: Cut, { r
   };
 }
 
-/** Corrects the statements of an anomaly that are true only of a history that begins at the cut. */
+/** Corrects a thin-air anomaly: an operation before the cut may have written the value. */
 function afterCut(anomaly: Anomaly, key: unknown, cut: Cut, calls: readonly TrackedCall[], spec: Spec): Anomaly {
-  const { kind, occurrences = [], steps } = anomaly;
+  const { kind, occurrences = [] } = anomaly;
   const failing = calls.find(({ invocation }) => invocation.completion?.index === occurrences[0]);
-  if (!kind.startsWith('thin-air') || failing === undefined)
-    return { ...anomaly, ...reworded(anomaly), ...(steps && { steps: steps.map(reworded) }) };
+  if (!kind.startsWith('thin-air') || failing === undefined) return anomaly;
   const text = sentence`${citeCall(failing, spec)} saw a value that is stale or was never written: the earlier operations left the state ${citeStates(spec, [cut.state])}, and no operation since has written that value`;
   return { kind: 'non-linearizable', ...onKey(key, text), occurrences };
-}
-
-function reworded({ parts, operations }: Sentence): Sentence {
-  const replace = (text: string): string => text.replace(/\binitially\b/, 'after the earlier operations,');
-  return sentenceOf(
-    parts.map((part) => (part.kind === 'text' ? { ...part, text: replace(part.text) } : part)),
-    operations,
-  );
 }
 
 /** The violation of a call whose return has no linearization, if the budget does not suffice for a counterexample. */

@@ -11,7 +11,8 @@ const readOnly: readonly string[] = ['contains', 'read'];
 /** Redis counts the changed items instead, and a count could not be told from a repeated argument. */
 const CHANGE: CallShape = {
   result: { expected: 'true or false for whether the set changed, not a count', fits: () => true },
-  repeats: (argument, result) => typeof result !== 'number' || sameValue(argument, result),
+  repeats: (argument, result) =>
+    (typeof result !== 'number' && typeof result !== 'bigint') || sameValue(argument, result),
 };
 
 /**

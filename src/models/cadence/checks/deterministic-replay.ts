@@ -10,7 +10,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { commandsOf, readWorkflows, runsOf } from './workflow-history.ts';
 
 export const DETERMINISTIC_REPLAY: Guarantee = {

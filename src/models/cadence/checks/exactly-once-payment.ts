@@ -8,7 +8,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { commandsOf, readFinalWorkflows, runsOf, type WorkflowEvent } from './workflow-history.ts';
 
 export const EXACTLY_ONCE_PAYMENT: Guarantee = {

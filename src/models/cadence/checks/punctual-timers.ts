@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { commandsOf, endsRun, type Grace, readTimedWorkflows, type WorkflowReading } from './workflow-history.ts';
 
 export function punctualTimers(grace: Grace): Guarantee {

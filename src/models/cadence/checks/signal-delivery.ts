@@ -8,7 +8,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readFinalWorkflows, runsOf, seenIn, type WorkflowEvent } from './workflow-history.ts';
 
 export const SIGNAL_DELIVERY: Guarantee = {

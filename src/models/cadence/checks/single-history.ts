@@ -9,7 +9,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { commandsOf, endsRun, readWorkflows, runsOf, type WorkflowReading } from './workflow-history.ts';
 
 export const SINGLE_HISTORY: Guarantee = {

@@ -12,7 +12,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { commandsOf, readWorkflows, type WorkflowEvent } from './workflow-history.ts';
 
 export const TRUTHFUL_REPLIES: Guarantee = {

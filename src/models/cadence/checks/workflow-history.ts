@@ -7,7 +7,7 @@ import {
   type Invocation,
   readFields,
   resultOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 const SHAPE = { workflow: 'string', events: arrayOf({ type: 'string', at: 'number' }) } as const;
 

@@ -12,7 +12,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { commandsOf, type Grace, readTimedWorkflows, runsOf, type WorkflowEvent } from './workflow-history.ts';
 
 /** The rules of trips and passes, for workflows whose input does not override them. */

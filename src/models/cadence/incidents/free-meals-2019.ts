@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * A payment provider returns a new response to a retried charge of an empty wallet. Systems that treat unrecognized

@@ -1,5 +1,5 @@
-import { drainedQueues, entry, type Guarantee, noPhantomValues, siblingsOf } from 'capcheck/checkers';
-import { replicaAgreement, replicaConvergence } from 'capcheck/parts';
+import { drainedQueues, entry, type Guarantee, noPhantomValues, siblingsOf } from 'capcheck/unstable/checkers';
+import { replicaAgreement, replicaConvergence } from 'capcheck/unstable/parts';
 import { cartItemsOf } from './updates.ts';
 
 const IGNORED = ['join', 'leave'];

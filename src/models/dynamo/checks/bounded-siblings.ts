@@ -13,7 +13,7 @@ import {
   siblingsOf,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { isDueAtEnd } from './single-copies.ts';
 import { type Put, readPuts, readSiblings, type SiblingsRead } from './updates.ts';
 

@@ -17,8 +17,8 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
-import { readReplicaStates, type ReplicaState } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { readReplicaStates, type ReplicaState } from 'capcheck/unstable/parts';
 import { faultFreePeriods } from './fault-free.ts';
 
 export const CONFIGURED_REPLICATION: Guarantee = {

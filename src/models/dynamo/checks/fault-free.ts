@@ -1,4 +1,11 @@
-import { finalPhaseStart, firstDisruption, type History, type Invocation, readCore, resultOf } from 'capcheck/checkers';
+import {
+  finalPhaseStart,
+  firstDisruption,
+  type History,
+  type Invocation,
+  readCore,
+  resultOf,
+} from 'capcheck/unstable/checkers';
 
 /**
  * The period in which an operation ran if its quorums must have consisted of owners: before the first fault or ring

@@ -12,8 +12,8 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
-import { readReplicaStates, type ReplicaState } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { readReplicaStates, type ReplicaState } from 'capcheck/unstable/parts';
 import { isDueAtEnd, restedOnLostDisk, soleHolder } from './single-copies.ts';
 import {
   type CartItem,

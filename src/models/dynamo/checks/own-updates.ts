@@ -7,12 +7,12 @@ import {
   type History,
   type Invocation,
   mayPrecede,
-  measureStaleness,
+  staleReads,
   type Tradeoff,
   type VersionOptions,
   visibility,
-} from 'capcheck/checkers';
-import { latestWrites } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { latestWrites } from 'capcheck/unstable/parts';
 import { faultFreePeriods } from './fault-free.ts';
 import { type CartItem, readCartItems, readCartViews, readPuts, readSiblings, sessionsIn } from './updates.ts';
 
@@ -34,13 +34,9 @@ export const READ_YOUR_WRITES: Guarantee = {
 
 /** Violations of read-your-writes, a session guarantee (Terry et al., 1994). */
 export const STALE_OWN_READS: Tradeoff = {
+  ...staleReads((history) => ownUpdates(history, () => true)),
   name: 'stale-own-reads',
   meaning: 'reads that miss an acknowledged update by the same client, out of all reads after such an update',
-  measure: (history) =>
-    measureStaleness(
-      history,
-      ownUpdates(history, () => true),
-    ),
 };
 
 type OwnUpdate = readonly [update: Invocation, isVisible: boolean];

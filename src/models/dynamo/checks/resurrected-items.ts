@@ -1,4 +1,11 @@
-import { groupBy, type History, type Measure, type Sentence, sentence, type Tradeoff } from 'capcheck/checkers';
+import {
+  groupBy,
+  type History,
+  type Measure,
+  type Sentence,
+  sentence,
+  type Tradeoff,
+} from 'capcheck/unstable/checkers';
 import { readCartItems, readCartViews } from './updates.ts';
 
 /** The cost of merging carts by union, as Dynamo does (DeCandia et al., SOSP 2007, section 4.4). */

@@ -5,7 +5,7 @@ import {
   type Operation,
   reachesCore,
   readCore,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** Faults that can destroy durable data. */
 const DAMAGES = ['disk-loss', 'bit-rot', 'misdirected-write', 'read-error', 'snapshot-rollback', 'lying-fsync'];

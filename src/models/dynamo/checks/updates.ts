@@ -12,7 +12,7 @@ import {
   readTopology,
   resultOf,
   siblingsOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** @throws HistoryError if the value is not `{ cart, item }` */
 function cartItemOf(operation: Operation): { readonly cart: string; readonly item: string | number } {

@@ -17,7 +17,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { keyOf, PUTS, throttledAttemptsOf } from './no-needless-throttling.ts';
 
 /**

@@ -17,8 +17,8 @@ import {
   pairOf,
   resultOf,
   strictSerializability,
-} from 'capcheck/checkers';
-import { indexAgreement } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { indexAgreement } from 'capcheck/unstable/parts';
 
 const WRITES = { write: entry.plain, put: entry.plain, delete: entry.deletion, cas: entry.cas };
 const OTHERS = ['query', 'put-session', 'get-session'];

@@ -13,7 +13,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /**
  * @param parameters the maximum rate error of the clocks that refill token buckets

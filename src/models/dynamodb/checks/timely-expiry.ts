@@ -10,8 +10,8 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
-import { readReplicaStates } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { readReplicaStates } from 'capcheck/unstable/parts';
 
 export type ExpiryLimits = {
   /** Maximum error of the clocks that expire items. */

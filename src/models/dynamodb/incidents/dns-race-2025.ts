@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * A host stalls while applying a DNS plan, and resumes after newer plans have replaced it and the cleanup has deleted

@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * A short network disruption delays all messages. Afterwards, all storage servers query the metadata service for their

@@ -6,7 +6,7 @@ import {
   invalidValue,
   isFields,
   type Operation,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** Convergence of the servers' final entries. A missing entry is always correct; a deleted one has the value null. */
 export const COHERENT_ZONES: Guarantee = {

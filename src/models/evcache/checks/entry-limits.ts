@@ -9,7 +9,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { cachedEntries } from './coherent-zones.ts';
 import { readHits } from './hits.ts';
 

@@ -1,4 +1,4 @@
-import { type History, type Invocation, pairOf, resultOf, siblingsOf } from 'capcheck/checkers';
+import { type History, type Invocation, pairOf, resultOf, siblingsOf } from 'capcheck/unstable/checkers';
 
 /** The reads that returned a value, each with the put that wrote it. Values are unique. */
 export function readHits(history: History): readonly { readonly read: Invocation; readonly put: Invocation }[] {

@@ -13,7 +13,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readHits } from './hits.ts';
 
 /** @param parameters the margin for the clocks of different writers, which order the updates of a key */

@@ -22,7 +22,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { cachedEntries } from './coherent-zones.ts';
 
 export type MissTolerances = {

@@ -1,4 +1,4 @@
-import { type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import { type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
 
 export const SILENT_SHADOW: Guarantee = {
   name: 'silent-shadow',

@@ -4,10 +4,10 @@ import {
   type Guarantee,
   ignoringMisses,
   type KeyOperations,
-  measureStaleness,
   plannedSetting,
+  staleReads,
   type Tradeoff,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** A miss is never stale, since a cache may drop any entry. */
 export const CACHE_OPERATIONS: KeyOperations = ignoringMisses({
@@ -38,7 +38,7 @@ export function staleWithinLifetime(parameters: { readonly marginMicros: number 
 }
 
 export const STALE_HITS: Tradeoff = {
+  ...staleReads({ operations: CACHE_OPERATIONS }, 'reads'),
   name: 'stale-hits',
   meaning: 'cache hits on a value that was replaced or deleted before the read began, out of all hits',
-  measure: (history) => measureStaleness(history, { operations: CACHE_OPERATIONS }, 'reads'),
 };

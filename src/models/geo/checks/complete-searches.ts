@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { LOAD } from './fresh-locations.ts';
 import { readLookups } from './index-answers.ts';
 

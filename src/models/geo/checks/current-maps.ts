@@ -14,7 +14,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readLookups } from './index-answers.ts';
 
 export const CURRENT_MAPS: Guarantee = {

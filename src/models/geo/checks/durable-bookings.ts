@@ -15,7 +15,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const DURABLE_BOOKINGS: Guarantee = {
   name: 'durable-bookings',

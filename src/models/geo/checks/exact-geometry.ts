@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readLookups } from './index-answers.ts';
 import { metersFrom, type Point, pointOf, radiusOf, readReports, type Report } from './places.ts';
 

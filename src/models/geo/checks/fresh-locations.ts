@@ -8,8 +8,8 @@ import {
   isUndisturbed,
   type Verdict,
   visibility,
-} from 'capcheck/checkers';
-import { findNearbyDrivers } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { findNearbyDrivers } from 'capcheck/unstable/parts';
 import { readLookups } from './index-answers.ts';
 
 export type FreshnessBounds = {

@@ -1,4 +1,11 @@
-import { fieldsOf, type History, invalidValue, type Invocation, readTopology, resultOf } from 'capcheck/checkers';
+import {
+  fieldsOf,
+  type History,
+  invalidValue,
+  type Invocation,
+  readTopology,
+  resultOf,
+} from 'capcheck/unstable/checkers';
 
 const SHAPE = '{ drivers: [[driver, version], …], isStale }';
 

@@ -13,7 +13,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readReports, type Report } from './places.ts';
 
 export const LOCATION_AGREEMENT: Guarantee = {

@@ -1,4 +1,4 @@
-import { fieldsOf, type History, invalidValue, type Invocation } from 'capcheck/checkers';
+import { fieldsOf, type History, invalidValue, type Invocation } from 'capcheck/unstable/checkers';
 
 const EARTH_RADIUS_METERS = 6_371_007;
 

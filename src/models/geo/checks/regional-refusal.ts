@@ -9,7 +9,7 @@ import {
   serversInReach,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const REGIONAL_REFUSAL: Guarantee = {
   name: 'regional-refusal',

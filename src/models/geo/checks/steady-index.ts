@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type IndexAnswer, readLookups } from './index-answers.ts';
 import { metersFrom, radiusOf, readReports, type Report } from './places.ts';
 

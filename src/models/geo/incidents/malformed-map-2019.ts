@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /** The map vendor publishes malformed data and later corrects it. */
 export const MALFORMED_MAP_2019: Scenario = {

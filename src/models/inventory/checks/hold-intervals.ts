@@ -1,4 +1,4 @@
-import { type History, type Invocation, resultOf } from 'capcheck/checkers';
+import { type History, type Invocation, resultOf } from 'capcheck/unstable/checkers';
 import { earliestEndNanos, indexAtTime } from './moments.ts';
 import type { Booking } from './stock-history.ts';
 

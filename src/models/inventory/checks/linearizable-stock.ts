@@ -9,7 +9,7 @@ import {
   type Sentence,
   sentenceOf,
   type Verdict,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { earliestEndNanos, indexAtTime } from './moments.ts';
 import { type Booking, readStockHistory, type StockHistory } from './stock-history.ts';
 import { stockedItem } from './stocked-item.ts';

@@ -1,4 +1,4 @@
-import { type History, type Invocation, partitionPoint } from 'capcheck/checkers';
+import { type History, type Invocation, partitionPoint } from 'capcheck/unstable/checkers';
 import type { Booking } from './stock-history.ts';
 
 const NANOS_PER_MICRO = 1000;

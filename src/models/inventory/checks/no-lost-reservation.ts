@@ -10,7 +10,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type HoldInterval, holdIntervals, sweepIntervals } from './hold-intervals.ts';
 import type { StockReading, Units } from './readings.ts';
 import { type Booking, readStockHistory } from './stock-history.ts';

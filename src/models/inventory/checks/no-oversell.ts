@@ -7,7 +7,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type HoldInterval, holdIntervals, sweepIntervals } from './hold-intervals.ts';
 import { totalOf } from './readings.ts';
 import { readStockHistory } from './stock-history.ts';

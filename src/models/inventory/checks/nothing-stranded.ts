@@ -9,7 +9,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { latestEndNanos, latestEndIfMadeNanos } from './moments.ts';
 import { readingOf } from './readings.ts';
 import { type Booking, readStockHistory } from './stock-history.ts';

@@ -1,4 +1,4 @@
-import { arrayOf, type Operation, readFields } from 'capcheck/checkers';
+import { arrayOf, type Operation, readFields } from 'capcheck/unstable/checkers';
 
 const SHAPE = { item: 'string', stock: 'number', available: 'number', reserved: isUnits, sold: isUnits } as const;
 

@@ -13,7 +13,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { earliestEndNanos, latestEndNanos } from './moments.ts';
 import { type Booking, readStockHistory } from './stock-history.ts';
 

@@ -9,7 +9,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { levelsOf, type StockReading, totalOf } from './readings.ts';
 import { readStockHistory } from './stock-history.ts';
 

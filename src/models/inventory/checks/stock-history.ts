@@ -1,4 +1,4 @@
-import { type History, type Invocation, type Operation, readFields, resultOf } from 'capcheck/checkers';
+import { type History, type Invocation, type Operation, readFields, resultOf } from 'capcheck/unstable/checkers';
 import { readingOf, type StockReading } from './readings.ts';
 
 const END = { reservation: 'string', item: 'string' } as const;

@@ -1,4 +1,4 @@
-import { type Call, countOf, type Spec } from 'capcheck/checkers';
+import { type Call, countOf, type Spec } from 'capcheck/unstable/checkers';
 import type { StockReading, Units } from './readings.ts';
 
 /** The state of a reservation, and the request that ended it. */

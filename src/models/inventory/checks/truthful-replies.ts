@@ -11,7 +11,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { earliestEndNanos } from './moments.ts';
 import { type Booking, readStockHistory, type StockHistory } from './stock-history.ts';
 

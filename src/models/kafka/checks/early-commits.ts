@@ -6,7 +6,7 @@ import {
   type Operation,
   type Sentence,
   sentence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 const SHAPE = '{ partition, inSync: [server, …], epoch?, epochStart?, highWatermark?, ends? }';
 

@@ -11,7 +11,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { DIALECT } from './log-guarantees.ts';
 
 export const EXACTLY_ONCE_PROCESSING: Guarantee = {

@@ -16,7 +16,7 @@ import {
   stepsOf,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { floorOf } from './retention.ts';
 
 interface RecoveryOptions {

@@ -10,7 +10,7 @@ import {
   sentence,
   stepsOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** The highest offset of a partition that was acknowledged up to some index of the history. */
 interface Acknowledged {

@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { recordText } from './record-text.ts';
 import { endOf, readReportedLogs, type ReportedLog } from './reported-logs.ts';
 

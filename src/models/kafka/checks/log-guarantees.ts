@@ -10,7 +10,7 @@ import {
   readCore,
   sentence,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { endOf, readReportedLogs } from './reported-logs.ts';
 import { floorOf, readLogStarts } from './retention.ts';
 

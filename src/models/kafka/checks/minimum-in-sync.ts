@@ -13,7 +13,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { findEarlyCommits } from './early-commits.ts';
 import { findIncompleteReplicas } from './incomplete-replicas.ts';
 

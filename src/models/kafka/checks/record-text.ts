@@ -1,4 +1,4 @@
-import { isFields, phrase, shown } from 'capcheck/checkers';
+import { isFields, phrase, shown } from 'capcheck/unstable/checkers';
 
 /** A record of a partition's log, as a noun phrase. What a client sent is quoted; the brokers' own records are named. */
 export function recordText(record: unknown): string {

@@ -1,4 +1,4 @@
-import { groupBy, type History, isFields, type Operation, readFields } from 'capcheck/checkers';
+import { groupBy, type History, isFields, type Operation, readFields } from 'capcheck/unstable/checkers';
 
 /** The committed records of a partition, as a server reported them. `start` is the offset of the first one. */
 export interface ReportedLog {

@@ -1,4 +1,4 @@
-import { type History, type Operation, readFields } from 'capcheck/checkers';
+import { type History, type Operation, readFields } from 'capcheck/unstable/checkers';
 
 /** A server's report that its log of a partition now starts at an offset. */
 interface LogStart {

@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * The controller is paused for longer than its session timeout, is replaced, and then continues. Later, a partition

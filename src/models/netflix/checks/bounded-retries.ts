@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readDependencyCalls } from './dependency-calls.ts';
 
 export type RetryBudget = {

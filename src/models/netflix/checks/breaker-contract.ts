@@ -8,7 +8,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type CallEvent, readDependencyCalls } from './dependency-calls.ts';
 
 export type OutageThreshold = {

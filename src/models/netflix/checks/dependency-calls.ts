@@ -1,4 +1,4 @@
-import { type History, oneOf, type Operation, readFields } from 'capcheck/checkers';
+import { type History, oneOf, type Operation, readFields } from 'capcheck/unstable/checkers';
 
 /** An entry of a caller's access log, which it reports as `dependency-call`. */
 export interface CallEvent {

@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const EXACTLY_ONCE_VIEWS: Guarantee = {
   name: 'exactly-once-views',

@@ -13,7 +13,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export type RecoveryLimits = {
   /** Time for a gateway to fetch a record, after a playback that needed it. */

@@ -10,7 +10,7 @@ import {
   reachesCore,
   readTopology,
   resultOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** Bounded staleness with a bound of zero, for each region. The `node` that answered gives the region. */
 export const LOCAL_QUORUM: Guarantee = {

@@ -9,7 +9,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** Clients can't see a violation: a registry in which all leases have expired lists every instance, dead or alive. */
 export const REGISTRY_RECOVERY: Guarantee = {

@@ -6,8 +6,8 @@ import {
   staleReads,
   type Tradeoff,
   visibility,
-} from 'capcheck/checkers';
-import { latestWrites } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { latestWrites } from 'capcheck/unstable/parts';
 
 /** A personalized home page must have the title that its profile played last. A degraded page has read no profile. */
 export const STALE_HOME_PAGES: Tradeoff = staleReads((history) => {

@@ -17,7 +17,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** The promised encoding of each title. Not taken from the servers' catalog, which may be wrong. */
 const ENCODINGS: Readonly<Record<string, string>> = {

@@ -1,4 +1,11 @@
-import { Findings, type Guarantee, type History, type Invocation, sentence, verdictOf } from 'capcheck/checkers';
+import {
+  Findings,
+  type Guarantee,
+  type History,
+  type Invocation,
+  sentence,
+  verdictOf,
+} from 'capcheck/unstable/checkers';
 
 /** A final query of an index, and the result that the final reads of the store imply. */
 export interface IndexAnswer {

@@ -1,4 +1,4 @@
-import { acknowledgedAt, countPreceding, type Invocation } from 'capcheck/checkers';
+import { acknowledgedAt, countPreceding, type Invocation } from 'capcheck/unstable/checkers';
 
 /**
  * Returns a function that finds the write of a key that a fresh read must show: the last one to begin before the read

@@ -13,7 +13,7 @@ import {
   readTopology,
   sentence,
   type Tradeoff,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** The cost of last-writer-wins: updates that lost against a concurrent one. */
 export function lostUpdates(operations: KeyOperations): Tradeoff {

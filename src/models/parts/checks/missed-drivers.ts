@@ -1,4 +1,4 @@
-import { cite, fieldsOf, type Measure, resultOf, sentence, type Tradeoff } from 'capcheck/checkers';
+import { cite, fieldsOf, type Measure, resultOf, sentence, type Tradeoff } from 'capcheck/unstable/checkers';
 import { findNearbyDrivers, type LocationNames, type NearbyDriver, RECENT_MICROS } from './nearby-drivers.ts';
 
 /** The cost of answering queries from the memory of any server. */

@@ -1,4 +1,4 @@
-import { fieldsOf, type History, type Invocation } from 'capcheck/checkers';
+import { fieldsOf, type History, type Invocation } from 'capcheck/unstable/checkers';
 
 /** How long a location report must be remembered, from a user's point of view. */
 export const RECENT_MICROS = 5_000_000;

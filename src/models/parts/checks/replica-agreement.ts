@@ -9,7 +9,7 @@ import {
   type Sentence,
   sentence,
   sourceOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { statesIn } from './replica-states.ts';
 
 /** Convergence of the placement and the version of each key. `convergence` compares the values. */

@@ -9,7 +9,7 @@ import {
   type KeyOperations,
   type Operation,
   unordered,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 const SHAPE = '{ keys: { key: { owners, siblings, clock } } }';
 

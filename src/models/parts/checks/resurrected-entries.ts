@@ -9,7 +9,7 @@ import {
   readAccesses,
   sentence,
   type Tradeoff,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** The cost of acknowledging a delete before every replica has it. */
 export function resurrectedEntries(operations: KeyOperations): Tradeoff {

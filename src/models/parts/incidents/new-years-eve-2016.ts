@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * At midnight, many users search for a car at once and retry, far beyond the servers' capacity. Unanswered requests are

@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * A zone is cut off for longer than the clients' timeouts, while clocks drift and other links lose messages. The

@@ -1,4 +1,4 @@
-import type { Future, Task } from 'capcheck/simulation';
+import type { Future, Task } from 'capcheck/unstable/simulation';
 import {
   type Accept,
   type AcceptedEntry,

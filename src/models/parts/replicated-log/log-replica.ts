@@ -1,4 +1,4 @@
-import type { Condition, Host, Task } from 'capcheck/simulation';
+import type { Condition, Host, Task } from 'capcheck/unstable/simulation';
 import type { IntervalClock } from '../true-time.ts';
 import type { Acceptor } from './acceptor.ts';
 import type { AcceptReply, Ballot, Configuration, Heartbeat, LogMessage } from './messages.ts';

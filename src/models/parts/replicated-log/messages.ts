@@ -1,4 +1,4 @@
-import type { Message } from 'capcheck/simulation';
+import type { Message } from 'capcheck/unstable/simulation';
 import type { TimeInterval } from '../true-time.ts';
 
 const MAX_REPLICAS = 64;

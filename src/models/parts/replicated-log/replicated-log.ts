@@ -1,4 +1,4 @@
-import { Condition, type Host, type Request, type Responder, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Request, type Responder, type Task } from 'capcheck/unstable/simulation';
 import { Acceptor, LeaseVotes } from './acceptor.ts';
 import { campaign, hasSupport, type Leadership } from './leadership.ts';
 import {

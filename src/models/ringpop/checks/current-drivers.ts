@@ -16,8 +16,8 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
-import { findNearbyDrivers } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { findNearbyDrivers } from 'capcheck/unstable/parts';
 
 /** @param parameters the margin around the plan's `forgetMicros`, for clock errors and message delays */
 export function currentDrivers(parameters: { readonly marginMicros: number }): Guarantee {

@@ -9,7 +9,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readDeaths, readMemberChanges } from './member-changes.ts';
 
 type Tolerances = {

@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type MemberChange, readMemberChanges } from './member-changes.ts';
 
 type Deadlines = {

@@ -7,7 +7,7 @@ import {
   type Sentence,
   sentence,
   type Tradeoff,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readDeaths } from './member-changes.ts';
 
 /** The cost of a failure detector with a short timeout. */

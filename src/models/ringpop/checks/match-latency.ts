@@ -1,4 +1,4 @@
-import { fieldsOf, type History, resultOf, type Tradeoff } from 'capcheck/checkers';
+import { fieldsOf, type History, resultOf, type Tradeoff } from 'capcheck/unstable/checkers';
 
 export const MATCH_LATENCY: Tradeoff = {
   name: 'match-latency',

@@ -1,4 +1,4 @@
-import { type History, oneOf, type Operation, readFields } from 'capcheck/checkers';
+import { type History, oneOf, type Operation, readFields } from 'capcheck/unstable/checkers';
 
 const SHAPE = {
   member: 'string',

@@ -7,7 +7,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readTrips, answeredAt } from './trips.ts';
 
 export const NO_DOUBLE_DISPATCH: Guarantee = {

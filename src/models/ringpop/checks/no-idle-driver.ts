@@ -13,8 +13,8 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
-import { findNearbyDrivers, RECENT_MICROS } from 'capcheck/parts';
+} from 'capcheck/unstable/checkers';
+import { findNearbyDrivers, RECENT_MICROS } from 'capcheck/unstable/parts';
 import { answeredAt, readTrips } from './trips.ts';
 
 export const NO_IDLE_DRIVER: Guarantee = {

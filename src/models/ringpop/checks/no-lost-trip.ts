@@ -6,7 +6,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readTrips, answeredAt, type TripReport } from './trips.ts';
 
 export const NO_LOST_TRIP: Guarantee = {

@@ -17,7 +17,7 @@ import {
   sourceOf,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const RING_AGREEMENT: Guarantee = {
   name: 'ring-agreement',

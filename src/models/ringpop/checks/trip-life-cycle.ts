@@ -10,7 +10,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readTrips, type TripReport } from './trips.ts';
 
 export const TRIP_LIFE_CYCLE: Guarantee = {

@@ -1,4 +1,4 @@
-import { groupBy, type History, type Invocation, oneOf, readFields, resultOf } from 'capcheck/checkers';
+import { groupBy, type History, type Invocation, oneOf, readFields, resultOf } from 'capcheck/unstable/checkers';
 
 const SHAPE = {
   trip: 'string',

@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * On a Friday evening, all riders are in one place and retry, and a partition splits the ring. If only the ring decides

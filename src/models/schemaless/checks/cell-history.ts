@@ -6,7 +6,7 @@ import {
   type Invocation,
   type Operation,
   resultOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** A cell as it was written or read. */
 export interface SeenCell {

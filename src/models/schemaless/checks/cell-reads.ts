@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type CellReading, type Evidence, readCellReadings, readCellWrites, readEvidence } from './cell-history.ts';
 
 export const LINEARIZABLE_CELLS: Guarantee = {

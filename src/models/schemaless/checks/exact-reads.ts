@@ -8,7 +8,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readCellReadings, readCellWrites } from './cell-history.ts';
 
 export const EXACT_READS: Guarantee = {

@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type Evidence, readCellWrites, readEvidence } from './cell-history.ts';
 
 export const IMMUTABLE_CELLS: Guarantee = {

@@ -1,5 +1,12 @@
-import { fieldsOf, finalInvocations, groupBy, type Guarantee, invalidValue, resultOf } from 'capcheck/checkers';
-import { indexAgreement } from 'capcheck/parts';
+import {
+  fieldsOf,
+  finalInvocations,
+  groupBy,
+  type Guarantee,
+  invalidValue,
+  resultOf,
+} from 'capcheck/unstable/checkers';
+import { indexAgreement } from 'capcheck/unstable/parts';
 import { readCellReadings } from './cell-history.ts';
 
 const FOUND_CELLS = '{ driver, cells: [name, …] }';

@@ -1,4 +1,4 @@
-import { cite, finalInvocations, type Guarantee, resultOf, sentence, verdictOf } from 'capcheck/checkers';
+import { cite, finalInvocations, type Guarantee, resultOf, sentence, verdictOf } from 'capcheck/unstable/checkers';
 import { isFromLeader } from './cell-history.ts';
 
 /**

@@ -9,7 +9,7 @@ import {
   type Tradeoff,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type CellReading, type CellWrite, readCellReadings, readCellWrites, type SeenCell } from './cell-history.ts';
 
 export const NO_LOST_CELL: Guarantee = {

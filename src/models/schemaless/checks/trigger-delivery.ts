@@ -9,7 +9,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readCellReadings, readTriggers, type Trigger } from './cell-history.ts';
 
 export const TRIGGER_DELIVERY: Guarantee = {

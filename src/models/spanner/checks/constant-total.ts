@@ -12,7 +12,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const CONSTANT_TOTAL: Guarantee = {
   name: 'constant-total',

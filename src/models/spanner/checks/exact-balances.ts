@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** A read is skipped if the transfers of unknown order can lead to more states. */
 const MAX_STATES = 5_000;

@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const REPEATABLE_SNAPSHOTS: Guarantee = {
   name: 'repeatable-snapshots',

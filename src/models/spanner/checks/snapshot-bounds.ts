@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** @param uncertaintyMicros the maximum lag of TrueTime's earliest time, by which a snapshot may be older than requested */
 export function snapshotBounds({ uncertaintyMicros }: { readonly uncertaintyMicros: number }): Guarantee {

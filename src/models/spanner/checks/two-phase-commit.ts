@@ -10,7 +10,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 export const TWO_PHASE_COMMIT: Guarantee = {
   name: 'two-phase-commit',

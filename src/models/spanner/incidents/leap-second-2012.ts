@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * Two leap seconds in one run: at the second one, the servers have polled their time masters since the first. The

@@ -14,7 +14,7 @@ import {
   type Shaped,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type Journal, readJournals } from './journals.ts';
 import { DECLINED, MOVING, readPaymentKeys } from './payments.ts';
 

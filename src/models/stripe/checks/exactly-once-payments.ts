@@ -8,7 +8,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { attemptsOf, type NetworkEntry, readNetworkEntries } from './payments.ts';
 
 export const EXACTLY_ONCE_CHARGE: Guarantee = {

@@ -10,7 +10,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { holdNanosOf, readNetworkEntries, readRequests, type Terms } from './payments.ts';
 
 export function holdLifeCycle(terms: Terms): Guarantee {

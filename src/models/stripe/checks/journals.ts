@@ -1,4 +1,4 @@
-import { arrayOf, type History, type Invocation, readFields, resultOf } from 'capcheck/checkers';
+import { arrayOf, type History, type Invocation, readFields, resultOf } from 'capcheck/unstable/checkers';
 
 const SHAPE = { entries: arrayOf({ charge: 'string', reference: 'string', postings: isPostings }) };
 

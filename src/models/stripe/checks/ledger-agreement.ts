@@ -13,7 +13,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { isSameEntry, type Journal, type JournalEntry, longestOf, readJournals, sumOf } from './journals.ts';
 import { checkLedgerReadings } from './ledger-readings.ts';
 import { attemptsOf, MOVING, type NetworkEntry, readMovements, readPaymentKeys } from './payments.ts';

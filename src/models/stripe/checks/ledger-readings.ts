@@ -8,7 +8,7 @@ import {
   type Invocation,
   resultOf,
   sentence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type Journal, type JournalEntry, sumOf } from './journals.ts';
 import { type PaymentKeys, readMovements, readPaymentKeys } from './payments.ts';
 

@@ -1,4 +1,4 @@
-import { Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import { Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
 import { readApplications } from './event-delivery.ts';
 import { addUp, withEntries, type OrderTotals } from './order-totals.ts';
 import { DECLINED, type NetworkEntry, readNetworkEntries, readPaymentKeys } from './payments.ts';

@@ -1,4 +1,12 @@
-import { cite, Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import {
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/unstable/checkers';
 import { addUp, withEntries, type OrderTotals } from './order-totals.ts';
 import { readMovements, readPaymentKeys } from './payments.ts';
 

@@ -1,4 +1,4 @@
-import { cite, type Sentence, sentence, withEvidence } from 'capcheck/checkers';
+import { cite, type Sentence, sentence, withEvidence } from 'capcheck/unstable/checkers';
 import type { NetworkEntry, PaymentKeys } from './payments.ts';
 
 type EntryType = NetworkEntry['type'];

@@ -12,7 +12,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { type Journal, longestOf, readJournals } from './journals.ts';
 import { DECLINED, holdNanosOf, type PaymentRequest, readRequests, type Terms } from './payments.ts';
 

@@ -6,7 +6,7 @@ import {
   oneOf,
   type Operation,
   readFields,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** Operations about money, each under an idempotency key. */
 export const PAYMENTS: readonly string[] = ['charge', 'authorize', 'capture', 'void', 'refund'];

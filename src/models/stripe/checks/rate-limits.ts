@@ -8,7 +8,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 type Limits = {
   /** Share of a server's concurrent requests that reads may take. */

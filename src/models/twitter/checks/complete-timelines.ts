@@ -11,7 +11,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { Relations } from './relations.ts';
 import { readMaxLength, readTweets, type ShownTimeline, timelineOf, type Tweeted } from './timeline-history.ts';
 

@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readDeletions, readMaxLength, readTimelines, readTweets, type ShownTimeline } from './timeline-history.ts';
 
 export const NO_REAPPEARING_TWEET: Guarantee = {

@@ -1,4 +1,12 @@
-import { fieldsOf, Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import {
+  fieldsOf,
+  Findings,
+  type Guarantee,
+  type History,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/unstable/checkers';
 import { readMaxLength, readTimelines, readTweets, type ShownTimeline, type Tweeted } from './timeline-history.ts';
 
 export const ORDERLY_TIMELINES: Guarantee = {

@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readTweets, sessionOf, timelineOf } from './timeline-history.ts';
 
 export const READ_YOUR_REMOVALS: Guarantee = {

@@ -1,4 +1,4 @@
-import { fieldsOf, type History, type Invocation, reachesCore } from 'capcheck/checkers';
+import { fieldsOf, type History, type Invocation, reachesCore } from 'capcheck/unstable/checkers';
 
 /**
  * The relation of a user to an author once all decisions have reached every server; `unknown` if it depends on a

@@ -12,16 +12,16 @@ import {
   isUndisturbed,
   mayPrecede,
   type Measure,
-  measureStaleness,
   partitionPoint,
   resultOf,
   type Sentence,
   sentence,
+  staleReads,
   type Tradeoff,
   type Verdict,
   type VersionOptions,
   visibility,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import {
   endOf,
   type IdBound,
@@ -35,13 +35,9 @@ import {
 
 /** The cost of acknowledging a tweet before its fan-out. */
 export const STALE_TIMELINES: Tradeoff = {
+  ...staleReads((history) => timelineOperations(history, (timeline) => newerThanLast(history, timeline))),
   name: 'stale-timelines',
   meaning: 'timelines that miss an acknowledged tweet of a followed author, out of all that should show one',
-  measure: (history) =>
-    measureStaleness(
-      history,
-      timelineOperations(history, (timeline) => newerThanLast(history, timeline)),
-    ),
 };
 
 /** The cost of acknowledging a deletion before every server has it. */

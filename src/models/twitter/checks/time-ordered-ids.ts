@@ -1,4 +1,12 @@
-import { cite, Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import {
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/unstable/checkers';
 import { type IdBound, readTweets, type Tweeted } from './timeline-history.ts';
 
 export function timeOrderedIds(parameters: IdBound): Guarantee {

@@ -1,4 +1,11 @@
-import { fieldsOf, type History, invalidValue, type Invocation, plannedSetting, resultOf } from 'capcheck/checkers';
+import {
+  fieldsOf,
+  type History,
+  invalidValue,
+  type Invocation,
+  plannedSetting,
+  resultOf,
+} from 'capcheck/unstable/checkers';
 
 /** An attempt to write a tweet. Its tag is unique, unlike its text, and known even if its id is not. */
 export interface Tweeted {

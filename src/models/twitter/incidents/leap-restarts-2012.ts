@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /** Servers restart within the repeated second, so only their disks can show that they have seen this time before. */
 export const LEAP_RESTARTS_2012: Scenario = {

@@ -1,4 +1,4 @@
-import type { Scenario } from 'capcheck/simulation';
+import type { Scenario } from 'capcheck/unstable/simulation';
 
 /**
  * Servers that were down for longer than their leases request new worker ids, and the ids of the servers that are cut

@@ -7,7 +7,7 @@ import {
   sentence,
   type Verdict,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { liveOf, readSessionEvents, type SessionEvent } from './session-isolation.ts';
 
 const SECOND_NANOS = 1e9;

@@ -9,7 +9,7 @@ import {
   type History,
   sentence,
   verdictOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readDisplays, readMessages } from './messages.ts';
 
 const NONE_SHOWN = 'no message was shown';

@@ -8,7 +8,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { keyOf, readDeadlines, readFirstDisplays, readLastLooks, readMessages, type SentMessage } from './messages.ts';
 
 export const NO_LOST_MESSAGE: Guarantee = {

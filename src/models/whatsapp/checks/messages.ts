@@ -7,7 +7,7 @@ import {
   type Operation,
   readFields,
   resultOf,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 const TAGS = arrayOf('string');
 const TICK = { user: 'string', tag: 'string', tick: oneOf('sent', 'delivered', 'read') } as const;

@@ -14,7 +14,7 @@ import {
   type Verdict,
   verdictOf,
   withEvidence,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 
 /** Time in which a server must notice that a device has hung up, once all faults have healed. */
 const CLOSE_WITHIN_MICROS = 8_000_000;

@@ -11,7 +11,7 @@ import {
   type Verdict,
   verdictOf,
   groupBy,
-} from 'capcheck/checkers';
+} from 'capcheck/unstable/checkers';
 import { readDisplays } from './messages.ts';
 
 export const UNREAD_MESSAGES: Guarantee = {

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { entryFile, PROGRAMS } from '../../../package-files.ts';
+import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
 import {
   type ClockReadings,
   type Engine,

@@ -80,7 +80,7 @@ function startServer(): NonNullable<typeof server> {
 /**
  * Starts a session of the supervisor; `main.c` describes the request. Closing the channel kills the session's program.
  *
- * @throws ProgramFailure if the supervisor cannot be built or started
+ * @throws Error if the supervisor cannot be built or started
  */
 export function openSession(request: readonly string[]): Channel {
   const { pid, channel } = (server ??= startServer());

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { File, Volume, type VolumeStorage } from '../../../simulation/volume.ts';
-import { NANOS_PER_MILLI } from '../../../units.ts';
+import { NANOS_PER_MILLI } from '../../../support/units.ts';
 import type { ProgramDisk } from '../engine.ts';
 import { ERRNO, type Memory, SystemCallError, type SystemCalls, WAIT } from './abi.ts';
 import { Input, Output } from './standard-streams.ts';

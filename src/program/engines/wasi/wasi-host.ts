@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../units.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type ClockReadings, type ProgramDisk, ProgramFailure, type Step } from '../engine.ts';
 import { ERRNO, Memory, SystemCallError, type SystemCalls, WAIT, WASI_MODULE } from './abi.ts';
 import { FileCalls } from './file-calls.ts';

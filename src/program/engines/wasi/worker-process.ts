@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { entryFile, PROGRAMS } from '../../../package-files.ts';
+import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
 import { type ClockReadings, type ProgramDisk, ProgramFailure, type ProgramProcess, type Step } from '../engine.ts';
 import { type ChannelEnd, openChannel, receive, send, type WorkerData, type WorkerMessage } from './thread-channel.ts';
 import type { HostOptions } from './wasi-host.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Job, Queue, QueueEvents } from 'bullmq';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine } from '../../campaign/results-line.ts';
 import { codeVersion } from '../../code-version.ts';
-import { type PlanRequest, requestOf } from '../../plan.ts';
+import { type PlanRequest, requestOf } from '../../../system/plan.ts';
 import type { RunOutcome } from '../../run-batch.ts';
 import { settingKey } from '../../setting.ts';
 import { type Engine, LostBatchError } from '../engine.ts';
@@ -168,7 +168,7 @@ class WorkerWatch {
     const workers = await queue.getWorkersCount().catch(() => undefined);
     if (workers === 0 && !this.#hasWarned)
       onProblem(
-        `no worker with code version ${codeVersion()} is connected; start one with: npx capcheck worker --engine redis://…`,
+        `no worker with code version ${codeVersion()} is connected; start one with: npx capcheck worker --queue redis://…`,
       );
     this.#hasWarned = workers === 0;
   }

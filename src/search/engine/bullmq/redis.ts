@@ -16,13 +16,13 @@ const SCHEMES: readonly string[] = ['redis:', 'rediss:'];
 export function parseRedisUrl(given: string): URL {
   const url = URL.canParse(given) ? new URL(given) : undefined;
   if (url === undefined || !SCHEMES.includes(url.protocol) || url.hostname === '')
-    throw new EngineError('invalid engine URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….');
+    throw new EngineError('invalid queue URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….');
   if (!/^\/?\d*$/.test(url.pathname))
-    throw new EngineError('invalid database number in the engine URL: expected redis://HOST[:PORT][/DATABASE].');
+    throw new EngineError('invalid database number in the queue URL: expected redis://HOST[:PORT][/DATABASE].');
   try {
     decodeURIComponent(url.username + url.password);
   } catch {
-    throw new EngineError('the password in the engine URL contains an unescaped "%": write it as %25.');
+    throw new EngineError('the password in the queue URL contains an unescaped "%": write it as %25.');
   }
   return url;
 }

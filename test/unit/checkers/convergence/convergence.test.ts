@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkConvergence, convergence, entry, historyFrom, unordered } from '../../../../src/index.ts';
+import { checkConvergence, convergence, entry, historyFrom } from '../../../../src/index.ts';
+import { unordered } from '../../../../src/checkers/index.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

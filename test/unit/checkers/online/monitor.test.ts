@@ -39,7 +39,7 @@ describe('createMonitor', () => {
   test('the example of the documentation stops at the first stale read', async () => {
     const file = join(temporaryFolder(), 'example.ts');
     const entry = new URL('../../../../src/checkers/index.ts', import.meta.url).pathname;
-    const code = codeOf('how-to/online.md', '<!-- end of the example -->').replace('capcheck/checkers', entry);
+    const code = codeOf('how-to/online.md', '<!-- end of the example -->').replace('capcheck/unstable/checkers', entry);
     writeFileSync(file, `${code}\nexport { round, verdict };`);
     const { round, verdict } = (await import(file)) as { readonly round: number; readonly verdict: Verdict };
     expect(round).toBe(1_000);

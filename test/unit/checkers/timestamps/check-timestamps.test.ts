@@ -116,6 +116,25 @@ describe('snapshot isolation by timestamps', () => {
     expect(summary(2, 'strict-serializable')).toBe('violated stale-order');
   });
 
+  it('names the start timestamp and the session of a snapshot that is too old', () => {
+    const history = timeline(
+      { ...txn(5, 6, [WRITE], 1, 2), client: 1 },
+      { ...txn(3, 7, [['w', 'y', 1]], 7, 8), client: 1 },
+    );
+    expect(messageOf(checkTimestamps(history, { level: 'strong-session-snapshot-isolation' }))).toMatch(
+      /^T1 .* completed 5 ms before T3 .* began on the same client, .* start timestamp 3 µs is below 6 µs$/,
+    );
+  });
+
+  it('applies the writes of a transaction that has only a read timestamp', () => {
+    const summary = (value: unknown): string =>
+      summaryOf(
+        checkTimestamps(timeline(snapshot(1, [WRITE]), snapshot(3, [['r', 'x', value]])), { level: 'serializable' }),
+      );
+    expect(summary(1)).toBe('holds');
+    expect(summary(null)).toBe('violated missing-commit');
+  });
+
   it('rejects other levels and a missing start, and is vacuous without timestamps', () => {
     const plain: Step = { client: 1, from: 1, to: 2, f: 'txn', value: [WRITE] };
     expect(() => checkTimestamps(timeline(plain), { level: 'causal' })).toThrow('timestamps cannot check causal');

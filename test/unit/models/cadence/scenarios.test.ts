@@ -12,7 +12,8 @@ import {
 import type { WorkflowEvent } from '../../../../src/models/cadence/messages.ts';
 import { PROVIDER } from '../../../../src/models/cadence/workload.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import { type Run, simulate } from '../../../../src/search/simulate.ts';
+import { simulate } from '../../../../src/search/run-plan.ts';
+import type { Run } from '../../../../src/system/run.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { drawPlan } from '../../../helpers/bundled.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { MAX_ATTEMPTS } from '../../../../src/models/dynamodb/config.ts';
 import { GROUPS } from '../../../../src/models/dynamodb/replicator.ts';
 import { planOf, type Step } from '../../../helpers/models/scripted-run.ts';
-import { runPlan } from '../../../helpers/bundled.ts';
+import { simulatePlan } from '../../../helpers/bundled.ts';
 
 const ROOMY = { writesPerSecond: 1_000, partitionWritesPerSecond: 500, splitAfter: 5, retryQuota: 500 };
 
@@ -19,7 +19,7 @@ test.each([
     [keys[id % 2], id],
   ]);
   const settings = { ...ROOMY, partitionWritesPerSecond: 5, retryQuota: 1, leaseMicros: 720_000 };
-  const { run, result } = runPlan(planOf('dynamodb', settings, steps));
+  const { run, result } = simulatePlan(planOf('dynamodb', settings, steps));
   const isThrottled = run.history.of('write').map(({ completion }) => completion?.['error'] === 'throttled');
   expect(run.history.observations('partition-split').length > 0).toBe(isRelieved);
   expect(isThrottled).toContain(true);
@@ -37,7 +37,7 @@ test('both halves of a split partition are split again, and outlast a loss of po
   ];
   const targets = ['east-1', 'east-2', 'east-3'];
   const outage = { kind: 'power-loss', id: 1, atMicros: 9_500_000, durationMicros: 100_000, targets } as const;
-  const { run, result } = runPlan(planOf('dynamodb', { ...ROOMY, leaseMicros: 720_000 }, steps, [outage]));
+  const { run, result } = simulatePlan(planOf('dynamodb', { ...ROOMY, leaseMicros: 720_000 }, steps, [outage]));
   const splits = run.history.observations('partition-split').filter(({ process }) => targets.includes(String(process)));
   expect(splits.map(({ value }) => (value as { at: string }).at).sort()).toEqual(['b', 'c', 'd']);
   expect(result.claimResult.verdict).not.toBe('violated');
@@ -54,7 +54,7 @@ test('a deleted item leaves the table and the index of both regions', () => {
       [client, 'final', 'query', group],
     ]),
   ];
-  const { run, result } = runPlan(planOf('dynamodb', ROOMY, steps));
+  const { run, result } = simulatePlan(planOf('dynamodb', ROOMY, steps));
   const found = { ...group, items: [['cart', 2 * GROUPS]] };
   expect(run.history.of('query').map(({ completion }) => completion?.value)).toEqual([found, found]);
   expect(result.claimResult.verdict).not.toBe('violated');
@@ -70,6 +70,6 @@ test('the SDK stops retrying when its quota is used up', () => {
   } as const;
   const steps = [2, 3].map((value): Step => ['c1', 100_000, 'cas', ['cart', [1, value]]]);
   // A retry after a timeout costs 14 tokens, so the quota lasts for one request and one further retry.
-  const { history } = runPlan(planOf('dynamodb', { ...ROOMY, retryQuota: 14 * MAX_ATTEMPTS }, steps, [crash])).run;
+  const { history } = simulatePlan(planOf('dynamodb', { ...ROOMY, retryQuota: 14 * MAX_ATTEMPTS }, steps, [crash])).run;
   expect(history.of('cas').map(({ completion }) => completion?.['attempts'])).toEqual([MAX_ATTEMPTS, 2]);
 });

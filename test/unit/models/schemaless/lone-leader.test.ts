@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drawPlan, runPlan, simulate } from '../../../helpers/bundled.ts';
+import { drawPlan, simulatePlan, simulate } from '../../../helpers/bundled.ts';
 
 test('a buffer keeps a cell until a leader without followers has it on disk', () => {
   const place = { rack: 'rack', zone: 'zone', region: 'region' };
@@ -32,6 +32,6 @@ test('a leader without followers commits its term after a restart, although no w
   const faults = [
     { kind: 'power-loss', id: 1, atMicros: 20_000, durationMicros: 10_000, targets: ['cells-2a'] },
   ] as const;
-  const { result } = runPlan({ ...plan, topology: { servers, clients: [] }, operations: [], faults });
+  const { result } = simulatePlan({ ...plan, topology: { servers, clients: [] }, operations: [], faults });
   expect(result.claimResult.verdict).not.toBe('violated');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { LEASE_MICROS } from '../../../../src/models/twitter/config.ts';
 import { WorkerLease } from '../../../../src/models/twitter/worker-lease.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
-import { drawPlan, runPlan } from '../../../helpers/bundled.ts';
+import { drawPlan, simulatePlan } from '../../../helpers/bundled.ts';
 import { CORRECT } from '../../../../src/models/twitter/variants.ts';
 
 // Servers compete for worker ids only after a lease has expired, which takes longer than the faults of most runs.
@@ -33,7 +33,7 @@ test('lost-lease-2010: only servers that watch their leases give no id twice', (
   const verdictsOf = (variant: string | null): readonly string[] =>
     [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
       const request = { system: 'twitter', preset: 'lost-lease-2010', pastContract: null, operations: 200 } as const;
-      return runPlan(drawPlan({ ...request, variant, seed })).result.claimResult.verdict;
+      return simulatePlan(drawPlan({ ...request, variant, seed })).result.claimResult.verdict;
     });
   expect(verdictsOf('unwatched-lease')).toContain('violated');
   expect(verdictsOf(null)).not.toContain('violated');

@@ -75,7 +75,7 @@ const LASTING: readonly FaultKind[] = ['clock-jump', 'clock-drift', 'clock-rates
 
 const untouched = run([]);
 
-describe.each(FAULTS.map(({ kind }) => kind))('%s', (kind) => {
+describe.each(FAULTS.filter(({ isLiveOnly }) => isLiveOnly !== true).map(({ kind }) => kind))('%s', (kind) => {
   const hurt = run([draw(kind)]);
 
   test('begins and ends when it should, as recorded in the history', () => {

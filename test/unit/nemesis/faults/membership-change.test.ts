@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultOf } from '../../../../src/nemesis/faults/catalogue.ts';
 import { fieldUnder } from '../../../helpers/nemesis.ts';
-import { drawPlan, runPlan } from '../../../helpers/bundled.ts';
+import { drawPlan, simulatePlan } from '../../../helpers/bundled.ts';
 
 const SECOND = 1_000_000;
 
@@ -56,7 +56,7 @@ test('a dynamo server leaves the ring, with its keys, and is back before the end
     operations: 150,
   } as const;
   const plan = drawPlan(requested);
-  const { run, result } = runPlan({ ...plan, faults: [change(['n2'], 5)] });
+  const { run, result } = simulatePlan({ ...plan, faults: [change(['n2'], 5)] });
   expect(run.coverage).toMatchObject({
     'fault membership-change: left': 1,
     'fault membership-change: joined again': 1,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { stableLatencies } from '../../../../src/checkers/set-full/stable-latencies.ts';
 import { rateText } from '../../../../src/claims/claim-result.ts';
-import { groupBy } from '../../../../src/group-by.ts';
+import { groupBy } from '../../../../src/support/group-by.ts';
 import { History } from '../../../../src/history/history.ts';
 import { maelstromWorkload } from '../../../../src/program/workloads/catalogue.ts';
 import type { MaelstromOptions } from '../../../../src/program/workloads/options.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { maelstromWorkload, WORKLOAD_OPTIONS } from '../../../../src/program/workloads/catalogue.ts';
+import { maelstromWorkload } from '../../../../src/program/workloads/catalogue.ts';
+import { MAELSTROM_WORKLOADS } from '../../../../src/workloads/catalogue/maelstrom-names.ts';
 import { type FakeNode, proxyTo, type RunOptions, runNodes } from '../../../helpers/maelstrom/run-nodes.ts';
 import { execute, rootIn, type Step } from '../../../helpers/maelstrom/transaction-nodes.ts';
 
@@ -148,7 +149,7 @@ test.each<readonly [string, string, FakeNode, RunOptions]>([
   expect(runNodes(workload, node, options).summary).toMatch(new RegExp(`^violated .*${kind}`));
 });
 
-describe.each(Object.keys(WORKLOAD_OPTIONS))('%s', (workload) => {
+describe.each(MAELSTROM_WORKLOADS)('%s', (workload) => {
   test('a node that refuses everything has not recovered', () => {
     const node: FakeNode = () => ({ other: () => ({ type: 'error', code: 11 }) });
     expect(runNodes(workload, node, { nodeCount: 1, operations: 10 }).summary).toContain('no-recovery');

@@ -148,7 +148,7 @@ test('the headline of an incident says what happened, until the necessary faults
   expect(failureHeadline(failure, system)).toBe(`${what}; incident: ${incident}.`);
   expect(failureHeadline({ ...failure, neededKinds: [] }, system)).toBe(`${what}; no fault was required.`);
   // Shrinking may find a run that needs fewer faults, so a campaign speaks only of its own run.
-  const run = { plan: drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' }) };
+  const run = { plan: drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' }), isSimulated: true };
   const diagnosed = (neededKinds: readonly string[]) => failureHeadline({ ...failure, run, neededKinds }, system);
   expect(diagnosed([])).toBe(`${what}; this seed also shows it without faults.`);
   expect(diagnosed(['partition'])).toBe(`${what}; this seed needs partitions.`);

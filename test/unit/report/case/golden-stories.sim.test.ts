@@ -7,13 +7,13 @@ import { violationsOf } from '../../../../src/search/campaign/failure-groups.ts'
 import { explanationPath } from '../../../../src/search/explain/explanation.ts';
 import { probe, evidenceOf } from '../../../../src/search/shrink/probe.ts';
 import { withoutFault, withoutOperation } from '../../../../src/search/explain/explain-plan.ts';
-import type { Plan } from '../../../../src/search/plan.ts';
+import type { Plan } from '../../../../src/system/plan.ts';
 import { FAULTS } from '../../../../src/nemesis/faults/catalogue.ts';
 import { nounsOfFault } from '../../../../src/report/faults.ts';
 import { instantText } from '../../../../src/text/plain-text.ts';
 import { findAnomaly } from '../../../../src/search/shrink/signature.ts';
 import { between, everyMatch, markupOf, textOf as wholeTextOf } from '../../../helpers/report/html.ts';
-import { ALL_SYSTEMS, readCase, runPlan, systemNamed } from '../../../helpers/bundled.ts';
+import { ALL_SYSTEMS, readCase, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
 import { scaled } from '../../../helpers/scale.ts';
 import { faultIntervals } from '../../../../src/history/fault-intervals.ts';
 
@@ -74,11 +74,15 @@ afterAll(() => {
 
 const STRIDE = Math.ceil(GOLDEN.length / scaled(GOLDEN.length));
 
-describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s', (file) => {
+describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s', async (file) => {
   const recorded = readCase(`${HISTORIES}${file}`);
   const { plan, shrunk } = recorded;
-  const { run, result } = runPlan(plan);
-  const { explanation } = loadFailureCase(systemNamed(plan.system), `${HISTORIES}${file}`, recorded);
+  const { run, result } = simulatePlan(plan);
+  const { explanation } = await loadFailureCase({
+    system: systemNamed(plan.system),
+    path: `${HISTORIES}${file}`,
+    recorded,
+  });
   const system = ALL_SYSTEMS.find(({ name }) => name === result.system);
   const html = casePage(
     {
@@ -142,15 +146,17 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
     expect(story).toMatch(/class="letter" href="#near-\d+"/);
   });
 
-  test('names exactly what the failure requires, as shown by runs without each part', ({ skip }) => {
+  test('names exactly what the failure requires, as shown by runs without each part', async ({ skip }) => {
     skip(shrunk?.end !== 'minimal', 'the case is not known to be minimal');
     const signature = shrunk?.signature ?? { guarantee: '', kind: '' };
-    const shows = (candidate: Plan): boolean =>
-      probe(systemNamed(candidate.system), { plan: candidate, signature, isControlled: false }).evidence !== undefined;
+    const shows = async (candidate: Plan): Promise<boolean> =>
+      (await probe(systemNamed(candidate.system), { plan: candidate, signature, isControlled: false })).evidence !==
+      undefined;
     const story = between(html, '<section aria-labelledby="story"', '</section>');
     const headline = textOf(between(html, '<h1 class="sentence">', '</h1>'));
 
-    const needed = plan.faults.filter((fault) => !shows(withoutFault(plan, fault)));
+    const showsWithout = await Promise.all(plan.faults.map((fault) => shows(withoutFault(plan, fault))));
+    const needed = plan.faults.filter((_, i) => !showsWithout[i]);
     const reported = everyMatch(story, /href="#fault-(\d+)"/g).map(Number);
     const ids = faultIntervals(run.history).flatMap(({ number, id }) => (reported.includes(number) ? [id] : []));
     expect(new Set(ids)).toEqual(new Set(needed.map(({ id }) => id)));
@@ -169,6 +175,7 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
       id,
       times.includes(instantText(run.history.operations[line]?.time ?? 0)),
     ]);
-    expect(asked).toEqual([...run.invokedAt.keys()].map((id) => [id, !shows(withoutOperation(best, id))]));
+    const required = [...run.invokedAt.keys()].map(async (id) => [id, !(await shows(withoutOperation(best, id)))]);
+    expect(asked).toEqual(await Promise.all(required));
   });
 });

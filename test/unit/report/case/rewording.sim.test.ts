@@ -31,10 +31,10 @@ const WORDS = [
   '1234567890123 µs',
 ];
 
-test.each(CASES)('rewording the anomalies of %s changes no link, step or value on its page', (file) => {
+test.each(CASES)('rewording the anomalies of %s changes no link, step or value on its page', async (file) => {
   const recorded = readCase(`${HISTORIES}${file}`);
   const system = systemNamed(recorded.plan.system);
-  const failure = loadFailureCase(system, `${HISTORIES}${file}`, recorded);
+  const failure = await loadFailureCase({ system, path: `${HISTORIES}${file}`, recorded });
   const pageWith = (reword: (text: string) => string): string => {
     const result = reworded(failure.result, reword) as FailureCase['result'];
     return markupOf(casePage({ ...failure, result }, system));

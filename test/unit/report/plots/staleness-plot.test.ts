@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readAgesOf } from '../../../../src/report/plots/staleness-plot.tsx';
+import { measureReadAges } from '../../../../src/report/plots/staleness-plot.tsx';
 import { HistoryBuilder } from '../../../helpers/report/history-builder.ts';
 
 type Outcome = 'ok' | 'fail' | 'info';
@@ -11,7 +11,7 @@ function ageOf(result: unknown, second: Outcome = 'ok', isOverlapping = false): 
     .operation(isOverlapping ? 5 : 20, isOverlapping ? 25 : 10, 1, 'write', ['x', 2], second)
     .operation(100, 10, 2, 'read', ['x', null], 'ok', ['x', result])
     .build();
-  return readAgesOf(history).map(({ staleNanos }) => staleNanos / 1e6);
+  return measureReadAges(history).map(({ staleNanos }) => staleNanos / 1e6);
 }
 
 test('a value is stale since a later write was acknowledged', () => {
@@ -41,5 +41,37 @@ test('ignores failed reads and reads in transactions', () => {
     .operation(20, 10, 1, 'read', ['x', null], 'fail')
     .operation(40, 10, 1, 'txn', [['r', 'x', null]], 'ok', [['r', 'x', 1]])
     .build();
-  expect(readAgesOf(history)).toEqual([]);
+  expect(measureReadAges(history)).toEqual([]);
+});
+
+test('declarations decide which operations are reads and writes, whatever their names', () => {
+  const history = new HistoryBuilder()
+    .operation(0, 10, 0, 'store', ['x', 1], 'ok')
+    .operation(20, 10, 1, 'store', ['x', 2], 'ok')
+    .operation(100, 10, 2, 'fetch', ['x', null], 'ok', ['x', 1])
+    .operation(120, 10, 2, 'read', ['x', null], 'ok', ['x', 1])
+    .operation(
+      140,
+      10,
+      2,
+      'fetch',
+      [
+        ['r', 'x', 1],
+        ['r', 'y', 1],
+      ],
+      'ok',
+    )
+    .build();
+  const operations = { store: { access: 'write' }, fetch: { access: 'read' }, read: { access: 'local' } } as const;
+  expect(measureReadAges(history, operations)).toEqual([{ atNanos: 100e6, staleNanos: 70e6 }]);
+});
+
+test('an absent value is not stale after a deletion', () => {
+  const history = new HistoryBuilder()
+    .operation(0, 10, 0, 'write', ['x', 1], 'ok')
+    .operation(20, 10, 1, 'delete', ['x', null], 'ok')
+    .operation(100, 10, 2, 'read', ['x', null], 'ok')
+    .operation(120, 10, 2, 'read', ['x', null], 'ok', ['x', 1])
+    .build();
+  expect(measureReadAges(history).map(({ staleNanos }) => staleNanos / 1e6)).toEqual([0, 90]);
 });

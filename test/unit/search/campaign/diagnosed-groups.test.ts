@@ -14,7 +14,7 @@ function group(seed: number, events: number, faults: readonly FaultKind[], anoma
 
 test('merges groups that require the same faults: runs add up, and the fastest run and the common faults are kept', async () => {
   const groups = [group(1, 900, ['crash', 'loss']), group(2, 400, ['crash', 'pause']), group(3, 100, ['loss'])];
-  const needs = (one: FailureGroup): readonly FaultKind[] => one.signature.faults.filter((kind) => kind === 'crash');
+  const needs = (one: FailureGroup) => Promise.resolve(one.signature.faults.filter((kind) => kind === 'crash'));
   const reported = (await diagnoseGroups(groups, needs, NEVER)).map(
     ({ signature, necessary, runs, fastest, message }) => {
       return [signature.faults, necessary, runs, fastest.seed, message];
@@ -28,13 +28,13 @@ test('merges groups that require the same faults: runs add up, and the fastest r
 
 test('a different anomaly is a different group, whatever it requires', async () => {
   const groups = [group(1, 900, ['crash']), group(2, 400, ['pause'], 'missing-commit')];
-  expect(await diagnoseGroups(groups, () => [], NEVER)).toHaveLength(2);
+  expect(await diagnoseGroups(groups, () => Promise.resolve([]), NEVER)).toHaveLength(2);
 });
 
 test('diagnoses at most twenty groups, and reports the others unchanged', async () => {
   const groups = Array.from({ length: 22 }, (_, i) => group(i + 1, 100, ['crash'], `kind-${i}`));
   let requested = 0;
-  const reported = await diagnoseGroups(groups, () => [(requested++, 'crash')], NEVER);
+  const reported = await diagnoseGroups(groups, () => Promise.resolve([(requested++, 'crash')]), NEVER);
   expect(requested).toBe(20);
   expect(reported.map(({ necessary }) => necessary).slice(19)).toEqual([['crash'], null, null]);
 });
@@ -42,9 +42,9 @@ test('diagnoses at most twenty groups, and reports the others unchanged', async 
 test('can be interrupted between two groups', async () => {
   const groups = [group(1, 900, ['crash']), group(2, 400, ['pause'], 'b'), group(3, 400, ['loss'], 'c')];
   const user = new AbortController();
-  const needs = (): readonly FaultKind[] => {
+  const needs = () => {
     user.abort();
-    return [];
+    return Promise.resolve([]);
   };
   expect((await diagnoseGroups(groups, needs, user.signal)).map(({ necessary }) => necessary)).toEqual([
     [],

@@ -1,15 +1,18 @@
 import { expect, test } from 'vitest';
 import { type FailureGroup, FailureGroups, necessaryFaults } from '../../../../src/search/campaign/failure-groups.ts';
-import { type Plan, type PlanRequest, requestOf } from '../../../../src/search/plan.ts';
+import { type Plan, type PlanRequest, requestOf } from '../../../../src/system/plan.ts';
 import { runBatch } from '../../../../src/search/run-batch.ts';
 import { findAnomaly } from '../../../../src/search/shrink/signature.ts';
-import { ALL_SYSTEMS, drawPlan, runPlan, systemNamed } from '../../../helpers/bundled.ts';
+import { ALL_SYSTEMS, drawPlan, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
 
 /** The first failure group of the first seed that shows its variant's bug. */
-function failing(request: Omit<PlanRequest, 'seed' | 'pastContract' | 'operations'>, guarantee: string): FailureGroup {
+async function failing(
+  request: Omit<PlanRequest, 'seed' | 'pastContract' | 'operations'>,
+  guarantee: string,
+): Promise<FailureGroup> {
   const groups = new FailureGroups();
   for (let seed = 1; seed <= 20; seed++) {
-    const [outcome] = runBatch(ALL_SYSTEMS, [{ ...request, seed, pastContract: null, operations: 60 }]);
+    const [outcome] = await runBatch(ALL_SYSTEMS, [{ ...request, seed, pastContract: null, operations: 60 }]);
     if (outcome !== undefined && 'result' in outcome) groups.add(outcome.result);
     const found = groups.list().find(({ signature }) => signature.guarantee === guarantee);
     if (found !== undefined) return found;
@@ -18,21 +21,24 @@ function failing(request: Omit<PlanRequest, 'seed' | 'pastContract' | 'operation
 }
 
 function fails({ signature: { guarantee, anomaly: kind } }: FailureGroup, plan: Plan): boolean {
-  return findAnomaly(runPlan(plan).result.claimResult, { guarantee, kind }) !== undefined;
+  return findAnomaly(simulatePlan(plan).result.claimResult, { guarantee, kind }) !== undefined;
 }
 
-test('a bug that needs no fault needs none of those that its run had', () => {
-  const group = failing(
+test('a bug that needs no fault needs none of those that its run had', async () => {
+  const group = await failing(
     { system: 'dynamo', variant: 'equal-clocks-concurrent', preset: 'everything' },
     'bounded-siblings',
   );
   expect(group.fastest.faults.length).toBeGreaterThan(0);
-  expect(necessaryFaults(systemNamed(group.signature.system), group)).toEqual([]);
+  expect(await necessaryFaults(systemNamed(group.signature.system), group)).toEqual([]);
 });
 
-test('the run fails with the necessary kinds alone, and not without any one of them', () => {
-  const group = failing({ system: 'dynamo', variant: 'strict-quorum', preset: 'everything' }, 'total-availability');
-  const necessary = necessaryFaults(systemNamed(group.signature.system), group);
+test('the run fails with the necessary kinds alone, and not without any one of them', async () => {
+  const group = await failing(
+    { system: 'dynamo', variant: 'strict-quorum', preset: 'everything' },
+    'total-availability',
+  );
+  const necessary = (await necessaryFaults(systemNamed(group.signature.system), group))!;
   const plan = drawPlan(requestOf(group.fastest));
   const only = (kinds: readonly string[]): Plan => ({
     ...plan,

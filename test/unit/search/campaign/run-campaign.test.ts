@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
 import { type Engine, inPlaceEngine, LostBatchError } from '../../../../src/search/engine/engine.ts';
-import type { PlanRequest } from '../../../../src/search/plan.ts';
+import type { PlanRequest } from '../../../../src/system/plan.ts';
 import type { RunOutcome } from '../../../../src/search/run-batch.ts';
 import { outcome, sampleSeedResult } from '../../../helpers/campaign/sample-outcomes.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';

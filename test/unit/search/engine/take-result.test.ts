@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { takeResult } from '../../../../src/search/engine/bullmq/bullmq-engine.ts';
 import { LostBatchError } from '../../../../src/search/engine/engine.ts';
-import type { PlanRequest } from '../../../../src/search/plan.ts';
+import type { PlanRequest } from '../../../../src/system/plan.ts';
 import { runBatch } from '../../../../src/search/run-batch.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
@@ -9,8 +9,8 @@ const REQUESTS = [1, 2].map((seed): PlanRequest => {
   return { system: 'dynamo', variant: null, seed, preset: 'none', pastContract: null, operations: 10 };
 });
 
-describe('a result from a Redis worker', () => {
-  const outcomes = runBatch(ALL_SYSTEMS, REQUESTS);
+describe('a result from a Redis worker', async () => {
+  const outcomes = await runBatch(ALL_SYSTEMS, REQUESTS);
 
   test('is accepted if it has an outcome for each run, in any order', () => {
     const answer: unknown = JSON.parse(JSON.stringify(outcomes.toReversed()));
@@ -26,7 +26,7 @@ describe('a result from a Redis worker', () => {
     ['a run twice', [outcomes[0], outcomes[0]]],
     [
       'other runs',
-      runBatch(
+      await runBatch(
         ALL_SYSTEMS,
         REQUESTS.map((request) => ({ ...request, seed: request.seed + 5 })),
       ),

@@ -1,12 +1,11 @@
 import { syncBuiltinESMExports } from 'node:module';
 import v8 from 'node:v8';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { localEngine } from '../../../../src/cli/engine-options.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
 import { threadEngine } from '../../../../src/search/engine/engine.ts';
-import type { PlanRequest } from '../../../../src/search/plan.ts';
+import type { PlanRequest } from '../../../../src/system/plan.ts';
 import type { RunOutcome } from '../../../../src/search/run-batch.ts';
-import { CATALOG } from '../../../helpers/bundled.ts';
+import { runCliHere } from '../../../helpers/run-cli-here.ts';
 
 const DEADLY = new URL('../../../helpers/campaign/deadly-worker.mjs', import.meta.url);
 
@@ -26,15 +25,14 @@ test('a run that kills its thread is broken, and those queued with it complete',
   expect(reported).toEqual(requests.map(({ seed }) => (seed === 5 ? 'a worker thread died' : 'done')));
 });
 
-test('CLI engines run without pretenuring or parallel GC threads (see docs/explanation/speed.md)', async () => {
+test('`capcheck run` works without pretenuring or parallel GC threads (see docs/explanation/speed.md)', async () => {
   const setFlagsFromString = vi.spyOn(v8, 'setFlagsFromString');
   syncBuiltinESMExports();
   onTestFinished(() => {
     setFlagsFromString.mockRestore();
     syncBuiltinESMExports();
   });
-  const engine = localEngine(CATALOG, 1, 1);
-  await engine.close();
+  await runCliHere('run', 'synod', '--seed', '1', '--faults', 'none');
   expect(setFlagsFromString).toHaveBeenCalledWith('--no-parallel-scavenge');
   expect(setFlagsFromString).toHaveBeenCalledWith('--no-allocation-site-pretenuring');
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { LEASE_MICROS } from '../../../../src/models/twitter/config.ts';
-import type { Plan } from '../../../../src/search/plan.ts';
+import type { Plan } from '../../../../src/system/plan.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
 import { type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
 import { crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
@@ -15,7 +15,7 @@ const PLAN: Plan = {
 
 /** Shrinks a plan of a system that fails whenever it gets the needed number of operations. */
 function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<ShrinkOptions> = {}) {
-  const evidence = { timing: new Map(), witness: [], observedFaults: [] };
+  const evidence = { timing: new Map(), witness: [], observedFaults: [], isSimulated: true };
   const prober: Prober = {
     workers: 1,
     probe: ({ plan }) => Promise.resolve({ evidence: plan.operations.length >= needed(plan) ? evidence : undefined }),

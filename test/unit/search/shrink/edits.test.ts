@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import type { Plan } from '../../../../src/search/plan.ts';
+import type { Plan } from '../../../../src/system/plan.ts';
 import { fixFaults, mergeFaults, simplerValues, withoutServer } from '../../../../src/search/shrink/faults.ts';
 import { dropIdleClients, dropServers } from '../../../../src/search/shrink/nodes.ts';
 import { dropSteps, keepOperations, numberValues } from '../../../../src/search/shrink/operations.ts';

@@ -1,10 +1,11 @@
 import { beforeAll, expect, test } from 'vitest';
-import type { Plan } from '../../../../src/search/plan.ts';
 import { probe, type ProbeTask } from '../../../../src/search/shrink/probe.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
-import { keyOf, type ShrinkOptions, shrinkPlan, type Shrunk } from '../../../../src/search/shrink/shrink-plan.ts';
+import { keyOf, type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
+import type { Shrunk } from '../../../../src/search/shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../../../../src/search/shrink/signature.ts';
-import { drawPlan, runPlan, systemNamed } from '../../../helpers/bundled.ts';
+import type { Plan } from '../../../../src/system/plan.ts';
+import { drawPlan, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
 
 const SIGNATURE: Signature = { guarantee: 'total-availability', kind: 'refused' };
 const UNLIMITED = 2000;
@@ -28,12 +29,12 @@ test('reduces hundreds of faults and operations to one of each, with the same fa
   const plan = minimal?.plan ?? original;
   expect(plan.faults.length).toBeLessThanOrEqual(1);
   expect(plan.operations.length).toBeLessThanOrEqual(2);
-  expect(findAnomaly(runPlan(plan).result.claimResult, SIGNATURE)).toBeDefined();
-  const correct = runPlan({ ...plan, variant: null }).result.claimResult;
+  expect(findAnomaly(simulatePlan(plan).result.claimResult, SIGNATURE)).toBeDefined();
+  const correct = simulatePlan({ ...plan, variant: null }).result.claimResult;
   expect(correct.verdict).not.toBe('violated');
 });
 
-test('is minimal: removing any fault or operation removes the failure', () => {
+test('is minimal: removing any fault or operation removes the failure', async () => {
   const { plan } = minimal ?? { plan: original };
   const smaller: readonly Plan[] = [
     ...plan.faults.map((_, i) => ({ ...plan, faults: plan.faults.toSpliced(i, 1) })),
@@ -41,7 +42,8 @@ test('is minimal: removing any fault or operation removes the failure', () => {
   ];
   for (const candidate of smaller)
     expect(
-      probe(systemNamed(candidate.system), { plan: candidate, signature: SIGNATURE, isControlled: true }).evidence,
+      (await probe(systemNamed(candidate.system), { plan: candidate, signature: SIGNATURE, isControlled: true }))
+        .evidence,
     ).toBeUndefined();
 });
 
@@ -105,7 +107,9 @@ test('keeps a server without which the cluster would fail by itself', async () =
     workers: 1,
     probe: ({ plan: tried }) => {
       const fails = tried.faults.length > 0 || masters(tried) === 0;
-      return Promise.resolve({ evidence: fails ? { timing: new Map(), witness: [], observedFaults: [] } : undefined });
+      return Promise.resolve({
+        evidence: fails ? { timing: new Map(), witness: [], observedFaults: [], isSimulated: true } : undefined,
+      });
     },
     close: () => Promise.resolve(),
   };

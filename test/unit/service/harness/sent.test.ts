@@ -2,13 +2,13 @@ import { realpathSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { completeTest } from '../../../../src/service/harness/define-test.ts';
 import { ServiceClient } from '../../../../src/service/harness/service-client.ts';
-import type { Machine } from '../../../../src/service/node-definition.ts';
-import { node } from '../../../../src/service/node.ts';
+import type { Machine } from '../../../../src/system/node-definition.ts';
+import { node } from '../../../../src/system/nodes/node.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import type { Completion, PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { runHosts } from '../../../helpers/service-run.ts';
+import { serviceTest } from '../../../helpers/service-test.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 const load = (name: string): string => `require(${JSON.stringify(createRequire(import.meta.url).resolve(name))})`;
@@ -24,7 +24,7 @@ async function perform(
   writeFileSync(file, `module.exports = { definition: { client: () => ({ async add() { ${body} } }) } };`);
   writeFileSync(entry, "require('node:http').createServer((_, response) => response.end()).listen(80);");
   const definition = { nodes: { api: node(entry) }, workload: counter(), client: () => ({}) };
-  const tested = completeTest({ ...definition, ...(singleRequests !== undefined && { singleRequests }) }, file);
+  const tested = serviceTest({ ...definition, ...(singleRequests !== undefined && { singleRequests }) }, file);
   let completion: Completion | undefined;
   function* performOnce(machine: Machine) {
     yield* machine.host.sleep(100_000);

@@ -1,14 +1,14 @@
 import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { completeTest } from '../../../../src/service/harness/define-test.ts';
 import { ServiceClient } from '../../../../src/service/harness/service-client.ts';
-import type { Machine } from '../../../../src/service/node-definition.ts';
-import { node } from '../../../../src/service/node.ts';
+import type { Machine } from '../../../../src/system/node-definition.ts';
+import { node } from '../../../../src/system/nodes/node.ts';
 import { queue } from '../../../../src/workloads/catalogue/messaging.ts';
 import { counter, uniqueIds } from '../../../../src/workloads/catalogue/objects.ts';
 import type { Completion } from '../../../../src/workloads/planned-operation.ts';
 import { runHosts } from '../../../helpers/service-run.ts';
+import { serviceTest } from '../../../helpers/service-test.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 const WORKLOAD = {
@@ -23,7 +23,7 @@ async function perform(body: string, ...operations: readonly string[]): Promise<
   const definition = { nodes: { api: node('none.js', { count: 2 }) }, workload: WORKLOAD, client: () => ({}) };
   const completions: Completion[] = [];
   function* performAll(machine: Machine) {
-    const client = new ServiceClient(machine, completeTest(definition, file), {});
+    const client = new ServiceClient(machine, serviceTest(definition, file), {});
     for (const [id, f] of operations.entries())
       completions.push(yield* client.perform({ id, client: 'c1', phase: 'chaos', thinkMicros: 0, f, value: 7 }));
   }

@@ -1,16 +1,17 @@
 import { expect, test } from 'vitest';
+import { RECOVERY } from '../../../../src/checkers/recovery/recovery.ts';
 import { verdictOf } from '../../../../src/checkers/verdict.ts';
 import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import { scoreRuns } from '../../../../src/claims/scorecard.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { formatScore } from '../../../../src/reporters/text/scorecard.ts';
-import { completeTest } from '../../../../src/service/harness/define-test.ts';
-import { healthCheck } from '../../../../src/service/harness/health-check.ts';
-import { RECOVERY } from '../../../../src/checkers/liveness/recovery.ts';
-import { checkTrialRun, guaranteesOf } from '../../../../src/service/harness/untested-operations.ts';
+import { checkTrialRun } from '../../../../src/service/harness/trial-run.ts';
+import { withAllGuarantees } from '../../../../src/system/describe-test.ts';
+import { healthCheck } from '../../../../src/workloads/catalogue/health-check.ts';
 import { counter, lock } from '../../../../src/workloads/catalogue/objects.ts';
 import type { Workload } from '../../../../src/workloads/workload.ts';
+import { serviceTest } from '../../../helpers/service-test.ts';
 
 type Call = readonly [f: string, value: unknown, type: Operation['type'], error?: string];
 
@@ -32,7 +33,7 @@ const TWO_CLIENTS = {
 };
 
 function verdictsOf(workload: Workload, calls: readonly Call[], ...first: Parameters<typeof historyOf>[1][]) {
-  const guarantees = guaranteesOf(completeTest({ nodes: {}, workload, client: () => ({}) }, 'shop.ts'));
+  const { guarantees } = withAllGuarantees(serviceTest({ nodes: {}, workload, client: () => ({}) }));
   const claim = { guarantees, tradeoffs: [], operations: workload.operations };
   return checkClaim(historyOf(calls, ...first), claim).guarantees.map(({ verdict }) => verdict);
 }
@@ -84,7 +85,7 @@ test('a kind of operation that never succeeds makes a pass vacuous, but hides no
 });
 
 test('the trial run names a client function whose result has the wrong shape, and leaves violations to the seeds', () => {
-  const shop = completeTest({ nodes: {}, workload: counter(), client: () => ({}) }, 'shop.ts');
+  const shop = serviceTest({ nodes: {}, workload: counter(), client: () => ({}) }, 'shop.ts');
   const tryOut = (result: unknown) => () =>
     checkTrialRun(shop, { history: historyOf([['read', result, 'ok']]), trace: undefined });
   expect(tryOut({ count: 5 })).toThrow(

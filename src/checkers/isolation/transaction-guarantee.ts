@@ -1,0 +1,80 @@
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { EXTERNAL_CONSISTENCY } from '../timestamps/external-consistency.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { type InitialValues, toInitialValues } from '../initial-values.ts';
+import type { Assumption } from './assumptions.ts';
+import { isolationByTimestamps } from './by-timestamps.ts';
+import type { IsolationOptions } from './check-isolation.ts';
+import { isolation } from './isolation.ts';
+import { IsolationError, parseLevel } from './level.ts';
+import type { TransactionKind } from './transactions.ts';
+
+/** How transactions are checked. */
+export interface TransactionCheckOptions extends Pick<IsolationOptions, 'stepBudget' | 'memoryBytes' | 'onDecided'> {
+  /** An isolation level, or `external-consistency`, which needs timestamps. Default: `strict-serializable`. */
+  readonly isolation?: string;
+  /**
+   * Sources for the version order, beyond what the data proves. `timestamps` is the store's own order, from the fields
+   * `commitTimestamp`, `startTimestamp` and `readTimestamp`. Default: none.
+   */
+  readonly assume?: readonly (Assumption | 'timestamps')[];
+  /** The value of all keys before the first write, an object of values by key, or a function of the key. Default: null. */
+  readonly initial?: unknown;
+}
+
+export const TRANSACTION_CHECK_OPTIONS = [
+  'isolation',
+  'assume',
+  'stepBudget',
+  'memoryBytes',
+  'initial',
+  'onDecided',
+] as const;
+
+const ASSUMPTIONS = ['initial-state', 'writes-follow-reads', 'sequential-keys', 'linearizable-keys', 'timestamps'];
+
+/**
+ * The guarantee that transactions of one kind have an isolation level.
+ *
+ * @throws IsolationError for an unknown level, or options that do not fit each other; UnknownNameError for an unknown
+ *   assumption
+ */
+export function transactionGuarantee(kind: TransactionKind, options: TransactionCheckOptions): Guarantee {
+  const { isolation: level = 'strict-serializable', assume: given = [], initial, ...search } = options;
+  for (const name of given)
+    if (typeof name === 'string' && !ASSUMPTIONS.includes(name))
+      throw new UnknownNameError('assumption', name, ASSUMPTIONS);
+  const assume = [...new Set(given)].filter((one) => one !== 'timestamps');
+  if (given.includes('timestamps')) {
+    const conflict = findConflictWithTimestamps(kind, { ...options, assume });
+    if (conflict !== undefined) throw new IsolationError(conflict);
+    return isolationByTimestamps(level, kind);
+  }
+  if (level === EXTERNAL_CONSISTENCY.name)
+    throw new IsolationError(`${level} can only be checked with timestamps; add --assume timestamps.`);
+  if (kind === 'list-append' && assume.length > 0)
+    throw new IsolationError(
+      'list-append supports only --assume timestamps: its reads already reveal the version order.',
+    );
+  if (kind === 'key-value' && assume.length > 0) throw new IsolationError('--assume does not apply to key-value.');
+  const values = typeof initial === 'function' ? (initial as InitialValues) : toInitialValues(initial);
+  return isolation({
+    ...search,
+    level: parseLevel(level),
+    workload: kind,
+    assume,
+    ...(initial !== undefined && { initial: values }),
+  });
+}
+
+function findConflictWithTimestamps(
+  kind: TransactionKind,
+  { assume = [], stepBudget, memoryBytes, initial }: TransactionCheckOptions,
+): string | undefined {
+  if (assume.length > 0) return '--assume timestamps determines every version order; remove the other assumptions.';
+  if ((stepBudget ?? memoryBytes) !== undefined)
+    return `${stepBudget === undefined ? '--memory' : '--steps'} does not apply to --assume timestamps, which needs no search.`;
+  if (initial !== undefined)
+    return '--initial does not apply to --assume timestamps; record the initial values as a first transaction.';
+  return kind === 'key-value' ? '--assume timestamps supports only the steps r, w and append.' : undefined;
+}

@@ -1,0 +1,117 @@
+import { faultEventOf } from '../../history/fault-event.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { isOfCore, readCore } from '../cluster/core.ts';
+import { finalInvocations, finalPhaseStart } from '../cluster/final-phase.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { explainWait, readWaitGraphs, type WaitGraph } from './wait-graph.ts';
+
+/** The servers that healed; undefined if all did. */
+type Core = ReadonlySet<string> | undefined;
+
+/**
+ * Nothing waits forever: every operation completes before the history ends, and every final operation succeeds.
+ *
+ * If only a core of the cluster healed, this applies to its local clients, whose earlier operations must complete
+ * before the recovery time ends. A stuck or refused operation is then excused if its chain of waiting tasks ends outside
+ * of the core, or if a server there may hold the last copy of durable data. The idea is TigerBeetle's liveness mode.
+ * O(operations + recorded tasks).
+ */
+export const LIVENESS: Guarantee = {
+  name: 'liveness',
+  promise: 'Every operation completes, and every operation succeeds once the system has had time to recover.',
+  evidence: 'black-box',
+  anomalies: {
+    stuck: 'A request never got an answer, not even an error.',
+    'not-recovered': 'Requests still failed after all faults had ended and the recovery time had passed.',
+  },
+  check: checkLiveness,
+};
+
+export function checkLiveness(history: History): Verdict {
+  const core = readCore(history);
+  const deadline = (core && finalPhaseStart(history)) ?? Infinity;
+  const expected = history.invocations.filter(isOfCore(history));
+  const final = finalInvocations(history);
+  const overdue = expected.filter(
+    ({ invoke, completion }) => completion === undefined || (invoke.index < deadline && completion.index > deadline),
+  );
+  const failed = final.filter(({ completion, outcome }) => completion !== undefined && outcome !== 'ok');
+  const graphs = readWaitGraphs(history);
+  const anomalies =
+    core !== undefined && hasCopyOutside(history, core)
+      ? []
+      : [
+          ...overdue.flatMap((invocation) => reportStuck(invocation, graphs, core)),
+          ...failed.map((invocation) => reportFailure(invocation, core)),
+        ];
+  const counts = { operations: expected.length, finalOperations: final.length };
+  if (core === undefined)
+    return verdictOf(
+      anomalies,
+      counts,
+      final.length === 0 ? 'no operation was invoked after the recovery time' : undefined,
+    );
+  const remainingFaults = countRemainingFaults(history);
+  const exercised = { ...counts, remainingFaults, excused: overdue.length + failed.length - anomalies.length };
+  if (final.every(({ outcome }) => outcome !== 'ok'))
+    return verdictOf(anomalies, exercised, 'no request succeeded after the core had healed');
+  return verdictOf(anomalies, exercised, remainingFaults === 0 ? 'no fault outlasted the heal of the core' : undefined);
+}
+
+/** Reports an overdue operation with its chain of waiting tasks, unless every recorded wait of it is excused. */
+function reportStuck(invocation: Invocation, graphs: readonly WaitGraph[], core: Core): readonly Anomaly[] {
+  const waits = graphs.flatMap((graph) => {
+    const task = graph.byOperation.get(invocation.invoke.index);
+    return task === undefined ? [] : [explainWait(graph, task, core)];
+  });
+  const unjustified = waits.find(({ isLegitimate }) => !isLegitimate);
+  if (waits.length > 0 && unjustified === undefined) return [];
+  const when =
+    core === undefined
+      ? sentence`when the run ended`
+      : sentence`by the end of the recovery time, although ${cite.list([...core].map(cite.node))} had healed and it depends on no other server`;
+  const text = sentence`${invocation} had not completed ${when}.`;
+  return [{ kind: 'stuck', ...text, ...(unjustified && { steps: unjustified.chain }) }];
+}
+
+function reportFailure(invocation: Invocation, core: Core): Anomaly {
+  const healed =
+    core === undefined ? sentence`all faults had ended` : sentence`its local server and a quorum had healed`;
+  return {
+    kind: 'not-recovered',
+    ...sentence`${invocation} ${cite.outcome(invocation)}, although ${healed} and the recovery time had passed.`,
+  };
+}
+
+/**
+ * Whether a server outside of the core may hold the last copy of durable data, as core servers report. A system that
+ * prefers waiting to data loss has to wait for it.
+ *
+ * @throws HistoryError if the copies are not names
+ */
+function hasCopyOutside(history: History, core: ReadonlySet<string>): boolean {
+  const reports = history.nemesis().filter(({ f }) => f === 'last-copies');
+  return reports.some(({ index, value }) => {
+    const { servers }: { servers?: unknown } = value ?? {};
+    if (Array.isArray(servers) && servers.every((name) => typeof name === 'string'))
+      return servers.some((name) => !core.has(name));
+    throw new HistoryError(`invalid value of "last-copies": ${show(value)}; expected { servers: [name, …] }`, {
+      operation: index,
+      field: 'value',
+    });
+  });
+}
+
+/** Number of faults that began and never ended. */
+function countRemainingFaults(history: History): number {
+  const active = new Set<string>();
+  for (const event of history.nemesis()) {
+    const fault = faultEventOf(event);
+    if (fault?.isStart === true) active.add(fault.key);
+    else if (fault !== undefined) active.delete(fault.key);
+  }
+  return active.size;
+}

@@ -1,0 +1,68 @@
+import { readCore } from '../cluster/core.ts';
+import { finalInvocations } from '../cluster/final-phase.ts';
+import { clientOf, readTopology } from '../cluster/topology.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { verdictOf } from '../verdict.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { classOf, type OperationClass } from '../../history/declarations.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+
+/**
+ * How often a client tries a final operation. Each attempt may find another dead connection in a pool, and pools have
+ * ten by default.
+ */
+export const FINAL_ATTEMPTS = 12;
+/** The pause between these attempts. */
+export const RETRY_MICROS = 500_000;
+
+/**
+ * Whether a final operation was answered. Any `fail` counts if the operation declares rejections, because the user's
+ * client words the error, which need not match a declared one.
+ */
+export function isAnswer(outcome: Invocation['outcome'], { rejections = [] }: OperationClass): boolean {
+  return outcome === 'ok' || (outcome === 'fail' && rejections.length > 0);
+}
+
+/**
+ * No client has `FINAL_ATTEMPTS` final operations in a row without an answer. Part of every test of services and
+ * programs, whose clients repeat a final operation until it is answered.
+ */
+export const RECOVERY: Guarantee = {
+  name: 'recovery',
+  promise: 'The service answers again after all faults have ended.',
+  evidence: 'black-box',
+  isPrefixClosed: true,
+  anomalies: { 'no-recovery': 'The service did not recover after the faults had ended.' },
+  check(history) {
+    if (readCore(history) !== undefined) return verdictOf([], {}, 'some faults never ended');
+    const findings = new Findings();
+    let answeredAfterRecovery = 0;
+    let isWaiting = false;
+    for (const operations of finalOperationsByClient(history)) {
+      let failed: Invocation[] = [];
+      for (const operation of operations) {
+        if (isAnswer(operation.outcome, classOf(history, operation))) {
+          answeredAfterRecovery++;
+          failed = [];
+        } else if (failed.push(operation) === FINAL_ATTEMPTS)
+          findings.add(
+            'no-recovery',
+            () =>
+              sentence`The service did not recover: after the faults and the recovery time, ${FINAL_ATTEMPTS} attempts in a row got no answer, from ${cite.time(failed[0]!.invoke.time)} on. The last one, ${operation}, ${cite.outcome(operation)}.`,
+          );
+      }
+      isWaiting ||= failed.some(({ completion }) => completion !== undefined);
+    }
+    const exercised = { answeredAfterRecovery };
+    if (isWaiting && findings.all().length === 0)
+      return { verdict: 'unknown', exercised, reason: 'the run ended while a client was repeating a final operation' };
+    return verdictOf(findings.all(), exercised, answeredAfterRecovery > 0 ? undefined : 'no final operation ran');
+  },
+};
+
+function finalOperationsByClient(history: History): Iterable<readonly Invocation[]> {
+  const topology = readTopology(history);
+  return groupBy(finalInvocations(history), ({ invoke }) => topology && clientOf(topology, invoke.process)).values();
+}

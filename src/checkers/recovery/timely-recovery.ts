@@ -1,0 +1,167 @@
+import { groupBy } from '../../support/group-by.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { citeAttempt, citeFault, type ProgressGuarantee, whyNoFault } from '../progress/check-progress.ts';
+import {
+  byOperation,
+  type FaultWindows,
+  firstAnswerNanos,
+  type ProgressOptions,
+  type Window,
+  type Windows,
+  windowsOf,
+} from '../progress/fault-windows.ts';
+import { findOutage } from './outages.ts';
+
+/** Options of {@link timelyRecovery}. */
+export interface RecoveryOptions extends ProgressOptions {
+  /** The time from the end of a fault within which each kind of operation must succeed again, in microseconds. */
+  readonly maxRecoveryMicros: number;
+}
+
+/**
+ * The guarantee `timely-recovery`, for any history with times. A recovery is late only if clients were still failing or
+ * waiting after the deadline, before the nemesis acted again. It must also last: until then, no kind of operation, node
+ * or client may go without an answer for longer than the same limit. Its check throws a HistoryError for a history
+ * without times.
+ */
+export function timelyRecovery(options: RecoveryOptions): ProgressGuarantee {
+  const { maxRecoveryMicros } = options;
+  const checkLog = (log: OutcomeLog): Verdict => {
+    if (!log.hasTimes && log.entries.length > 0)
+      throw new HistoryError('the history has no times, so a recovery time cannot be checked');
+    return checkRecovery(windowsOf(log, options), maxRecoveryMicros);
+  };
+  return {
+    name: 'timely-recovery',
+    promise: 'After each fault, every kind of operation succeeds again within the recovery time, and keeps succeeding.',
+    evidence: 'black-box',
+    parameters: { maxRecoveryMicros },
+    anomalies: {
+      'slow-recovery': 'Operations succeeded again after a fault, but later than the recovery time allows.',
+      'not-recovered': 'Operations did not succeed again after a fault had ended and the recovery time had passed.',
+      outage: 'After a fault had ended, requests went without an answer for longer than the recovery time.',
+    },
+    check: (history) => checkLog(OutcomeLog.of(history, maxRecoveryMicros * NANOS_PER_MICRO)),
+    checkLog,
+  };
+}
+
+const EXPECTED_ERROR_HINT =
+  'if a healthy system also gives these errors, declare them as `rejections` of the operation, or pass --expected-error';
+
+function checkRecovery(windows: Windows, maxMicros: number): Verdict {
+  const anomalies: Anomaly[] = [];
+  const doubts: Anomaly[] = [];
+  const warnings: Sentence[] = [];
+  let recoveries = 0;
+  // Faults that end with the same entry share one recovery, which is checked once.
+  for (const { fault, after } of new Map(windows.faults.map((one) => [one.fault.stop, one])).values()) {
+    if (after === undefined) continue;
+    const { proven, doubtful } = findLateness(fault, after, windows, maxMicros);
+    anomalies.push(...proven);
+    doubts.push(...doubtful);
+    if (proven.length + doubtful.length > 0) continue;
+    const first = firstAnswerNanos(after, windows) ?? Infinity;
+    if (first - after.fromNanos <= maxMicros * NANOS_PER_MICRO) recoveries++;
+    else
+      warnings.push(
+        sentence`the recovery from ${citeFault(fault)} is undecided: clients were not trying at the deadline, or the next fault or the end of the history came first`,
+      );
+  }
+  const exercised = { faults: windows.faults.length, timelyRecoveries: recoveries };
+  if (anomalies.length === 0 && doubts[0] !== undefined) {
+    const reason = `${doubts[0].message}; but a fail without an error may be an answer, so record its error, or declare \`rejections\` for the operation`;
+    return { verdict: 'unknown', exercised, reason };
+  }
+  if (recoveries === 0 && anomalies.length === 0)
+    return verdictOf(
+      [],
+      exercised,
+      whyNoFault(windows) ??
+        'no fault was followed by a period without faults in which clients showed whether the system recovered in time',
+    );
+  const verdict = { ...verdictOf(anomalies, exercised), ...(warnings.length > 0 && { warnings }) };
+  const cited = new Set(anomalies.flatMap(({ operations }) => operations));
+  const citesError = windows.attempts.some(({ index, errors }) => errors.length > 0 && cited.has(index));
+  return verdict.verdict === 'violated' && citesError ? { ...verdict, hints: [EXPECTED_ERROR_HINT] } : verdict;
+}
+
+/**
+ * The anomalies after one fault. While other operations succeed, a `fail` without an error proves nothing, since
+ * histories record an unmet condition in the same way. What depends on such failures is `doubtful`.
+ */
+function findLateness(
+  fault: FaultWindows['fault'],
+  after: Window,
+  windows: Windows,
+  maxMicros: number,
+): { readonly proven: readonly Anomaly[]; readonly doubtful: readonly Anomaly[] } {
+  const reportOutage = (what: Sentence, attempts: readonly Attempt[], isEverything = false): readonly Anomaly[] => {
+    const outage = findOutage({ ...after, attempts }, windows, maxMicros * NANOS_PER_MICRO, isEverything);
+    if (outage === undefined) return [];
+    const { first, witness, nanos } = outage;
+    const length = cite.duration(Math.round(nanos / NANOS_PER_MICRO));
+    const text = sentence`no ${what} succeeded for ${length} from ${cite.time(first.fromNanos)}, although ${citeFault(fault)} had ended; ${citeWitness(witness, maxMicros)}`;
+    return [{ kind: 'outage', ...text }];
+  };
+  const checkKind = (f: string, attempts: readonly Attempt[], isEverything = false): readonly Anomaly[] => {
+    const late = reportLateRecovery(f, fault, { ...after, attempts }, windows, maxMicros);
+    return late.length > 0 ? late : reportOutage(sentence`${f}`, attempts, isEverything);
+  };
+  const checkParts = (attempts: readonly Attempt[]): readonly Anomaly[] => {
+    const late = byOperation(attempts).flatMap(([f, some]) => checkKind(f, some));
+    if (late.length > 0) return late;
+    return [...groupBy(attempts, ({ node, client }) => node ?? client).values()].flatMap((some) => {
+      const { node, process } = some[0]!;
+      return reportOutage(
+        node === undefined ? sentence`operation of ${cite.client(process)}` : sentence`operation on ${cite.node(node)}`,
+        some,
+      );
+    });
+  };
+  const overall = checkKind('operation', after.attempts, true);
+  if (overall.length > 0) return { proven: overall, doubtful: [] };
+  const isExplained = ({ outcome, errors }: Attempt): boolean => outcome !== 'fail' || errors.length > 0;
+  const proven = checkParts(after.attempts.filter(isExplained));
+  if (proven.length > 0) return { proven, doubtful: [] };
+  return {
+    proven,
+    doubtful: checkParts(after.attempts.filter((one) => isExplained(one) || !windows.hasRejections(one.f))),
+  };
+}
+
+/** The anomaly, if some attempt proves that the operations of a window did not recover in time. */
+function reportLateRecovery(
+  f: string,
+  fault: FaultWindows['fault'],
+  window: Window,
+  windows: Windows,
+  maxMicros: number,
+): readonly Anomaly[] {
+  const { attempts, fromNanos } = window;
+  const recovered = firstAnswerNanos(window, windows);
+  const until = recovered ?? window.toNanos;
+  const deadline = fromNanos + maxMicros * NANOS_PER_MICRO;
+  // If all clients were idle when the window began, the time limit counts from the first request.
+  const firstNanos = attempts.reduce((min, attempt) => Math.min(min, attempt.fromNanos), Infinity);
+  const waitedUntil = deadline + Math.max(0, firstNanos - fromNanos);
+  const witness = attempts.find(
+    (attempt) =>
+      (!windows.isAnswered(attempt) && attempt.toNanos > deadline && attempt.toNanos <= until) ||
+      (waitedUntil < until && attempt.fromNanos <= waitedUntil && attempt.toNanos > waitedUntil),
+  );
+  if (witness === undefined || until <= deadline) return [];
+  const elapsed = cite.duration(Math.round((until - fromNanos) / NANOS_PER_MICRO));
+  const ended = sentence`after ${citeFault(fault)} ended; ${citeWitness(witness, maxMicros)}`;
+  if (recovered === undefined)
+    return [{ kind: 'not-recovered', ...sentence`no ${f} succeeded in the ${elapsed} ${ended}` }];
+  return [{ kind: 'slow-recovery', ...sentence`the first ${f} succeeded ${elapsed} ${ended}` }];
+}
+
+function citeWitness(witness: Attempt, maxMicros: number): Sentence {
+  return sentence`${citeAttempt(witness)} was unsuccessful or pending after the limit of ${cite.duration(maxMicros)}`;
+}

@@ -1,0 +1,48 @@
+import type { Guarantee } from '../guarantee.ts';
+import { checkExternalConsistency } from './check-timestamps.ts';
+import { standardName, withStandardNames } from '../standard-names.ts';
+
+export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
+  name: 'external-consistency',
+  promise:
+    'Commit timestamps agree with real time, and every read sees exactly the transactions committed up to its own timestamp.',
+  evidence: 'white-box',
+  anomalies: {
+    'stale-order':
+      'A transaction began after another had completed, but its timestamp does not place it after that one.',
+    'missing-commit': 'A read missed a write that was committed before the read timestamp.',
+    'future-commit': 'A read saw a write that was not yet committed at the read timestamp.',
+    'duplicate-timestamp': 'Two transactions on the same key committed at the same timestamp.',
+    'aborted-read': 'A read returned the value of a write that had failed.',
+    'thin-air': 'A read returned a value that nobody wrote.',
+  },
+};
+
+/** The names (`f`) of operations that {@link externalConsistency} cannot recognize by their values. */
+export interface TimestampedNames {
+  /** Reads of a register, with the value `[key, value]`. */
+  readonly read?: string;
+  /** Writes of a register, with the value `[key, value]`. */
+  readonly write?: string;
+  /** Read-only operations that may read at a past timestamp. All others must respect real time. */
+  readonly staleReads?: readonly string[];
+}
+
+/**
+ * {@link checkExternalConsistency} as a guarantee for a claim. It checks the timestamps of all operations, and the values of
+ * transactions (lists of micro-operations) and of the named reads and writes.
+ */
+export function externalConsistency({ read, write, staleReads = [] }: TimestampedNames = {}): Guarantee {
+  const names = { read, write, append: undefined, cas: undefined };
+  const stale = staleReads.map((f) => standardName(f, names));
+  return {
+    ...EXTERNAL_CONSISTENCY,
+    check(recorded) {
+      const history = withStandardNames(recorded, names);
+      const strongReads = [...new Set(history.invocations.map(({ invoke }) => invoke.f))].filter(
+        (f) => !stale.includes(f),
+      );
+      return checkExternalConsistency(history, { strongReads });
+    },
+  };
+}

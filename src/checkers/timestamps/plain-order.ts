@@ -1,0 +1,303 @@
+import type { TimestampLevel } from './level.ts';
+import { type Access, accessesOf, isStrongRead, TimestampScale } from './timestamped.ts';
+import { double } from '../capacity.ts';
+import { identityOf } from '../../history/canonical.ts';
+import type { Exercised } from '../verdict.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+
+const READ_WRITE = 0;
+const STRONG_READ = 1;
+const STALE_READ = 2;
+
+/** Acknowledged operations with a timestamp, as columns in the order of their completions. */
+export interface TimestampedColumns {
+  readonly count: number;
+  readonly historyLength: number;
+  /** READ_WRITE, STRONG_READ or STALE_READ. */
+  readonly kind: Uint8Array;
+  readonly timestamp: Float64Array;
+  /** Positions in the history. */
+  readonly invokedAt: Int32Array;
+  readonly completedAt: Int32Array;
+  readonly accesses: readonly (readonly Access[])[];
+  /** Key numbers of the accesses of operation n are at `keyStart[n] .. keyStart[n + 1] - 1` of `keyNumber`. */
+  readonly keyStart: Int32Array;
+  readonly keyNumber: Int32Array;
+  readonly keyCount: number;
+  readonly exercised: Exercised;
+}
+
+/** An invocation without completion so far. */
+interface Open {
+  readonly invoke: Operation;
+  readonly position: number;
+}
+
+/**
+ * Collects operations with timestamps into columns. It holds an operation only until its completion. Operations must be
+ * pushed in history order, with alternating invocations and completions per client (see `pairOperations`). It selects
+ * the same operations as `readTimestamped`.
+ */
+export class TimestampedBuilder {
+  readonly #level: TimestampLevel;
+  readonly #open = new Map<number, Open>();
+  readonly #keys = new KeyNumbers();
+  readonly #scale = new TimestampScale();
+  readonly #accesses: (readonly Access[])[] = [];
+  readonly #counts: [commits: number, strong: number, stale: number] = [0, 0, 0];
+  #unknownOutcomes = 0;
+  #reads = 0;
+  #position = 0;
+  #count = 0;
+  #kind = new Uint8Array(1024);
+  #timestamp = new Float64Array(1024);
+  #invokedAt = new Int32Array(1024);
+  #completedAt = new Int32Array(1024);
+  #keyStart = new Int32Array(1024);
+
+  constructor(level: TimestampLevel) {
+    this.#level = level;
+  }
+
+  /** @throws HistoryError if a timestamp is not an integer */
+  push(operation: Operation): void {
+    const { process, type } = operation;
+    const position = this.#position++;
+    if (typeof process !== 'number') return;
+    if (type === 'invoke') {
+      this.#open.set(process, { invoke: operation, position });
+      return;
+    }
+    const open = this.#open.get(process);
+    if (open === undefined) return;
+    this.#open.delete(process);
+    if (type === 'ok') this.#acknowledge(open, operation, position);
+    else this.#note(open.invoke, type === 'info');
+  }
+
+  /**
+   * Returns the columns. Operations without completion have an unknown outcome. The builder must not be used
+   * afterwards.
+   */
+  finish(): TimestampedColumns {
+    for (const { invoke } of this.#open.values()) this.#note(invoke, true);
+    const count = this.#count;
+    const [commits, strongReads, staleReads] = this.#counts;
+    const readOnly = this.#level.strongReads === undefined ? { snapshots: strongReads } : { strongReads, staleReads };
+    const [unknownOutcomes, reads, keys] = [this.#unknownOutcomes, this.#reads, this.#keys.count];
+    return {
+      count,
+      historyLength: this.#position,
+      kind: this.#kind.subarray(0, count),
+      timestamp: this.#timestamp.subarray(0, count),
+      invokedAt: this.#invokedAt.subarray(0, count),
+      completedAt: this.#completedAt.subarray(0, count),
+      accesses: this.#accesses,
+      keyStart: this.#keyStart.subarray(0, count + 1),
+      keyNumber: this.#keys.numbers,
+      keyCount: keys,
+      exercised: { commits, ...readOnly, unknownOutcomes, reads, keys },
+    };
+  }
+
+  /** Counts an operation without a timestamp. */
+  #note({ f, value }: Operation, isUnknown: boolean): void {
+    if (isUnknown) this.#unknownOutcomes++;
+    this.#keys.note(accessesOf(f, value));
+  }
+
+  #acknowledge({ invoke, position: invokedAt }: Open, completion: Operation, position: number): void {
+    const commit = this.#scale.of(completion, 'commitTimestamp', position);
+    const isCommit = !Number.isNaN(commit);
+    const timestamp = isCommit ? commit : this.#scale.of(completion, 'readTimestamp', position);
+    if (Number.isNaN(timestamp)) return this.#note(completion, true);
+    const n = this.#count++;
+    if (this.#count === this.#kind.length) this.#grow();
+    const kind = isCommit ? READ_WRITE : isStrongRead(invoke, completion, this.#level) ? STRONG_READ : STALE_READ;
+    this.#counts[kind]++;
+    this.#kind[n] = kind;
+    this.#timestamp[n] = timestamp;
+    this.#invokedAt[n] = invokedAt;
+    this.#completedAt[n] = position;
+    const accesses = accessesOf(completion.f, completion.value);
+    for (let i = 0; i < accesses.length; i++) if (accesses[i]![0] === 'r') this.#reads++;
+    this.#keys.append(accesses);
+    this.#accesses.push(accesses);
+    this.#keyStart[this.#count] = this.#keys.size;
+  }
+
+  #grow(): void {
+    this.#kind = double(this.#kind, Uint8Array);
+    this.#timestamp = double(this.#timestamp, Float64Array);
+    this.#invokedAt = double(this.#invokedAt, Int32Array);
+    this.#completedAt = double(this.#completedAt, Int32Array);
+    this.#keyStart = double(this.#keyStart, Int32Array);
+  }
+}
+
+/**
+ * Whether a history is plainly consistent: every read sees exactly the acknowledged commits below it, and timestamps
+ * respect real time. If it is not, it may still be consistent, when reads saw writes of unknown outcome. One sort and
+ * two sweeps over typed arrays.
+ */
+export function isPlainlyConsistent(columns: TimestampedColumns): boolean {
+  const newestSeen = new Float64Array(columns.count).fill(-Infinity);
+  const keys = new PlainKeys(columns.keyCount);
+  for (const n of inTimestampOrder(columns)) if (!applyOperation(columns, n, keys, newestSeen)) return false;
+  return followsRealtime(columns, newestSeen);
+}
+
+/** Order by timestamp. At equal timestamps, commits precede the snapshots that include them. */
+function inTimestampOrder({ count, kind, timestamp }: TimestampedColumns): Int32Array {
+  const first = new Int32Array(count);
+  let size = 0;
+  for (let n = 0; n < count; n++) if (kind[n] === READ_WRITE) first[size++] = n;
+  for (let n = 0; n < count; n++) if (kind[n] !== READ_WRITE) first[size++] = n;
+  return radixOrder(timestamp, first);
+}
+
+/** The versions of each key after the commits so far. */
+class PlainKeys {
+  readonly versions: unknown[][];
+  /** Timestamps of the last commit that wrote each key and of the last one that read it. */
+  readonly writtenAt: Float64Array;
+  readonly readAt: Float64Array;
+
+  constructor(count: number) {
+    this.versions = Array.from({ length: count }, () => []);
+    this.writtenAt = new Float64Array(count).fill(-Infinity);
+    this.readAt = new Float64Array(count).fill(-Infinity);
+  }
+}
+
+/**
+ * Processes the next operation in timestamp order. Returns false if a read does not see exactly the versions of its
+ * key, including the operation's own earlier writes.
+ */
+function applyOperation(columns: TimestampedColumns, n: number, keys: PlainKeys, newestSeen: Float64Array): boolean {
+  const { kind, timestamp, accesses, keyStart, keyNumber } = columns;
+  const content = accesses[n]!;
+  const isCommit = kind[n] === READ_WRITE;
+  if (isCommit && sharesTimestamp(columns, n, keys)) return false;
+  for (let i = 0; i < content.length; i++) {
+    const key = keyNumber[keyStart[n]! + i]!;
+    const [f, , value] = content[i]!;
+    if (f === 'r') {
+      if (!sees(value, keys.versions[key]!)) return false;
+      if (keys.writtenAt[key]! > newestSeen[n]!) newestSeen[n] = keys.writtenAt[key]!;
+      if (isCommit) keys.readAt[key] = timestamp[n]!;
+      continue;
+    }
+    if (!isCommit) return false;
+    keys.versions[key]!.push(value);
+    keys.writtenAt[key] = timestamp[n]!;
+  }
+  return true;
+}
+
+/** Whether an earlier commit with the same timestamp conflicts with this one on some key (one of the two writes it). */
+function sharesTimestamp(
+  { timestamp, accesses, keyStart, keyNumber }: TimestampedColumns,
+  n: number,
+  { writtenAt, readAt }: PlainKeys,
+): boolean {
+  const content = accesses[n]!;
+  for (let i = 0; i < content.length; i++) {
+    const key = keyNumber[keyStart[n]! + i]!;
+    if (writtenAt[key] === timestamp[n] || (readAt[key] === timestamp[n] && content[i]![0] !== 'r')) return true;
+  }
+  return false;
+}
+
+/** Whether a value matches the versions: a list contains all of them, a register the last one. */
+function sees(value: unknown, versions: readonly unknown[]): boolean {
+  if (!Array.isArray(value)) return isSame(value ?? null, versions.length === 0 ? null : versions[versions.length - 1]);
+  if (value.length !== versions.length) return false;
+  for (let i = value.length - 1; i >= 0; i--) if (!isSame(value[i], versions[i])) return false;
+  return true;
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return a === b || identityOf(a) === identityOf(b);
+}
+
+/**
+ * Whether every operation has a timestamp above those that were visible at its invocation; see `checkFloor`.
+ */
+function followsRealtime(columns: TimestampedColumns, newestSeen: Float64Array): boolean {
+  const { count, historyLength, kind, timestamp, invokedAt, completedAt } = columns;
+  const invokedHere = new Int32Array(historyLength).fill(-1);
+  const completedHere = new Int32Array(historyLength).fill(-1);
+  for (let n = 0; n < count; n++) {
+    invokedHere[invokedAt[n]!] = n;
+    completedHere[completedAt[n]!] = n;
+  }
+  let floor = -Infinity;
+  for (let position = 0; position < historyLength; position++) {
+    const invoked = invokedHere[position]!;
+    if (invoked !== -1 && kind[invoked] !== STALE_READ && floor >= timestamp[invoked]!) {
+      if (kind[invoked] === READ_WRITE || floor > timestamp[invoked]!) return false;
+    }
+    const completed = completedHere[position]!;
+    if (completed === -1) continue;
+    const brought = kind[completed] === READ_WRITE ? timestamp[completed]! : newestSeen[completed]!;
+    if (brought > floor) floor = brought;
+  }
+  return true;
+}
+
+/** Numbers keys, and stores the key numbers of appended accesses. */
+class KeyNumbers {
+  numbers: Int32Array = new Int32Array(4096);
+  size = 0;
+  readonly #numberOf = new Map<unknown, number>();
+
+  get count(): number {
+    return this.#numberOf.size;
+  }
+
+  note(accesses: readonly Access[]): void {
+    for (let i = 0; i < accesses.length; i++) this.#number(accesses[i]![1]);
+  }
+
+  append(accesses: readonly Access[]): void {
+    while (this.size + accesses.length > this.numbers.length) this.numbers = double(this.numbers, Int32Array);
+    for (let i = 0; i < accesses.length; i++) this.numbers[this.size++] = this.#number(accesses[i]![1]);
+  }
+
+  #number(key: unknown): number {
+    const identity = identityOf(key);
+    let number = this.#numberOf.get(identity);
+    if (number === undefined) this.#numberOf.set(identity, (number = this.#numberOf.size));
+    return number;
+  }
+}
+
+const BUCKETS = 2 ** 11;
+
+/**
+ * Sorts the indices of safe integers in ascending order; equal ones keep the order of `first`. Radix sort, least
+ * significant digit first, O(n) for each 11 bits of the range.
+ */
+function radixOrder(integers: Float64Array, first: Int32Array): Int32Array {
+  let [low, high] = [Infinity, -Infinity];
+  for (let i = 0; i < integers.length; i++) {
+    if (integers[i]! < low) low = integers[i]!;
+    if (integers[i]! > high) high = integers[i]!;
+  }
+  let [from, to] = [first.slice(), new Int32Array(first.length)];
+  for (let unit = 1; unit <= high - low; unit *= BUCKETS) {
+    const start = new Int32Array(BUCKETS + 1);
+    for (let i = 0; i < from.length; i++) start[digitOf(integers[from[i]!]! - low, unit) + 1]!++;
+    for (let digit = 0; digit < BUCKETS; digit++) start[digit + 1]! += start[digit]!;
+    for (let i = 0; i < from.length; i++) to[start[digitOf(integers[from[i]!]! - low, unit)]!++] = from[i]!;
+    [from, to] = [to, from];
+  }
+  return from;
+}
+
+/** Avoids the remainder operator on doubles, which is slow. */
+function digitOf(offset: number, unit: number): number {
+  const shifted = Math.floor(offset / unit);
+  return shifted - Math.floor(shifted / BUCKETS) * BUCKETS;
+}

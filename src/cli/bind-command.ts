@@ -1,0 +1,55 @@
+// Connects the definition of a command to commander.
+import type { Command } from 'commander';
+import type { CommandDefinition } from './command.ts';
+import { createLoader, type NamedCode } from './load-systems.ts';
+import type { Typed } from './options/option.ts';
+import { OPTIONS, parseFlags } from './options/table.ts';
+import type { Terminal } from './terminal.ts';
+
+/** Adds the argument, the options and the help of a definition to a command. */
+export function describeCommand(command: Command, definition: CommandDefinition): Command {
+  const { description, argument, options, defaults, ignored, examples } = definition;
+  if (argument !== undefined) command.argument(...argument);
+  for (const name of options) {
+    const { flags, help, group, isRepeated } = OPTIONS[name];
+    const byDefault = defaults?.[name];
+    const suffix = byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)})`;
+    const option = command.createOption(flags, help + suffix);
+    // Only the commands that take all flags of a test have enough for headings.
+    if (group !== undefined && options.includes('live')) option.helpGroup(group);
+    if (isRepeated) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
+    command.addOption(option);
+  }
+  for (const flags of ignored?.flags ?? []) command.addOption(command.createOption(flags).hideHelp());
+  return command
+    .description(description)
+    .addHelpText('after', ['', 'Examples:', ...examples.map((line) => `  ${line}`)].join('\n'));
+}
+
+/** Runs a parsed command, and returns its exit code. */
+export function invoke(
+  command: Command,
+  definition: CommandDefinition,
+  terminal: Terminal,
+  code: Omit<NamedCode, 'names'>,
+): Promise<number> {
+  const { args } = command;
+  const given: Record<string, Typed> = {};
+  for (const option of command.options) {
+    const name = option.attributeName();
+    if (command.getOptionValueSource(name) !== 'cli') continue;
+    if (option.hidden) terminal.err(`capcheck: ${option.long} has no effect: ${definition.ignored!.reason}.\n`);
+    else given[name] = command.getOptionValue(name) as Typed;
+  }
+  const typed = { ...definition.defaults, ...given };
+  const names = definition.argument?.[0].includes('system') === true ? args : [];
+  const flags = parseFlags(typed);
+  return definition.run({
+    args,
+    flags,
+    given,
+    load: createLoader(typed, { ...code, names }),
+    bundled: code.bundled,
+    terminal,
+  });
+}

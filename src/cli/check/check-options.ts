@@ -1,0 +1,97 @@
+import { TIME_UNITS } from '../../history/clock.ts';
+import { FIELDS } from '../../history/foreign-records.ts';
+import { FORMATS } from '../../history/format.ts';
+import type { ReadOptions } from '../../history/input.ts';
+import { flagOf } from '../../text/plain-text.ts';
+import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
+import { parseName, UsageError } from '../arguments.ts';
+import { CHECK_OPTIONS, type CheckFlags } from '../options/check-options.ts';
+
+/** The flags of `capcheck check` as they were typed. Most only become options of a workload. */
+export type CheckOptions = {
+  readonly [Name in keyof CheckFlags]?: CheckFlags[Name] extends boolean | readonly string[]
+    ? CheckFlags[Name]
+    : string;
+} & Partial<Readonly<Record<'workload' | 'workers' | 'out', string>>> & { readonly json?: boolean };
+
+/** The option of a workload or guarantee that each flag sets. */
+const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOptions>>> = {
+  initial: 'initial',
+  independent: 'independent',
+  rejection: 'rejections',
+  ignoreErrors: 'rejections',
+  only: 'fs',
+  memory: 'memoryBytes',
+  steps: 'stepBudget',
+  isolation: 'isolation',
+  assume: 'assume',
+  maxStaleness: 'maxStaleness',
+  cache: 'cache',
+  negativeBalances: 'negativeBalances',
+  atLeastOnce: 'atLeastOnce',
+  unordered: 'unordered',
+  settle: 'settleMicros',
+};
+
+/**
+ * Translates flags into the options of a workload or guarantee.
+ *
+ * @param subject its name in error messages
+ * @throws UsageError for an invalid value, or a flag whose option is not `accepted`
+ */
+export function parseWorkloadOptions(
+  given: CheckOptions,
+  subject: string,
+  accepted: readonly (keyof WorkloadOptions)[],
+): WorkloadOptions {
+  const table = Object.entries(OPTION_OF_FLAG) as [keyof CheckFlags, keyof WorkloadOptions][];
+  const options: Record<string, unknown> = {};
+  for (const [name, option] of table.filter(([flag]) => given[flag] !== undefined)) {
+    if (!accepted.includes(option)) {
+      const others = table.flatMap(([flag, other]) => (accepted.includes(other) ? [flagOf(flag)] : [])).join(', ');
+      throw new UsageError(`${flagOf(name)} does not apply to ${subject}${others && `, which accepts ${others}`}.`);
+    }
+    if (option in options)
+      throw new UsageError(
+        `${flagOf(table.find(([, other]) => other === option)![0])} and ${flagOf(name)} are mutually exclusive.`,
+      );
+    options[option] = parseWorkloadOption(name, given);
+  }
+  return options;
+}
+
+function parseWorkloadOption(name: keyof CheckFlags, given: CheckOptions): unknown {
+  if (name === 'ignoreErrors') return false;
+  if (name === 'rejection') return Object.fromEntries(parsePairs('--rejection', given.rejection!, 'not-found=absent'));
+  if (name !== 'assume') return CHECK_OPTIONS[name].parse(given[name]!, flagOf(name));
+  return given
+    .assume!.flatMap((several) => several.split(','))
+    .map((one) => (one === 'wfr' ? 'writes-follow-reads' : one));
+}
+
+/** Translates the flags that say how to read a file. */
+export function parseReadOptions({ format, map, rename, timeUnit, sort, renumber }: CheckOptions): ReadOptions {
+  if (renumber === false && (map ?? rename ?? timeUnit ?? sort) !== undefined)
+    throw new UsageError(
+      '--no-renumber reads the file unchanged and cannot be used with --map, --rename, --time-unit or --sort.',
+    );
+  const fields = map && parsePairs('--map', map, 'ts=time');
+  for (const field of fields?.values() ?? []) parseName('operation field', field, FIELDS);
+  const words = rename && parsePairs('--rename', rename, 'put=write');
+  return {
+    ...(format !== undefined && { format: parseName('format', format, FORMATS) }),
+    ...((fields ?? words) && { names: { ...(fields && { fields }), ...(words && { words }) } }),
+    ...(renumber !== undefined && { renumber }),
+    ...(timeUnit !== undefined && { timeUnit: parseName('time unit', timeUnit, TIME_UNITS) }),
+    ...(sort && { sorted: sort }),
+  };
+}
+
+/** Parses comma-separated `FROM=TO` pairs. */
+function parsePairs(flag: string, given: readonly string[], example: string): ReadonlyMap<string, string> {
+  const pairs = given.flatMap((several) => several.split(',')).map((pair) => pair.split('='));
+  const wrong = pairs.find((pair) => pair.length !== 2 || pair.includes(''));
+  if (wrong !== undefined)
+    throw new UsageError(`invalid ${flag} ${wrong.join('=')}: expected FROM=TO, such as ${example}.`);
+  return new Map(pairs as [string, string][]);
+}

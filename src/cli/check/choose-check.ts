@@ -1,0 +1,159 @@
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { linearizable, LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
+import { rejectionsOf } from '../../checkers/linearizability/rejections.ts';
+import type { Spec } from '../../checkers/linearizability/spec.ts';
+import { specNames } from '../../checkers/linearizability/specs/catalog.ts';
+import type { Exercised } from '../../checkers/verdict.ts';
+import type { ReadOptions } from '../../history/input.ts';
+import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
+import { parseName, UsageError } from '../arguments.ts';
+import type { LoadCatalog } from '../load-systems.ts';
+import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './check-options.ts';
+import type { Check } from './check-types.ts';
+
+interface Context extends Pick<
+  ReadOptions,
+  'onAssumedTimeUnit' | 'onOtherField' | 'onOutcomes' | 'outageNanos' | 'live'
+> {
+  /** Receives the verdict on a large history while its explanation and the other levels are still being computed. */
+  readonly onEarlyVerdict?: (text: string) => void;
+  /** Receives the files that the check produces. The caller writes them, so that a full disk cannot lose the verdict. */
+  readonly onFile?: (path: string, text: string) => void;
+  /** Loads the file that `--spec` names. Without it, only built-in specs are accepted, and no code is loaded. */
+  readonly loadSpec?: (path: string) => Promise<Spec>;
+}
+
+/** A workload, a guarantee or a claim that the flags select. */
+interface Subject {
+  /** As error messages name it. */
+  readonly name: string;
+  readonly options: readonly (keyof WorkloadOptions)[];
+  readonly create: (options: WorkloadOptions) => Check['claim'];
+  readonly read?: ReadOptions;
+}
+
+/** With fewer reads and writes, the full result follows at once. */
+const MIN_OPERATIONS_FOR_EARLY_VERDICT = 5_000;
+
+/**
+ * Translates flags into guarantees, and loads only their modules.
+ *
+ * @throws UsageError for incompatible flags; UnknownNameError and IsolationError for unknown names
+ */
+export async function chooseCheck(
+  given: CheckOptions,
+  load: LoadCatalog,
+  { onEarlyVerdict, onFile, loadSpec, ...listeners }: Context = {},
+): Promise<Check> {
+  const flags = expandAliases(given);
+  const read = { ...parseReadOptions(flags), ...listeners };
+  const subject = await chooseSubject(flags, load, loadSpec);
+  const options = parseWorkloadOptions(flags, subject.name, subject.options);
+  const checksTransactions = subject.options.includes('onDecided');
+  if (flags.dot !== undefined && !checksTransactions)
+    throw new UsageError(`--dot does not apply to ${subject.name}, which reports no cycles.`);
+  const onDecided = (verdict: string, { reads = 0, writes = 0 }: Exercised): void => {
+    const rest = verdict === 'violated' ? 'collecting anomalies and checking other levels' : 'checking stronger levels';
+    if (reads + writes >= MIN_OPERATIONS_FOR_EARLY_VERDICT)
+      onEarlyVerdict?.(`${claim.guarantees[0]!.name}: ${verdict}; ${rest}`);
+  };
+  const claim = subject.create(checksTransactions ? { ...options, onDecided } : options);
+  // A system may have replaced the `check` of a built-in guarantee, and kept its other fields.
+  const needsHistory = flags.claim !== undefined;
+  const sole = needsHistory || claim.guarantees.length > 1 ? undefined : claim.guarantees[0];
+  const check = { read: { ...read, ...subject.read, ...sole?.reading }, claim, needsHistory, rejections: [] };
+  if (flags.visualize !== undefined && flags.checker === undefined)
+    throw new UsageError('--visualize requires --checker porcupine.');
+  if (sole?.linearizability === undefined) {
+    const stray = (['workers', 'checker'] as const).find((flag) => flags[flag] !== undefined);
+    if (stray === undefined) return check;
+    throw new UsageError(`--${stray} does not apply to ${subject.name}, only to checks of linearizability.`);
+  }
+  const { spec } = sole.linearizability;
+  return {
+    ...check,
+    claim: { ...claim, guarantees: [await chooseChecker(sole, flags, onFile)] },
+    spec,
+    rejections: Object.keys(rejectionsOf(spec, spec.initial, sole.linearizability).conditions),
+  };
+}
+
+/** Expands the short form of `bounded-staleness`, and Knossos's name for a bag. */
+function expandAliases(flags: CheckOptions): CheckOptions {
+  if (flags.maxStaleness !== undefined && (flags.workload ?? flags.spec ?? flags.claim) === undefined)
+    return { ...flags, workload: 'bounded-staleness' };
+  if (flags.spec === 'unordered-queue')
+    return { ...flags, spec: 'bag', rename: ['enqueue=add,dequeue=take', ...(flags.rename ?? [])] };
+  return flags;
+}
+
+async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: Context['loadSpec']): Promise<Subject> {
+  const { spec, isolation, workload, claim } = flags;
+  if ([spec, isolation ?? workload, claim].filter((selector) => selector !== undefined).length > 1)
+    throw new UsageError('--spec, --claim and --isolation (with or without --workload) are mutually exclusive.');
+  if (workload !== undefined) return chooseWorkload(workload, flags);
+  if (spec !== undefined) {
+    const chosen = loadSpec && isCustomSpec(spec) ? await loadSpec(spec) : parseName('spec', spec, specNames);
+    return {
+      name: '--spec',
+      options: [...LINEARIZABLE_OPTIONS, 'independent'],
+      create: (options) => ({ guarantees: [linearizable({ ...options, spec: chosen })], operations: {} }),
+    };
+  }
+  if (isolation !== undefined) {
+    const { TRANSACTION_CHECK_OPTIONS } = await import('../../checkers/isolation/transaction-guarantee.ts');
+    const { inferredIsolation } = await import('../../checkers/isolation/infer-kind.ts');
+    return {
+      name: '--isolation',
+      options: TRANSACTION_CHECK_OPTIONS,
+      create: (options) => ({ guarantees: [inferredIsolation(options)], operations: {} }),
+    };
+  }
+  if (claim !== undefined) {
+    const { systemNamed } = await import('../../system/look-up.ts');
+    const { systems } = await load();
+    return { name: '--claim', options: [], create: () => systemNamed(systems, claim).claim };
+  }
+  if ((flags.progress ?? flags.requireSuccess ?? flags.maxRecovery) !== undefined)
+    return { name: 'a check of progress alone', options: ['fs'], create: () => ({ guarantees: [], operations: {} }) };
+  throw new UsageError(
+    'missing check: expected one of --spec NAME, --isolation LEVEL, --workload NAME or --claim SYSTEM.',
+  );
+}
+
+async function chooseWorkload(name: string, flags: CheckOptions): Promise<Subject> {
+  const { catalogueEntry, workloadNamed } = await import('../../workloads/catalogue/catalogue.ts');
+  const { options, hasKeys } = catalogueEntry(name);
+  if (options.includes('maxStaleness') && flags.maxStaleness === undefined)
+    throw new UsageError(`${name} requires --max-staleness: a duration such as 500ms, or a number of versions.`);
+  if (hasKeys === undefined) return { name: `workload ${name}`, options, create: (own) => workloadNamed(name, own) };
+  // The reader turns pairs into the field `key`.
+  return {
+    name: `workload ${name}`,
+    options: [...options, 'independent'],
+    read: { independent: flags.independent === true },
+    create: ({ independent: _, ...own }) => workloadNamed(name, own),
+  };
+}
+
+/** Whether `--spec` names a file. */
+export function isCustomSpec(given: string): boolean {
+  return /[./\\]/.test(given);
+}
+
+async function chooseChecker(
+  guarantee: Guarantee,
+  { checker, memory, workers, visualize }: CheckOptions,
+  onFile: Context['onFile'],
+): Promise<Guarantee> {
+  if (checker === undefined) return guarantee;
+  parseName('checker', checker, ['porcupine']);
+  if ((memory ?? workers) !== undefined)
+    throw new UsageError(
+      '--checker porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
+    );
+  const { decidedByPorcupine } = await import('./porcupine.ts');
+  return decidedByPorcupine(guarantee, (render) => {
+    if (visualize !== undefined) onFile?.(visualize, render());
+  });
+}

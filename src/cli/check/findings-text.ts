@@ -1,0 +1,73 @@
+import type { Anomaly, Verdict } from '../../checkers/verdict.ts';
+import { describeExercised, paintVerdict } from '../../reporters/text/words.ts';
+import type { Headline } from '../circumstances.ts';
+import type { Finding } from './check-types.ts';
+
+const ANOMALIES_SHOWN = 5;
+const STEPS_SHOWN = 12;
+
+/**
+ * The findings on one file as text.
+ *
+ * @param headline the first two lines, about the earliest violation
+ */
+export function formatFindings(file: string, findings: readonly Finding[], headline?: Headline): string {
+  const first = headline === undefined ? [file] : [`${file}: ${headline.what}`, `  ${headline.circumstances}`];
+  const lines = findings.flatMap(({ name, verdict }) => [
+    `  ${name}: ${paintVerdict(verdict.verdict)}${inParentheses(describeExercised(verdict.exercised))}`,
+    ...explain(verdict, headline).map((line) => `    ${line}`),
+  ]);
+  return `${[...first, ...lines].join('\n')}\n`;
+}
+
+function inParentheses(text: string): string {
+  return text === '' ? '' : ` (${text})`;
+}
+
+function explain(verdict: Verdict, headline: Headline | undefined): readonly string[] {
+  if ('reason' in verdict) return [verdict.reason];
+  const lines: string[] = [];
+  if (verdict.levels !== undefined) {
+    const { strongest, refuted, undecided = [] } = verdict.levels;
+    if (strongest.length > 0) lines.push(`strongest level that holds: ${strongest.join(', ')}`);
+    if (refuted.length > 0) lines.push(`weakest level refuted: ${refuted.join(', ')}`);
+    if (undecided.length > 0) lines.push(`undecided within the budget: ${undecided.join(', ')}`);
+  }
+  if (verdict.assumed !== undefined) lines.push(`assumed: ${verdict.assumed.join('; ') || 'nothing'}`);
+  const warnings = verdict.warnings?.filter(({ message }) => headline?.what.endsWith(message) !== true) ?? [];
+  lines.push(...warnings.map(({ message }) => `warning: ${message}`));
+  if (verdict.verdict === 'holds') return lines;
+  const shown = oneOfEachKindFirst(verdict.anomalies).slice(0, ANOMALIES_SHOWN);
+  lines.push(...shown.flatMap((anomaly) => explainAnomaly(anomaly, anomaly === headline?.quoted)));
+  const left = verdict.anomalies.filter((anomaly) => !shown.includes(anomaly));
+  if (left.length > 0) lines.push(`and ${left.length} more: ${countKinds(left)}`);
+  return [...lines, ...(verdict.hints ?? []).map((hint) => `hint: ${hint}`)];
+}
+
+/** Sorts the first anomaly of each kind to the front, so that no kind is cut off by others. */
+function oneOfEachKindFirst(anomalies: readonly Anomaly[]): readonly Anomaly[] {
+  const first = anomalies.filter(({ kind }, i) => anomalies.findIndex((other) => other.kind === kind) === i);
+  return [...first, ...anomalies.filter((anomaly) => !first.includes(anomaly))];
+}
+
+function countKinds(anomalies: readonly Anomaly[]): string {
+  const counts = new Map<string, number>();
+  for (const { kind } of anomalies) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  return [...counts].map(([kind, count]) => (count === 1 ? kind : `${kind} (${count})`)).join(', ');
+}
+
+/** A cycle's sentence has its edges, so only their reasons are added. The anomaly of the headline isn't repeated. */
+function explainAnomaly(anomaly: Anomaly, isQuoted: boolean): readonly string[] {
+  const { kind, message, cycle, forced = [] } = anomaly;
+  const steps = (anomaly.steps ?? []).map(({ message }) => message);
+  if (isQuoted) return shorten(steps);
+  const further = cycle === undefined ? shorten(steps) : steps.slice(0, forced.length);
+  return [`${kind}: ${message}`, ...further.map((step) => `  ${step}`)];
+}
+
+/** The first and the last of many steps. The last ones show the error. */
+function shorten(steps: readonly string[]): readonly string[] {
+  const hidden = steps.length - STEPS_SHOWN;
+  if (hidden < 2) return steps;
+  return [...steps.slice(0, 1), `… ${hidden} more steps (use --json to see all) …`, ...steps.slice(1 - STEPS_SHOWN)];
+}

@@ -1,0 +1,98 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { utf8Of } from '../../history/bytes.ts';
+import type { Invocation } from '../../history/history.ts';
+import { readHistory } from '../../history/read.ts';
+import { isEtcdReport, JEPSEN_FILES } from '../../history/run-folder.ts';
+import { openSource } from '../../history/source.ts';
+import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
+import { UsageError } from '../arguments.ts';
+import type { CheckOptions } from './check-options.ts';
+
+/** Inferred options, with the source of each. */
+export interface InferredCheck {
+  readonly options: Pick<CheckOptions, 'workload' | 'isolation'>;
+  /** The options as flags, and what they were inferred from. */
+  readonly assumption: string;
+}
+
+const TRANSACTIONAL: readonly unknown[] = ['txn-list-append', 'txn-rw-register'];
+
+/** The guarantee of etcd, and Maelstrom's default level. */
+const STRICT = 'strict-serializable';
+
+/**
+ * Infers what to check for a Maelstrom run or an etcd robustness report, unless the options specify it.
+ *
+ * @param path from `resolveHistoryPath`
+ * @returns undefined if the options specify everything, or nothing can be inferred
+ * @throws UsageError for a run that names several isolation levels
+ */
+export async function inferCheck(path: string, given: CheckOptions): Promise<InferredCheck | undefined> {
+  const { spec, isolation, claim, maxStaleness, workload } = given;
+  if ((spec ?? isolation ?? claim ?? maxStaleness) !== undefined) return undefined;
+  if (workload === undefined && isEtcdReport(path))
+    return { options: { isolation: STRICT }, assumption: `--isolation ${STRICT}, which etcd guarantees` };
+  if (!JEPSEN_FILES.includes(basename(path)) || !existsSync(path)) return undefined;
+  if (workload !== undefined && !TRANSACTIONAL.includes(workload)) return undefined;
+
+  const folder = dirname(realpathSync(path));
+  const log = await startOfLog(folder);
+  const found = workload === undefined ? await inferWorkload(path, folder, log) : { workload, source: undefined };
+  if (found === undefined) return undefined;
+  const reasons = found.source === undefined ? [] : [`--workload ${found.workload}, from ${found.source}`];
+  if (!TRANSACTIONAL.includes(found.workload))
+    return { options: { workload: found.workload }, assumption: reasons[0]! };
+
+  const levels = /^[ {]:consistency-models\s+[[(]([^\])]*)/m.exec(log)?.[1]?.match(/[^\s:]+/g) ?? [];
+  if (levels.length > 1)
+    throw new UsageError(`${path}: the run was tested for ${levels.join(', ')}; select one with --isolation.`);
+  const [level = STRICT] = levels;
+  reasons.push(`--isolation ${level}, ${levels.length === 0 ? "Maelstrom's default" : 'from jepsen.log'}`);
+  return { options: { workload: found.workload, isolation: level }, assumption: reasons.join('; ') };
+}
+
+/** The beginning of a run's log, where Jepsen prints the options of the test; empty without a log. */
+async function startOfLog(folder: string): Promise<string> {
+  const log = ['jepsen.log', 'jepsen.log.gz'].map((name) => join(folder, name)).find((file) => existsSync(file));
+  if (log === undefined) return '';
+  const { head, close } = await openSource(log);
+  await close();
+  return utf8Of(head);
+}
+
+async function inferWorkload(
+  path: string,
+  folder: string,
+  log: string,
+): Promise<{ readonly workload: string; readonly source: string } | undefined> {
+  // A workload of another Jepsen test may have the operations of one of Maelstrom's, but not its guarantees.
+  const logged = /^[ {]:workload :([\w-]+)/m.exec(log)?.[1];
+  if (logged !== undefined)
+    return MAELSTROM_WORKLOADS.includes(logged) ? { workload: logged, source: 'jepsen.log' } : undefined;
+  // Runs are stored in store/WORKLOAD/TIME.
+  const named = [folder, dirname(folder)]
+    .map((one) => basename(one))
+    .find((name) => MAELSTROM_WORKLOADS.includes(name));
+  if (named !== undefined) return { workload: named, source: 'the directory name' };
+  const workload = inferFromOperations((await readHistory(path)).invocations);
+  return workload === undefined ? undefined : { workload, source: 'the operations' };
+}
+
+/** The workload with these operations. Transactions are left out, since they do not show their isolation level. */
+function inferFromOperations(invocations: readonly Invocation[]): string | undefined {
+  const names = new Set(invocations.map(({ invoke }) => invoke.f));
+  const consistsOf = (required: string, ...others: readonly string[]): boolean =>
+    names.has(required) && [...names].every((f) => f === required || others.includes(f));
+  if (consistsOf('broadcast', 'read')) return 'broadcast';
+  if (consistsOf('generate')) return 'unique-ids';
+  if (consistsOf('send', 'poll', 'assign', 'subscribe', 'crash', 'txn')) return 'kafka';
+  if (consistsOf('read', 'write', 'cas'))
+    return invocations.every(({ invoke: { value } }) => Array.isArray(value) && value.length === 2)
+      ? 'lin-kv'
+      : undefined;
+  if (!consistsOf('add', 'read')) return undefined;
+  const reads = invocations.filter(({ invoke, outcome }) => invoke.f === 'read' && outcome === 'ok');
+  if (reads.some(({ completion }) => Array.isArray(completion?.value))) return 'g-set';
+  return reads.some(({ completion }) => typeof completion?.value === 'number') ? 'pn-counter' : undefined;
+}

@@ -1,0 +1,143 @@
+import { fstatSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { followFile } from '../../history/follow-file.ts';
+import { STANDARD_INPUT } from '../../history/source.ts';
+import { parseCount, parseDuration, UsageError } from '../arguments.ts';
+import type { ProgressStatus } from '../still-working.ts';
+import type { CheckOptions } from './check-options.ts';
+
+/**
+ * The input pauses once the reader has waited this long in total since new bytes arrived. Shorter waits also occur in
+ * `cat file |`, which should be checked like the file.
+ */
+const PAUSE_MILLIS = 200;
+
+const MAX_PID = 2 ** 31 - 1;
+const NO_BYTES = Buffer.alloc(0);
+
+/** Thrown through the reader when the input is interrupted. */
+export class Interruption extends Error {}
+
+/** A history that is still being written: a pipe, or a followed file. */
+export class LiveInput {
+  /** Called in a pause, when all complete lines so far have been read. It may throw to stop the reader. */
+  onPause: () => void = () => undefined;
+  /** If set, its abort stops the reader with an `Interruption`. */
+  signal: AbortSignal | undefined;
+  /** A pause before this many lines is hidden from the reader, which infers the unit of time from the lines before it. */
+  minHeadLines = 0;
+  /** Whether the input can end without an interruption. */
+  readonly hasEnd: boolean;
+  readonly status: ProgressStatus;
+  #open: ((closed: AbortSignal) => AsyncIterable<Buffer>) | undefined;
+  #headLines = 0;
+
+  constructor(open: (closed: AbortSignal) => AsyncIterable<Buffer>, hasEnd: boolean, status: ProgressStatus) {
+    this.#open = open;
+    this.hasEnd = hasEnd;
+    this.status = status;
+  }
+
+  /** Whether fewer than `minHeadLines` have arrived. */
+  get isHeadIncomplete(): boolean {
+    return this.#headLines < this.minHeadLines;
+  }
+
+  /** The bytes, as `ReadOptions.live` expects them. Undefined after the first call. */
+  take(): AsyncIterable<Buffer> | undefined {
+    const open = this.#open;
+    this.#open = undefined;
+    return open && this.#chunks(open);
+  }
+
+  async *#chunks(open: (closed: AbortSignal) => AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+    const closing = new AbortController();
+    const chunks = open(closing.signal)[Symbol.asyncIterator]();
+    let untilPause = Infinity;
+    try {
+      for (let next = chunks.next(); ;) {
+        const began = performance.now();
+        const result = await this.#waitFor(next, untilPause);
+        // Ctrl-C also ends the writer of a pipe, and the end of its output may arrive before the signal.
+        if (result?.done === true) await setImmediate();
+        if (this.signal?.aborted === true) {
+          yield NO_BYTES;
+          throw new Interruption();
+        }
+        if (result === undefined) {
+          untilPause = Infinity;
+          if (!this.isHeadIncomplete) yield NO_BYTES;
+          this.onPause();
+        } else if (result.done === true) return;
+        else {
+          untilPause = Math.min(PAUSE_MILLIS, untilPause - (performance.now() - began));
+          if (this.isHeadIncomplete) this.#headLines += result.value.toString('latin1').split('\n').length - 1;
+          yield result.value;
+          next = chunks.next();
+        }
+      }
+    } finally {
+      closing.abort();
+      void chunks.return?.().catch(() => undefined);
+    }
+  }
+
+  /** Resolves to undefined after a time, or on an interruption. */
+  async #waitFor<T>(next: Promise<T>, millis: number): Promise<T | undefined> {
+    let stop = (): void => undefined;
+    const stopped = new Promise<undefined>((resolve) => (stop = () => resolve(undefined)));
+    const timer = millis === Infinity ? undefined : setTimeout(stop, Math.max(0, millis));
+    if (this.signal?.aborted === true) stop();
+    this.signal?.addEventListener('abort', stop);
+    this.status.setWaiting(millis === Infinity);
+    try {
+      return await Promise.race([next, stopped]);
+    } finally {
+      this.status.setWaiting(false);
+      clearTimeout(timer);
+      this.signal?.removeEventListener('abort', stop);
+    }
+  }
+}
+
+/**
+ * The live input for a file argument; undefined for a complete file.
+ *
+ * @throws UsageError for flags that do not apply
+ */
+export function openLiveInput(
+  files: readonly string[],
+  flags: CheckOptions,
+  status: ProgressStatus,
+): LiveInput | undefined {
+  const [file = ''] = files;
+  if (flags.follow !== true) {
+    if ((flags.pid ?? flags.idleTimeout) !== undefined)
+      throw new UsageError(`${flags.pid === undefined ? '--idle-timeout' : '--pid'} requires --follow.`);
+    const isPipe = files.length === 1 && file === STANDARD_INPUT && !fstatSync(0).isFile();
+    return isPipe ? new LiveInput(readStandardInput, true, status) : undefined;
+  }
+  if (files.length > 1) throw new UsageError('--follow requires a single history.');
+  if (file === STANDARD_INPUT)
+    throw new UsageError('--follow requires a file; a pipe is always checked as it arrives.');
+  if (file.endsWith('.gz')) throw new UsageError('--follow requires an uncompressed file.');
+  const pid = flags.pid === undefined ? undefined : parseCount('--pid', flags.pid, MAX_PID);
+  const maxIdle = flags.idleTimeout === undefined ? Infinity : parseDuration('--idle-timeout', flags.idleTimeout);
+  const isFinished = (idleMillis: number): boolean => idleMillis >= maxIdle || (pid !== undefined && !isRunning(pid));
+  const hasEnd = pid !== undefined || maxIdle < Infinity;
+  return new LiveInput((signal) => followFile(file, { isFinished, signal }), hasEnd, status);
+}
+
+/** Unlike a read of `/dev/stdin`, this can be cancelled, so the process can exit while the pipe is open. */
+function readStandardInput(closed: AbortSignal): AsyncIterable<Buffer> {
+  closed.addEventListener('abort', () => process.stdin.destroy());
+  return process.stdin;
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}

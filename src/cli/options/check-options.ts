@@ -1,0 +1,167 @@
+// The flags that only `capcheck check` has.
+import { TIME_UNITS } from '../../history/clock.ts';
+import { FORMATS } from '../../history/format.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
+import { parseCount, parseDuration, parseJson } from '../arguments.ts';
+import { repeated, type Table, text, toggle, value } from './option.ts';
+
+const MAX_STEPS = 1_000_000_000_000;
+const MAX_MEBIBYTES = 1_048_576;
+
+export interface CheckFlags {
+  readonly spec: string;
+  readonly initial: unknown;
+  readonly independent: boolean;
+  readonly rejection: readonly string[];
+  readonly ignoreErrors: boolean;
+  readonly only: readonly string[];
+  readonly memory: number;
+  readonly steps: number;
+  readonly checker: string;
+  readonly visualize: string;
+  readonly isolation: string;
+  readonly assume: readonly string[];
+  readonly maxStaleness: NonNullable<WorkloadOptions['maxStaleness']>;
+  readonly cache: boolean;
+  readonly negativeBalances: boolean;
+  readonly atLeastOnce: boolean;
+  readonly unordered: boolean;
+  readonly settle: number;
+  readonly progress: boolean;
+  readonly requireSuccess: string;
+  readonly maxRecovery: string;
+  readonly expectedError: readonly string[];
+  readonly dot: string;
+  readonly claim: string;
+  readonly format: string;
+  readonly timeUnit: string;
+  readonly map: readonly string[];
+  readonly rename: readonly string[];
+  readonly renumber: boolean;
+  readonly sort: boolean;
+  readonly follow: boolean;
+  readonly pid: string;
+  readonly idleTimeout: string;
+}
+
+export const CHECK_OPTIONS: Table<CheckFlags> = {
+  spec: text(
+    '--spec <name|file>',
+    'check linearizability against a sequential specification (register, cas-register, versioned-register, object-store, set, fifo-queue …), or a file that exports a custom one',
+  ),
+  initial: value(
+    '--initial <json>',
+    'with --spec: override the initial state; with --workload bank: the opening balances; with rw-register, ' +
+      'key-value, session guarantees and --max-staleness: the initial value of all keys, or an object of values by key',
+    parseJson,
+  ),
+  independent: toggle(
+    '--independent',
+    'values are [key, value], or [key, old, new] for cas, and each key is an independent object',
+  ),
+  rejection: repeated(
+    text(
+      '--rejection <error=condition>',
+      "with --spec: check a failed operation's error as an observation of the state: not-found=absent, 409=present, 412=mismatch (default for lin-kv and versioned-key-value: their standard errors)",
+    ),
+  ),
+  ignoreErrors: toggle(
+    '--ignore-errors',
+    'with --spec: do not check any error as an observation, not even the default ones',
+  ),
+  only: repeated(text('--only <f>', 'with --spec or --workload: check only operations with this name (repeatable)')),
+  memory: value(
+    '--memory <mib>',
+    'memory limit in MiB for all searches together (default: 640 with --spec, 1024 with --isolation)',
+    (flag, given) => parseCount(flag, given, MAX_MEBIBYTES) * 2 ** 20,
+  ),
+  steps: value(
+    '--steps <n>',
+    'with --spec: maximum number of search steps (default: 40 million, plus 40 per operation); with --isolation: ' +
+      'of edges and reads to visit (default: 500 million, about 20 s)',
+    (flag, given) => parseCount(flag, given, MAX_STEPS),
+  ),
+  checker: text('--checker <name>', 'with --spec: porcupine, to cross-check with an independent implementation'),
+  visualize: text('--visualize <file>', "with --checker porcupine: write Porcupine's visualization of the result"),
+  isolation: text(
+    '--isolation <level>',
+    'check transactions against an isolation level, from read-uncommitted to strict-serializable (the default with --workload)',
+  ),
+  assume: repeated(
+    text(
+      '--assume <what>',
+      "with --isolation: comma-separated sources of version order: timestamps (the store's, for both workloads); " +
+        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys',
+    ),
+  ),
+  maxStaleness: value(
+    '--max-staleness <bound>',
+    'registers: maximum staleness of reads, as a duration (500ms) or a number of versions (3)',
+    parseStaleness,
+  ),
+  cache: toggle(
+    '--cache',
+    'with session guarantees or --max-staleness: entries may be evicted, so misses are not checked',
+  ),
+  negativeBalances: toggle('--negative-balances', 'with --workload bank: accounts may be overdrawn'),
+  atLeastOnce: toggle('--at-least-once', 'with --workload queue or stream: an item may be delivered more than once'),
+  unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),
+  settle: value(
+    '--settle <time>',
+    'with --workload convergence: reads are final from this time (5s) after the last update and fault (default: those marked final?)',
+    (flag, given) => parseDuration(flag, given) * MICROS_PER_MILLI,
+  ),
+  progress: toggle(
+    '--progress',
+    'print the outcomes of each kind of operation, overall and under each fault, and the time to recover from each fault',
+  ),
+  requireSuccess: text(
+    '--require-success <scope>',
+    'require each kind of operation to succeed at least once: overall; under-faults, also under a fault; each-fault, also some operation under every fault',
+  ),
+  maxRecovery: text(
+    '--max-recovery <time>',
+    'require operations to succeed again within this time (5s) after each fault',
+  ),
+  expectedError: repeated(
+    text(
+      '--expected-error <error>',
+      'an error with which a healthy system rejects requests, so that it counts as recovery (repeatable)',
+    ),
+  ),
+  dot: text('--dot <file>', 'with --isolation: write the most significant cycle as a Graphviz graph'),
+  claim: text('--claim <system>', 'check every guarantee that a system claims, on a history from one of its runs'),
+  format: text('--format <name>', `one of ${FORMATS.join(', ')} (default: detected from the content)`),
+  timeUnit: text(
+    '--time-unit <unit>',
+    `unit of numeric times: ${TIME_UNITS.join(', ')} (default: inferred from the first times)`,
+  ),
+  map: repeated(
+    text(
+      '--map <fields>',
+      'rename fields, as FROM=TO: ts=time,client=process,event=type,op=f (a dot selects a nested field)',
+    ),
+  ),
+  rename: repeated(
+    text('--rename <words>', 'rename types and operations, as FROM=TO: call=invoke,return=ok,put=write'),
+  ),
+  renumber: toggle(
+    '--no-renumber',
+    'reject a file in which a client continues after info, or indices have gaps, instead of renumbering it',
+  ),
+  sort: toggle('--sort', 'sort the operations by time, for a file of several concatenated logs'),
+  follow: toggle(
+    '--follow',
+    'check a file while it is written, like a pipe, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',
+  ),
+  pid: text('--pid <pid>', 'with --follow: the history ends when this process has exited'),
+  idleTimeout: text(
+    '--idle-timeout <time>',
+    'with --follow: the history ends when the file has not grown for this time (30s)',
+  ),
+};
+
+function parseStaleness(flag: string, given: string): CheckFlags['maxStaleness'] {
+  return /^\d+$/.test(given) ? { versions: Number(given) } : { micros: parseDuration(flag, given) * MICROS_PER_MILLI };
+}

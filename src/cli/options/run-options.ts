@@ -1,0 +1,182 @@
+// The flags that choose plans, execute them, and report their results.
+import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
+import type { Shard } from '../../search/campaign/campaign.ts';
+import { MAX_SEEDS, type SeedRange } from '../../search/setting.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import { MAX_OPERATIONS } from '../../system/plan.ts';
+import { parseDuration, parseSeed, parseSeeds, parseShard, UsageError } from '../arguments.ts';
+import { count, inGroup, optional, repeated, type Table, text, toggle, value } from './option.ts';
+
+const MAX_WORKERS = 256;
+const MAX_RUNS = 1_000_000;
+
+/** Flags that define a plan, without its seed. */
+export interface PlanFlags {
+  readonly variant: string;
+  /** The name of a preset, or of a list of faults. */
+  readonly faults: string;
+  readonly scenario: string;
+  readonly ops: number;
+  /** `true` if no name is given: the first fault listed outside the system's fault model. */
+  readonly pastContract: string | true;
+}
+
+export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
+  variant: text('--variant <name>', 'a named export of the test file, or an injected bug of the system'),
+  faults: value(
+    '--nemesis, --faults <names>',
+    "a preset, or kinds of faults separated by commas, such as partition,crash (see `capcheck list`; default: the test's or the variant's, none with --bin, otherwise each supported preset)",
+    (_, given) => [...new Set(given.trim().split(/[\s,+]+/))].join(FAULT_SEPARATOR),
+  ),
+  scenario: text(
+    '--scenario <name|file>',
+    'a script of faults instead of random ones: an incident from `capcheck list`, or a JSON file',
+  ),
+  ops: count(
+    '--ops <count>',
+    'number of operations planned during faults; blocked clients perform fewer',
+    MAX_OPERATIONS,
+  ),
+  pastContract: optional(
+    text(
+      '--past-contract [name]',
+      "inject only a fault outside the system's fault model (default: the first in `capcheck list SYSTEM`)",
+    ),
+    true as const,
+  ),
+});
+
+export interface SeedFlags {
+  readonly seed: number;
+  readonly seeds: SeedRange;
+  readonly testCount: number;
+}
+
+export const SEED_OPTIONS: Table<SeedFlags> = inGroup('Plans:', {
+  seed: value('--seed <n>', 'a single seed', parseSeed),
+  seeds: value('--seeds <a..b>', 'inclusive range of seeds', parseSeeds),
+  testCount: count('--test-count <n>', 'number of seeds, from --seed or 1 on', MAX_SEEDS),
+});
+
+/** Flags that control a search. Durations are in milliseconds. */
+export interface SearchFlags {
+  readonly guarantee: readonly string[];
+  readonly workers: number;
+  readonly maxTime: number;
+  readonly bail: number;
+  readonly resumable: boolean;
+  readonly resume: boolean;
+  readonly shard: Shard;
+  readonly canary: string;
+  readonly queue: string;
+}
+
+export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
+  guarantee: repeated(text('--guarantee <name>', 'consider only this guarantee')),
+  workers: count(
+    '--workers <n>',
+    'maximum number of threads; does not affect the result (default: one per core)',
+    MAX_WORKERS,
+  ),
+  maxTime: value(
+    '--max-time <time>',
+    'stop after this much real time, such as 90s, 10m or 2h; results so far are kept',
+    parseDuration,
+  ),
+  bail: optional(count('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS), 1),
+  resumable: toggle('--resumable', 'write each result to campaign.jsonl in --out at once'),
+  resume: toggle('--resume', 'like --resumable, but continue from the results in --out, if any'),
+  shard: value(
+    '--shard <i/n>',
+    'like --resumable, for only the i-th of n shards; combine them with `capcheck merge`',
+    parseShard,
+  ),
+  canary: text(
+    '--canary <variant>',
+    'also run this injected bug, and fail unless it is detected (SYSTEM/VARIANT if the name is ambiguous)',
+  ),
+  queue: text(
+    '--queue <url>',
+    'redis://HOST:PORT, to queue runs for `capcheck worker`; or local (default: $CAPCHECK_QUEUE, or local)',
+  ),
+});
+
+export interface OutputFlags {
+  readonly out: string;
+  readonly reporter: readonly string[];
+  readonly json: boolean;
+  readonly verbose: boolean;
+}
+
+export const OUTPUT_OPTIONS: Table<OutputFlags> = inGroup('Output:', {
+  out: text('--out <dir>', 'directory for cases, pages and other results'),
+  reporter: repeated(
+    text(
+      '--reporter <name[=file]>',
+      'console, json, junit or github; writes to standard output or a file (default: console; repeatable)',
+    ),
+  ),
+  json: toggle('--json', 'print the result as JSON'),
+  verbose: toggle('--verbose', 'if runs fail, also print all verdicts and every kind of failure'),
+});
+
+/** Flags about the runs that are saved. */
+export interface SavingFlags {
+  readonly save: boolean;
+  readonly open: boolean;
+  readonly logStderr: boolean;
+  readonly logNetSend: boolean;
+  readonly logNetRecv: boolean;
+}
+
+export const SAVING_OPTIONS: Table<SavingFlags> = inGroup('Output:', {
+  save: toggle(
+    '--save',
+    'save the case, history and logs of each run, on one thread; implied by --live and by --bin with one seed',
+  ),
+  open: toggle('--open', 'like --save, and open the page of the last run in a browser'),
+  logStderr: toggle('--log-stderr', "for one seed: print the nodes' output"),
+  logNetSend: toggle('--log-net-send', 'for one simulated seed: print each message when it is sent'),
+  logNetRecv: toggle('--log-net-recv', 'for one simulated seed: print each message when it is received'),
+});
+
+/** Flags about a case. */
+export interface CaseFlags {
+  readonly case: string;
+  readonly history: string;
+  readonly trace: string;
+  /** In microseconds. */
+  readonly inspect: number;
+  readonly attempts: number;
+  readonly maxRuns: number;
+  readonly futures: number;
+  readonly rerunSteps: number;
+  readonly explanation: string;
+}
+
+export const CASE_OPTIONS: Table<CaseFlags> = {
+  case: text('--case <file>', 'write the resulting case to this file'),
+  history: text('--history <file>', 'write the history, one operation per line'),
+  trace: text(
+    '--trace <file>',
+    'write every message as a JSON line, with the times at which it was sent and delivered or lost',
+  ),
+  inspect: value(
+    '--inspect <ms>',
+    'wait for a debugger, and stop before the first event at or after this time, in milliseconds as on the page',
+    parseInstant,
+  ),
+  attempts: count('--attempts <n>', 'maximum number of runs of one plan; an exact replay needs only one', 1_000),
+  maxRuns: count('--max-runs <n>', 'maximum number of plans to try', MAX_RUNS),
+  futures: count('--futures <n>', 'number of reruns after each step, each with new random choices', 10_000),
+  rerunSteps: count('--rerun-steps <n>', 'maximum number of steps to rerun from', 1_000),
+  explanation: text(
+    '--explanation <file>',
+    'output file for the JSON explanation (default: next to CASE, with .explain in its name)',
+  ),
+};
+
+function parseInstant(flag: string, millis: string): number {
+  if (/^\d[\d,]*(\.\d+)?$/.test(millis)) return Math.round(Number(millis.replaceAll(',', '')) * MICROS_PER_MILLI);
+  throw new UsageError(`${flag} expects a time in milliseconds, such as 1520.25, not "${millis}".`);
+}

@@ -1,0 +1,120 @@
+// The flags that choose a test, and those that change or define it.
+import type { MaelstromSettings } from '../../system/test-definition.ts';
+import { parseDuration, UsageError } from '../arguments.ts';
+import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';
+
+const MAX_NODES = 1_000;
+const MAX_CLIENTS = 10_000;
+
+/** Flags that name code. A case never records them, so a file that someone sends cannot choose the code that runs. */
+export interface CodeFlags {
+  readonly module: string;
+  readonly bin: string;
+}
+
+export const CODE_OPTIONS: Table<CodeFlags> = inGroup('Test:', {
+  module: text('--module <file>', 'a JavaScript or TypeScript file that exports tests or systems'),
+  bin: text(
+    '--bin <path>',
+    "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or the folder of a Go package; its arguments follow --",
+  ),
+});
+
+/** Flags that change a test. Durations are in milliseconds. */
+export interface TestFlags {
+  readonly live: boolean;
+  readonly timeLimit: number;
+  readonly recovery: number;
+  readonly clients: string;
+  readonly pace: number;
+  readonly proxies: boolean;
+}
+
+export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
+  live: toggle('--live', 'run the nodes as real processes, in real time'),
+  timeLimit: value(
+    '--time-limit <time>',
+    "duration of the operations and faults in each run, such as 30s or 30 (default: the test's; 60s with --bin)",
+    (flag, given) => parseDuration(flag, withSeconds(given)),
+  ),
+  recovery: value(
+    '--recovery <time>',
+    "time between the end of the faults and the final operations (default: the test's, usually 10s)",
+    (flag, given) => parseDurationOrZero(flag, withSeconds(given)),
+  ),
+  clients: value(
+    '--concurrency, --clients <n>',
+    "number of clients; 3n is three for each node (default: the test's)",
+    parseClients,
+  ),
+  pace: value(
+    '--pace <time>',
+    "with --live: mean pause between a client's operations, such as 5ms; 0 for none",
+    parseDurationOrZero,
+  ),
+  proxies: toggle('--proxies', 'with --live: cut links with loopback proxies even if network namespaces are available'),
+});
+
+/** Jepsen's and Maelstrom's flags are numbers of seconds without a unit. */
+function withSeconds(given: string): string {
+  return /^[\d.]+$/.test(given) ? `${given}s` : given;
+}
+
+function parseDurationOrZero(flag: string, given: string): number {
+  return /^0+(ms|s)?$/.test(given) ? 0 : parseDuration(flag, given);
+}
+
+function parseClients(flag: string, given: string): string {
+  if (/^[1-9]\d*n?$/.test(given) && Number.parseInt(given, 10) <= MAX_CLIENTS) return given;
+  throw new UsageError(
+    `invalid ${flag} "${given}": expected a number of clients up to ${MAX_CLIENTS}, or a number for each node such as 2n.`,
+  );
+}
+
+/** Flags that define the test of `--bin`. The runner of programs validates the settings, as for a test file. */
+export interface ProgramFlags extends Readonly<Record<keyof MaelstromSettings, string>> {
+  readonly workload: string;
+  readonly nodeCount: number;
+  readonly node: readonly string[];
+  readonly nodes: string;
+  readonly nodesFile: string;
+}
+
+export const PROGRAM_OPTIONS: Table<ProgramFlags> = inGroup('With --bin, as in Maelstrom:', {
+  workload: text(
+    '-w, --workload <name>',
+    'the operations and their guarantees, such as lin-kv, broadcast or list-append (see docs/reference/workloads.md; default with --bin: lin-kv)',
+  ),
+  nodeCount: count(
+    '--node-count <n>',
+    'number of nodes; a program has the ids n0, n1, … (default: five, n1 to n5)',
+    MAX_NODES,
+  ),
+  node: repeated(text('-n, --node <id>', 'id of a node (repeatable)')),
+  nodes: text('--nodes <ids>', 'ids of the nodes, separated by commas'),
+  nodesFile: text('--nodes-file <file>', 'file with the id of one node on each line'),
+  rate: text('--rate <n>', 'operations per second, of all clients together (default: 5)'),
+  latency: text('--latency <ms>', 'mean latency of messages, except those of clients (default: 0)'),
+  latencyDist: text('--latency-dist <name>', 'constant, uniform or exponential (default: constant)'),
+  nemesisInterval: text(
+    '--nemesis-interval <seconds>',
+    'mean duration of a fault, and of the time until the next (default: 10, at most half the time limit)',
+  ),
+  burst: text(
+    '--burst <ms>',
+    'maximum time for which a request waits, to reach its node together with other input (default: 20)',
+  ),
+  topology: text('--topology <name>', 'for broadcast: grid, line, total, tree, tree2, tree3 or tree4 (default: grid)'),
+  consistencyModels: text(
+    '--consistency-models <names>',
+    'for transactions: the isolation levels to check (default: strict-serializable)',
+  ),
+  availability: text('--availability <fraction>', 'fraction of operations that must succeed: 0 to 1, or total'),
+  keyCount: text('--key-count <n>', 'for lin-kv, transactions and kafka: number of keys in use at a time (default: 3)'),
+  maxTxnLength: text('--max-txn-length <n>', 'for transactions: maximum number of steps (default: 4)'),
+  maxWritesPerKey: text(
+    '--max-writes-per-key <n>',
+    'for lin-kv, transactions and kafka: writes after which a key is retired (default: 16)',
+  ),
+  engine: text('--engine <name>', 'wasi, supervisor or real-time (default: the first that can run the program)'),
+});

@@ -1,0 +1,57 @@
+import type { Declarations } from '../../history/declarations.ts';
+import type { Operation, Process } from '../../history/operation.generated.ts';
+import type { OutputLine } from '../../text/output-lines.ts';
+import { formatLastOutput, MAX_LAST_LINES, monotonicNanos, type Report } from './messages.ts';
+
+/** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
+export class Journal {
+  readonly #send: (report: Report) => void;
+  readonly #lastLines = new Map<string, string[]>();
+  /** Set while the history is open. */
+  #originNanos: number | undefined;
+  #index = 0;
+
+  constructor(send: (report: Report) => void) {
+    this.#send = send;
+  }
+
+  /** Starts the history and its clock. */
+  open(topology: unknown, declarations: Declarations): void {
+    this.#originNanos = monotonicNanos();
+    this.#send({ type: 'origin', nanos: this.#originNanos });
+    this.record('nemesis', 'info', 'topology', topology, { declarations });
+  }
+
+  /** Ends the history. Pending operations stay open, since shutting down is not among the recorded faults. */
+  close(): void {
+    this.#originNanos = undefined;
+  }
+
+  record(process: Process, type: Operation['type'], f: string, value: unknown, fields?: object): void {
+    if (this.#originNanos === undefined) return;
+    const time = monotonicNanos() - this.#originNanos;
+    const operation = { index: this.#index++, time, process, type, f, value: value ?? null, ...fields };
+    this.#send({ type: 'operation', operation });
+  }
+
+  observe(who: string, f: string, value: unknown): void {
+    this.record(who, 'info', f, value);
+  }
+
+  progress(message: string): void {
+    this.#send({ type: 'progress', message });
+  }
+
+  output(node: string, stream: OutputLine['stream'], text: string): void {
+    this.#lastLines.set(node, [...(this.#lastLines.get(node) ?? []).slice(1 - MAX_LAST_LINES), text]);
+    this.#send({ type: 'output', line: { nanos: monotonicNanos(), node, stream, text } });
+  }
+
+  lastOutputOf(...nodes: readonly string[]): string {
+    const label = (node: string, text: string): string => (nodes.length > 1 ? `${node} | ${text}` : text);
+    const share = Math.ceil(MAX_LAST_LINES / nodes.length);
+    return formatLastOutput(
+      nodes.flatMap((node) => (this.#lastLines.get(node) ?? []).slice(-share).map((text) => label(node, text))),
+    );
+  }
+}

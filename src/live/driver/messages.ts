@@ -1,0 +1,38 @@
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { Ending } from '../../system/run.ts';
+import type { TestOrigin } from '../../system/test-definition.ts';
+import type { OutputLine } from '../../text/output-lines.ts';
+
+/** A message to the driver. */
+export type Request =
+  | { readonly type: 'run'; readonly origin: TestOrigin; readonly plan: Plan; readonly proxies: boolean }
+  | { readonly type: 'archive'; readonly path: string }
+  | { readonly type: 'stop' }
+  | { readonly type: 'exit' };
+
+/** A message from the driver. `origin` is time 0 of the history. */
+export type Report =
+  | { readonly type: 'progress'; readonly message: string }
+  | { readonly type: 'origin'; readonly nanos: number }
+  | { readonly type: 'output'; readonly line: StampedLine }
+  | { readonly type: 'operation'; readonly operation: Operation }
+  | { readonly type: 'ended'; readonly ending: Ending | undefined }
+  | { readonly type: 'archived' };
+
+export interface StampedLine extends Pick<OutputLine, 'node' | 'stream' | 'text'> {
+  readonly nanos: number;
+}
+
+/** The machine's monotonic clock, which is the same in all processes. */
+export function monotonicNanos(): number {
+  return Number(process.hrtime.bigint());
+}
+
+/** Enough for a stack trace of Node. */
+export const MAX_LAST_LINES = 20;
+
+/** The end of an error message: the last of these lines of output. */
+export function formatLastOutput(lines: readonly string[]): string {
+  return lines.length === 0 ? '' : [' Last output:', ...lines.slice(-MAX_LAST_LINES)].join('\n  ');
+}

@@ -1,0 +1,63 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { declarationsFor } from '../../claims/declare.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+import type { Plan } from '../../system/plan.ts';
+import type { Ending } from '../../system/run.ts';
+import type { ServiceTest } from '../../system/test-definition.ts';
+import { Clients } from './clients.ts';
+import { type Cluster, NotReadyError } from './cluster.ts';
+import type { Journal } from './journal.ts';
+import { injectFaults, withoutFixedClocks } from './nemesis.ts';
+
+/** Clients continue for this long after the heal, as in the simulation. */
+const LOAD_AFTER_HEAL_MILLIS = 500;
+
+/**
+ * Runs a plan on a started cluster: warm-up, faults, heal, recovery, final operations.
+ *
+ * @returns undefined if the run reached its end
+ * @throws ServiceError for an invalid client; Error if a fault cannot be injected
+ */
+export async function runPhases(
+  test: ServiceTest,
+  planned: Plan,
+  cluster: Cluster,
+  journal: Journal,
+): Promise<Ending | undefined> {
+  const { plan, caveats } = withoutFixedClocks(planned, cluster);
+  const clients = new Clients(test, plan, journal);
+  journal.open(plan.topology, declarationsFor(test.workload));
+  if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
+  const load = clients.start();
+  // The load ends early only with an error, which must end the run at once.
+  const underLoad = <T>(phase: Promise<T>): Promise<T> => Promise.race([phase, load.then(() => phase)]);
+
+  const problems = await underLoad(clients.warmUp.problems());
+  if (problems.length > 0) {
+    const output = journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
+    const message = `test ${test.name} does not work even without faults: ${problems.join('; ')}.${output}`;
+    return { type: 'failed', message };
+  }
+  const seconds = plan.durationMicros! / MICROS_PER_SECOND;
+  journal.progress(`${plan.topology.clients.length} clients run ${test.workload.name} for ${seconds} s`);
+  await underLoad(injectFaults(plan, cluster, clients, journal));
+  journal.observe('nemesis', 'heal', null);
+  await underLoad(sleep(LOAD_AFTER_HEAL_MILLIS));
+  clients.stop();
+  await load;
+
+  journal.progress(`waiting until all hosts are ready, and then ${test.recoveryMillis / 1000} s for recovery`);
+  try {
+    await cluster.awaitReady();
+    await sleep(test.recoveryMillis);
+    // A server may listen for a while before it gives up.
+    await cluster.awaitReady();
+  } catch (error) {
+    if (!(error instanceof NotReadyError)) throw error;
+    return { type: 'not-recovered', host: error.host, message: error.message };
+  }
+  journal.progress('final operations');
+  journal.observe('nemesis', 'final', null);
+  await clients.finish();
+  return undefined;
+}

@@ -1,0 +1,77 @@
+// The schedule for runs in real time. They are too slow for many seeds, so one run must cover all kinds and targets.
+import { MICROS_PER_SECOND } from '../support/units.ts';
+import type { Random } from '../workloads/random.ts';
+import { drawFault, expandSwizzle, type FaultField, type Turns } from './draw-fault.ts';
+import type { Interval } from './fault-definition.ts';
+import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
+import { drawGrudge } from './faults/partition.ts';
+import type { Grudge, PartitionShape } from './partition-shapes.ts';
+import type { Preset } from './preset.ts';
+
+const SLOW_SYNC_MICROS = 500_000;
+/** Ranges from shorter than any timeout to longer than any lease. */
+const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
+
+/**
+ * Draws one fault at a time, each followed by a pause of half its length. Every kind occurs before any is repeated, and
+ * so does every target of a kind.
+ */
+export function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
+  const gapMicros = turns.faultMicros / 2;
+  const draws = new Map(preset.kinds.map((kind) => [kind, createDrawer(random.stream(kind), kind, preset, field)]));
+  const repeated = preset.kinds.filter((kind) => definitionOf(kind).isOnce !== true);
+  const faults: Fault[] = [];
+  let atMicros = gapMicros;
+  for (let round = preset.kinds; round.length > 0; round = repeated)
+    for (const kind of random.shuffle(round)) {
+      // A reset is instantaneous, and the damage of a power loss doesn't depend on the time until the restart.
+      const durationMicros = kind === 'reset' || kind === 'power-loss' ? Math.round(gapMicros / 4) : turns.faultMicros;
+      const extendsRun = turns.mayExtendRun && round === preset.kinds;
+      if (!extendsRun && atMicros + durationMicros >= field.healMicros) return faults;
+      const fault = draws.get(kind)!({ id: faults.length + 1, atMicros, durationMicros });
+      faults.push(...expandSwizzle(random, fault, field.topology));
+      atMicros += 3 * gapMicros;
+    }
+  return faults;
+}
+
+/** Returns a function that draws the next fault of one kind. If there is a leader, the first and every second one hit it. */
+function createDrawer(
+  random: Random,
+  kind: FaultKind,
+  preset: Preset,
+  field: FaultField,
+): (interval: Interval) => Fault {
+  const eligible = field.targetsOf(kind);
+  const hasLeader = eligible.some((name) => field.turns?.leaders.includes(name));
+  const nextHost = inTurn(random, eligible);
+  const nextCut = inTurn<PartitionShape | Grudge>(random, [...preset.shapes, ...(preset.cuts ?? [])]);
+  let count = 0;
+  return (interval) => {
+    const isAtLeader = hasLeader && count++ % 2 === 0;
+    if (kind === 'partition') {
+      const cut = isAtLeader && preset.shapes.includes('random-node') ? 'primaries' : nextCut();
+      if (typeof cut !== 'string') return { kind, ...interval, shape: 'link', deaf: cut };
+      return { kind, ...interval, shape: cut, deaf: drawGrudge(random, cut, field.topology) };
+    }
+    const fault = {
+      ...drawFault(random, kind, interval, preset, field),
+      ...(kind === 'slow-disk' && { micros: SLOW_SYNC_MICROS }),
+      ...(kind === 'clock-offset' && { amount: random.pick(CLOCK_OFFSETS_SECONDS) * MICROS_PER_SECOND }),
+    } as Fault;
+    if (kind === 'fail-over' || preset.scopes.some((scope) => scope !== 'node')) return fault;
+    // Replicas hide the loss of unsynced writes, unless all of them lose power at once.
+    if (kind === 'power-loss') return { ...fault, targets: eligible } as Fault;
+    const takesLeader = definitionOf(kind).fields['targets'] === 'targets';
+    return { ...fault, targets: isAtLeader && takesLeader ? 'primaries' : [nextHost()] } as Fault;
+  };
+}
+
+/** Yields the items in random order, each once before any is repeated. */
+function inTurn<T>(random: Random, items: readonly T[]): () => T {
+  let left: T[] = [];
+  return () => {
+    if (left.length === 0) left = random.shuffle(items);
+    return left.pop()!;
+  };
+}

@@ -1,0 +1,79 @@
+// The vocabulary of `--faults` and of a test's `faults`: one preset, or a list of kinds, partition shapes and aliases.
+import { ModuleError } from '../support/module-error.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import { FAULT_SEPARATOR } from './fault-separator.ts';
+import { type FaultKind, FAULTS } from './faults/catalogue.ts';
+import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
+import { ALL_SHAPES, type Preset, PRESETS } from './preset.ts';
+
+/** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
+export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'isSwarm' | 'gapMicros' | 'durationMicros'>;
+
+const DEFAULT_STYLE: FaultStyle = {
+  scopes: ['node', 'node', 'primaries', 'minority', 'majority', 'all'],
+  shapes: ALL_SHAPES,
+  isSwarm: false,
+  gapMicros: 1_500_000,
+};
+
+/** Names that stand for others. They are the names of Maelstrom's and Jepsen's `--nemesis`. */
+const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
+  kill: ['crash'],
+  clock: ['clock-offset', 'clock-drift', 'clock-jump'],
+  network: [
+    ...['random-node', 'halves', 'minority-third', 'majorities-ring', 'majorities-ring-stochastic'],
+    ...['bisect', 'bridge', 'one-way', 'link', 'swizzle', 'loss', 'duplication', 'reordering', 'delay'],
+  ],
+};
+
+/** All names of a list, except custom kinds. */
+export const FAULT_NAMES: readonly string[] = [
+  ...FAULTS.map(({ kind }) => kind),
+  ...PARTITION_SHAPES,
+  ...Object.keys(FAULT_ALIASES),
+];
+
+/** The names that a system adds to the vocabulary, and its style. */
+export interface FaultVocabulary {
+  /** All presets, including the built-in ones. */
+  readonly presets?: readonly Preset[];
+  readonly customKinds?: readonly FaultKind[];
+  readonly style?: FaultStyle | undefined;
+}
+
+/**
+ * The preset that a list of names stands for. A single name that is both a preset and a kind or a shape is the preset.
+ *
+ * @throws UnknownNameError for an unknown name; ModuleError for a preset in a longer list
+ */
+export function resolveFaults(names: readonly string[], vocabulary: FaultVocabulary = {}): Preset {
+  const { presets = PRESETS, customKinds = [], style = DEFAULT_STYLE } = vocabulary;
+  const only = names.length > 1 ? undefined : presets.find(({ name }) => name === (names[0] ?? 'none'));
+  if (only !== undefined) return only;
+  const known = [...FAULTS.map(({ kind }) => kind), ...customKinds];
+  const expanded = names.flatMap((name) => (Object.hasOwn(FAULT_ALIASES, name) ? FAULT_ALIASES[name]! : [name]));
+  const kinds = expanded.map((name): FaultKind => {
+    const kind = isShape(name) ? 'partition' : known.find((one) => one === name);
+    if (kind !== undefined) return kind;
+    const presetNames = presets.map((preset) => preset.name);
+    if (presetNames.includes(name))
+      throw new ModuleError(`"${name}" is a preset, which cannot be combined with other faults; list kinds instead.`);
+    const available = [...presetNames, ...FAULT_NAMES, ...customKinds];
+    throw new UnknownNameError('fault', name, [...new Set(available)]);
+  });
+  const { shapes, cuts, ...rhythm } = style;
+  const hasAnyPartition = expanded.includes('partition');
+  return {
+    name: names.join(FAULT_SEPARATOR),
+    description: names.join(', '),
+    kinds: [...new Set(kinds)],
+    rareKinds: [],
+    shapes: [...(hasAnyPartition ? shapes : []), ...expanded.filter(isShape)],
+    ...(hasAnyPartition && cuts && { cuts }),
+    ...rhythm,
+  };
+}
+
+function isShape(name: string): name is PartitionShape {
+  return PARTITION_SHAPES.some((shape) => shape === name);
+}

@@ -1,0 +1,4 @@
+// Separate from the names, so that the table of options does not load every fault.
+
+/** Joins the names of a list into the name of its preset, which becomes part of file names. */
+export const FAULT_SEPARATOR = '+';

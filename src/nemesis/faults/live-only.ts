@@ -1,0 +1,35 @@
+// Faults that only real servers can have. The simulation refuses them before a run, so `begin` is never reached.
+import type { FaultDefinition, OnTargets } from '../fault-definition.ts';
+
+function refuse(): never {
+  throw new Error('this fault exists only in live runs');
+}
+
+export const SYNC_ERROR: FaultDefinition<'sync-error', OnTargets> = {
+  kind: 'sync-error',
+  nouns: ['sync error', 'sync errors'],
+  effect: 'each sync fails with an I/O error (live runs only)',
+  end: 'syncs work again',
+  frequency: 'past-contract',
+  group: 'process',
+  isLiveOnly: true,
+  fields: { targets: 'targets' },
+  draw: ({ targets }) => ({ targets: targets() }),
+  begin: refuse,
+  describe: ({ who }) => `Each sync on ${who} fails with an I/O error.`,
+};
+
+export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {
+  kind: 'fail-over',
+  nouns: ['failover', 'failovers'],
+  effect: 'the leader is cut off and lost permanently, and a standby is promoted (live runs only)',
+  end: 'nothing',
+  frequency: 'past-contract',
+  group: 'process',
+  isLiveOnly: true,
+  isOnce: true,
+  fields: { targets: 'targets' },
+  draw: () => ({ targets: 'primaries' }),
+  begin: refuse,
+  describe: ({ who }) => `${who} is cut off and then lost permanently, and a standby is promoted.`,
+};

@@ -1,0 +1,22 @@
+// The entry `capcheck/unstable/search`: the steps of the commands, for programs that compose them differently.
+export { writeEdnHistory } from '../history/write.ts';
+export type { FailureCase } from '../report/report-view.ts';
+export { writeCasePage, writeHistoryPage, writeReport } from '../report/write-report.ts';
+export { systemNamed, variantNamed } from '../system/look-up.ts';
+export type { PartialRequest, PlanRequest } from '../system/plan.ts';
+export { SimulationError } from '../system/run-phases.ts';
+export type { RunOptions, SimulateOptions } from '../system/run.ts';
+export { type CampaignOptions, runCampaign } from './campaign/run-campaign.ts';
+export { CaseError, type CaseFile, caseOf, readCase, writeCase } from './case-file.ts';
+export { type Catalog, loadCatalog } from './catalog.ts';
+export type { CheckedRun } from './check-run.ts';
+export { type DrawOptions, drawPlan } from './draw-plan.ts';
+export { type Engine, inPlaceEngine, threadEngine } from './engine/engine.ts';
+export { type ExplainOptions, explainPlan } from './explain/explain-plan.ts';
+export type { Explanation } from './explain/explanation.ts';
+export type { RunOutcome } from './run-batch.ts';
+export { runPlan, simulate, simulatePlan } from './run-plan.ts';
+export type { RunResult } from './run-result.ts';
+export { type ShrinkOptions, shrinkPlan } from './shrink/shrink-plan.ts';
+export { type Shrunk, shrunkFrom, type ShrunkFrom } from './shrink/shrunk-from.ts';
+export { type Signature, signatureOf } from './shrink/signature.ts';

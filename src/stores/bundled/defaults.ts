@@ -1,0 +1,53 @@
+import { defineTest, type DefinedTest } from '../../system/define-test.ts';
+import type { Requirement } from '../../system/live-role.ts';
+import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { ClientContext, TestDefinition } from '../../system/test-definition.ts';
+import { waitUntil } from '../requests.ts';
+
+/** A bundled test of a store. */
+export type Setting = DefinedTest;
+
+/** The description of a setting, and the verdict that it implies. */
+export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
+
+/**
+ * Defines a setting with the options that all stores share. Of three nodes, each has two clients.
+ *
+ * @param electionMillis the time in which the store replaces a leader; a fault must last longer to have an effect
+ */
+export function defineSetting<Calls extends object>(
+  name: string,
+  electionMillis: number,
+  test: TestDefinition<string, Calls>,
+): Setting {
+  return defineTest({
+    name,
+    faults: ['partition', 'pause', 'crash'],
+    targets: Object.keys(test.nodes),
+    clients: 6,
+    timeoutMillis: 1_500,
+    recoveryMillis: 1_000,
+    live: { faultMillis: 2 * electionMillis, paceMillis: 10 },
+    ...test,
+  });
+}
+
+/** The host of the role `n` that a client asks for the leader. Unlike with `home`, the history does not name it. */
+export function contactHost({ hosts, index }: ClientContext): string {
+  return hosts('n')[index % hosts('n').length]!;
+}
+
+/** Adds a step that creates the tables of a test on the store's first host, and the packages that its client needs. */
+export function withSetUp(
+  store: NodeDefinition,
+  create: (address: string) => Promise<unknown>,
+  ...packages: Requirement[]
+): NodeDefinition {
+  const live = store.live!;
+  const setUp: typeof live.setUp = async (context) => {
+    await live.setUp?.(context);
+    // A new cluster may refuse requests until its nodes know each other.
+    await waitUntil('the tables are created', () => create(context.hosts[0]!.address));
+  };
+  return { ...store, live: { ...live, setUp, requires: [...(live.requires ?? []), ...packages] } };
+}

@@ -1,0 +1,44 @@
+import type { NodeDefinition } from '../../system/node-definition.ts';
+import { formatFlags, liveStore, requireNamespaces, type StoreOptions } from '../live-store.ts';
+import { query } from '../mariadb/connection.ts';
+import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';
+
+const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
+const STATE =
+  "select variable_value from information_schema.global_status where variable_name = 'wsrep_local_state_comment'";
+
+/** A node that is silent for two seconds is removed, instead of five. */
+const PROVIDER_OPTIONS = [
+  ...['gcache.size=32M', 'evs.keepalive_period=PT0.5S', 'evs.join_retrans_period=PT0.5S'],
+  ...['evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'evs.install_timeout=PT3S'],
+].join(';');
+
+/**
+ * A Galera cluster, for `capcheck live` with network namespaces. Each of its hosts, three by default, is like a
+ * `mariadb()` on port 3306 and accepts writes.
+ */
+export function galera(options: StoreOptions = {}): NodeDefinition {
+  return liveStore('galera', options, {
+    argv: ({ host, hosts, isFirstStart }) => [
+      ...serverArgv(host),
+      ...['--binlog-format=row', '--innodb-autoinc-lock-mode=2', '--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`],
+      ...[`--wsrep-node-name=${host.name}`, `--wsrep-node-address=${host.address}`],
+      `--wsrep-provider-options=${PROVIDER_OPTIONS}`,
+      `--wsrep-cluster-address=gcomm://${hosts.map(({ address }) => address).join()}`,
+      // After a restart, this flag would found a second cluster.
+      ...(isFirstStart && host.name === hosts[0]!.name ? ['--wsrep-new-cluster'] : []),
+      ...formatFlags(options.settings),
+    ],
+    refusesRoot: true,
+    requires: [
+      ...REQUIREMENTS,
+      { program: PROVIDER, install: 'apt-get install galera-4' },
+      { program: 'rsync', install: 'apt-get install rsync' },
+    ],
+    prepare(context) {
+      requireNamespaces(context);
+      return createData(context);
+    },
+    ready: async ({ host }) => (await query(host.name, STATE)) === 'Synced',
+  });
+}

@@ -1,0 +1,114 @@
+import type * as KafkaJs from 'kafkajs';
+import type { ClientFunctions } from '../../system/test-definition.ts';
+import { importPackage } from '../../support/machine.ts';
+
+export const PORT = 9092;
+export const TOPIC = 'records';
+
+const SEND_MILLIS = 1_500;
+/** Brokers that have just started can take many seconds to answer. */
+const ADMIN_MILLIS = 10_000;
+const FETCH_BYTES = 2 ** 20;
+
+type PlacedRecord = readonly [offset: number, value: number];
+
+interface Fetched {
+  readonly highWatermark: string;
+  readonly messages: readonly { readonly offset: string; readonly value: Buffer | null }[];
+}
+
+/** The next offset to poll, by client and partition. It outlives connections, as a consumer must not move back. */
+const positions = new Map<string, number>();
+
+async function kafkaAt(host: string, timeoutMillis: number): Promise<KafkaJs.Kafka> {
+  const { Kafka, logLevel } = (await importPackage<{ default: typeof KafkaJs }>('kafkajs')).default;
+  return new Kafka({
+    brokers: [`${host}:${PORT}`],
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: timeoutMillis,
+    requestTimeout: timeoutMillis,
+    // A retry could append a record twice.
+    retry: { retries: 0 },
+  });
+}
+
+/** Calls `work` with a connection of its own. */
+export async function administer<T>(host: string, work: (admin: KafkaJs.Admin) => Promise<T>): Promise<T> {
+  const admin = (await kafkaAt(host, ADMIN_MILLIS)).admin();
+  const result = admin.connect().then(() => work(admin));
+  return result.finally((): unknown => admin.disconnect());
+}
+
+/** The functions of the Kafka workload for the client with this number. Each poll reads to the end of every partition. */
+export async function kafkaClient(host: string, client: number, acks: number): Promise<ClientFunctions<object>> {
+  const producer = (await kafkaAt(host, SEND_MILLIS)).producer({ allowAutoTopicCreation: false });
+  await producer.connect();
+  let isClosed = false;
+  return {
+    // Every client reads all partitions.
+    assign: () => undefined,
+    async send([[, partition, value]]: [['send', string, number]]) {
+      const messages = [{ partition: Number(partition), value: String(value) }];
+      const [reply] = await producer.send({ topic: TOPIC, acks, timeout: SEND_MILLIS, messages });
+      return [['send', partition, [Number(reply?.baseOffset), value]]];
+    },
+    async poll() {
+      const logs = await readLogs(host, (partition) => positions.get(`${client}/${partition}`) ?? 0);
+      // The records of a poll that has timed out are not in the history.
+      if (isClosed) throw new Error('the client was closed');
+      for (const [partition, records] of logs)
+        if (records.length > 0) positions.set(`${client}/${partition}`, records.at(-1)![0] + 1);
+      return [['poll', Object.fromEntries(logs)]];
+    },
+    close() {
+      isClosed = true;
+      return producer.disconnect();
+    },
+  };
+}
+
+/**
+ * The consumers of kafkajs always join a group, which takes seconds. Its connections to the brokers can fetch without
+ * one, but only a partition assigner is given them.
+ */
+async function clusterAt(host: string): Promise<KafkaJs.Cluster> {
+  const kafka = await kafkaAt(host, ADMIN_MILLIS);
+  return new Promise((resolve) => {
+    // The consumer never runs, so it needs no working assigner.
+    const assigner: KafkaJs.PartitionAssigner = ({ cluster }) => resolve(cluster) as never;
+    kafka.consumer({ groupId: 'unused', partitionAssigners: [assigner] });
+  });
+}
+
+/** The records of each partition, from an offset to the end. */
+async function readLogs(
+  host: string,
+  startOf: (partition: number) => number,
+): Promise<ReadonlyMap<number, readonly PlacedRecord[]>> {
+  const cluster = await clusterAt(host);
+  try {
+    await cluster.connect();
+    await cluster.addTargetTopic(TOPIC);
+    const logs = new Map<number, readonly PlacedRecord[]>();
+    for (const { partitionId, leader } of cluster.findTopicPartitionMetadata(TOPIC)) {
+      const broker = await cluster.findBroker({ nodeId: String(leader) });
+      logs.set(partitionId, await readLog(broker, partitionId, startOf(partitionId)));
+    }
+    return logs;
+  } finally {
+    await cluster.disconnect();
+  }
+}
+
+async function readLog(leader: KafkaJs.Broker, partition: number, start: number): Promise<readonly PlacedRecord[]> {
+  const records: PlacedRecord[] = [];
+  for (let next = start; ;) {
+    const partitions = [{ partition, fetchOffset: String(next), maxBytes: FETCH_BYTES }];
+    const reply = await leader.fetch({ maxWaitTime: 0, topics: [{ topic: TOPIC, partitions }] });
+    const { highWatermark, messages }: Fetched = reply.responses[0].partitions[0];
+    for (const { offset, value } of messages) records.push([Number(offset), Number(value?.toString())]);
+    next = (records.at(-1)?.[0] ?? start - 1) + 1;
+    if (next >= Number(highWatermark)) return records;
+    if (messages.length === 0) throw new Error(`partition ${partition} ends at ${next}, before its high watermark`);
+  }
+}

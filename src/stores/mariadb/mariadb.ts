@@ -1,0 +1,44 @@
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { execute } from '../../support/processes.ts';
+import type { Argv, LiveHost, Requirement, RoleContext } from '../../system/live-role.ts';
+import type { NodeDefinition } from '../../system/node-definition.ts';
+import { formatFlags, liveStore, type StoreOptions } from '../live-store.ts';
+import { query } from './connection.ts';
+
+export const REQUIREMENTS: readonly Requirement[] = [
+  { program: 'mariadbd', install: 'apt-get install mariadb-server' },
+  { package: 'mysql2', install: 'npm install mysql2' },
+];
+
+/** The default of 96 MiB slows down every copy of the data. */
+const SMALL_LOG = '--innodb-log-file-size=8M';
+
+export function serverArgv({ data, bind }: LiveHost): Argv {
+  return [
+    ...['mariadbd', '--no-defaults', `--datadir=${data}/db`, `--socket=${data}/socket`, `--tmpdir=${data}`, SMALL_LOG],
+    ...[`--bind-address=${bind}`, '--skip-grant-tables', '--skip-name-resolve', '--log-warnings=1'],
+  ];
+}
+
+/** Creates the system tables and the database `test`. */
+export async function createData({ hosts: [first, ...others] }: RoleContext): Promise<void> {
+  const db = join(first!.data, 'db');
+  await execute(['mariadb-install-db', '--no-defaults', `--datadir=${db}`, `--tmpdir=${first!.data}`, SMALL_LOG]);
+  for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
+}
+
+/**
+ * One MariaDB server on port 3306, for `capcheck live`. It accepts any user and password, and has the empty database
+ * `test`. `settings` are options of `mariadbd`.
+ */
+export function mariadb(options: Pick<StoreOptions, 'settings'> = {}): NodeDefinition {
+  return liveStore('mariadb', options, {
+    argv: ({ host }) => [...serverArgv(host), ...formatFlags(options.settings)],
+    count: 1,
+    refusesRoot: true,
+    requires: REQUIREMENTS,
+    prepare: createData,
+    ready: ({ host }) => query(host.name, 'select 1'),
+  });
+}

@@ -1,0 +1,43 @@
+import type { RoleContext } from '../../system/live-role.ts';
+import type { NodeDefinition } from '../../system/node-definition.ts';
+import { formatFlags, liveStore, type StoreOptions } from '../live-store.ts';
+import { findHost, waitUntil } from '../requests.ts';
+import { PORT, run } from './connection.ts';
+
+const isPrimary = async (host: string): Promise<boolean> =>
+  (await run(host, { hello: 1 }))['isWritablePrimary'] === true;
+
+async function initiate({ hosts }: RoleContext): Promise<void> {
+  const members = hosts.map(({ address }, _id) => ({ _id, host: `${address}:${PORT}` }));
+  const settings = { electionTimeoutMillis: 2_000, heartbeatIntervalMillis: 500 };
+  await run(hosts[0]!.name, { replSetInitiate: { _id: 'rs', members, settings } });
+  await waitUntil('a primary is elected and all members replicate', async () => {
+    const primary = await findHost(hosts, isPrimary);
+    const write = { appendOplogNote: 1, data: { msg: 'initiated' }, writeConcern: { w: hosts.length } };
+    return primary !== undefined && run(primary, write);
+  });
+}
+
+/**
+ * The MongoDB replica set `rs` on port 27017, for `capcheck live`. It has three hosts by default. `settings` are server
+ * parameters, as for `--setParameter`.
+ */
+export function mongodb(options: StoreOptions = {}): NodeDefinition {
+  return liveStore('mongodb', options, {
+    argv: ({ host }) => [
+      ...['mongod', '--replSet', 'rs', '--bind_ip', host.bind, '--dbpath', host.data, '--nounixsocket', '--quiet'],
+      ...['--wiredTigerCacheSizeGB', 0.25, '--oplogSize', 100],
+      ...formatFlags({ diagnosticDataCollectionEnabled: 'false', ...options.settings }, '--setParameter='),
+    ],
+    requires: [
+      { program: 'mongod', install: 'micromamba install --channel conda-forge mongodb' },
+      { package: 'mongodb', install: 'npm install mongodb' },
+    ],
+    async ready({ host }) {
+      const { isreplicaset: isUninitiated, primary, secondary, isWritablePrimary } = await run(host.name, { hello: 1 });
+      return isUninitiated === true || (primary !== undefined && (secondary === true || isWritablePrimary === true));
+    },
+    setUp: initiate,
+    leader: ({ hosts }) => findHost(hosts, isPrimary),
+  });
+}

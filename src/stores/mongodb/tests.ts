@@ -1,0 +1,101 @@
+import type * as Mongo from 'mongodb';
+import { set } from '../../workloads/catalogue/objects.ts';
+import { type Claim, contactHost, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { lists, type ListSession, type Step, transact } from '../bundled/lists.ts';
+import { registerFunctions, REGISTERS } from '../bundled/registers.ts';
+import { connect, run } from './connection.ts';
+import { mongodb } from './mongodb.ts';
+
+const ELECTION_MILLIS = 4_000;
+const COLLECTION = 'documents';
+
+interface Document {
+  readonly _id: string | number;
+  readonly value?: number;
+  readonly list?: number[];
+}
+
+/** Connects to the primary that a member names. */
+async function connectToPrimary(member: string, w?: Mongo.W) {
+  const { primary } = await run(member, { hello: 1 });
+  if (typeof primary !== 'string') throw new Error(`${member} knows no primary`);
+  const client = await connect(primary.split(':')[0]!, w);
+  const documents = client.db('test').collection<Document>(COLLECTION);
+  return { client, documents, close: (): unknown => client.close() };
+}
+
+/** A transaction with read concern `snapshot` cannot create a collection. */
+async function createCollection(host: string): Promise<void> {
+  const { client, close } = await connectToPrimary(host, 3);
+  await client.db('test').createCollection(COLLECTION).finally(close);
+}
+
+/** By default, an abandoned transaction blocks its documents for a minute. */
+const replicaSet = mongodb({ settings: { transactionLifetimeLimitSeconds: 3 } });
+
+/** The timeout includes the setup of a client, which opens several connections. */
+const BASE = { timeoutMillis: 2_500, nodes: { n: withSetUp(replicaSet, createCollection) } };
+
+function onRegisters(level: Mongo.ReadConcernLevel, claim: Claim): Setting {
+  return defineSetting('mongodb', ELECTION_MILLIS, {
+    ...BASE,
+    ...claim,
+    ...REGISTERS,
+    async client(context) {
+      const { documents, close } = await connectToPrimary(contactHost(context));
+      const functions = registerFunctions({
+        read: async (_id) => (await documents.findOne({ _id }, { readConcern: { level } }))?.value ?? null,
+        write: (_id, value) => documents.updateOne({ _id }, { $set: { value } }, { upsert: true }),
+        cas: async (_id, from, value) =>
+          (await documents.updateOne({ _id, value: from }, { $set: { value } })).matchedCount === 1,
+      });
+      return { ...functions, close };
+    },
+  });
+}
+
+export const majority: Setting = onRegisters('linearizable', {
+  description: 'write concern `majority`, read concern `linearizable`',
+  expect: 'holds',
+});
+
+export const localReads: Setting = onRegisters('local', {
+  description: 'with the default read concern, a primary that is cut off serves stale and uncommitted data',
+  expect: 'violated',
+});
+
+export const w1: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
+  ...BASE,
+  description: 'with write concern 1, a primary that is cut off acknowledges writes, and later rolls them back',
+  expect: 'violated',
+  workload: set({ onlyFinalReads: true }),
+  async client(context) {
+    const { documents, close } = await connectToPrimary(contactHost(context), 1);
+    return {
+      add: async (_id) => void (await documents.insertOne({ _id })),
+      read: async () => (await documents.distinct('_id')).map(Number),
+      close,
+    };
+  },
+});
+
+export const snapshot: Setting = defineSetting('mongodb', ELECTION_MILLIS, {
+  ...BASE,
+  description: 'transactions with read concern `snapshot` and write concern `majority`',
+  expect: 'holds',
+  ...lists('snapshot-isolation'),
+  async client(context) {
+    const { client, documents, close } = await connectToPrimary(contactHost(context));
+    const withLists = (session: Mongo.ClientSession): ListSession => ({
+      begin: () => session.startTransaction({ readConcern: 'snapshot', writeConcern: { w: 'majority' } }),
+      read: async (_id) => (await documents.findOne({ _id }, { session }))?.list ?? [],
+      append: (_id, list) => documents.updateOne({ _id }, { $push: { list } }, { session, upsert: true }),
+      commit: () => session.commitTransaction(),
+      // The driver ignores errors of an abort. The next transaction has another number, so that is harmless.
+      rollBack: () => session.abortTransaction(),
+    });
+    return { txn: (steps: readonly Step[]) => client.withSession((s) => transact(withLists(s), steps)), close };
+  },
+});
+
+export default majority;

@@ -1,0 +1,34 @@
+import type * as JetStream from '@nats-io/jetstream';
+import type * as Transport from '@nats-io/transport-node';
+import { importPackage } from '../../support/machine.ts';
+
+export const PORT = 4222;
+
+type Connection = { client: JetStream.JetStreamClient; streams: JetStream.StreamAPI; close: () => unknown };
+
+/** Connects without reconnects, since a client must show the behaviour of one server. */
+export async function connect(host: string): Promise<Connection> {
+  const transport = await importPackage<typeof Transport>('@nats-io/transport-node');
+  const { jetstream, jetstreamManager } = await importPackage<typeof JetStream>('@nats-io/jetstream');
+  const options = { servers: `${host}:${PORT}`, reconnect: false, ignoreClusterUpdates: true, timeout: 2_000 };
+  const connection = await transport.connect(options);
+  const { streams } = await jetstreamManager(connection, { checkAPI: false, timeout: 2_000 });
+  return { client: jetstream(connection), streams, close: () => connection.close() };
+}
+
+/** Calls `work` with a connection of its own. */
+export async function manage<T>(host: string, work: (streams: JetStream.StreamAPI) => Promise<T>): Promise<T> {
+  const { streams, close } = await connect(host);
+  return work(streams).finally(close);
+}
+
+/**
+ * All streams, according to their leaders.
+ *
+ * @throws Error if one has no leader, since the state of a follower may be behind
+ */
+export async function describeStreams(streams: JetStream.StreamAPI): Promise<readonly JetStream.StreamInfo[]> {
+  const infos = await Promise.all((await streams.names().next()).map((name) => streams.info(name)));
+  if (infos.some(({ cluster }) => cluster?.leader === undefined)) throw new Error('a stream has no leader');
+  return infos;
+}

@@ -1,0 +1,36 @@
+import type { HostContext } from '../../system/live-role.ts';
+import type { NodeDefinition } from '../../system/node-definition.ts';
+import { formatLines, liveStore, type StoreOptions } from '../live-store.ts';
+import { describeStreams, manage, PORT } from './connection.ts';
+
+const ROUTE_PORT = 6222;
+
+function formatConfig({ host: { name, bind, address }, hosts }: HostContext, { settings }: StoreOptions): string {
+  const routes = hosts.map((peer) => `"nats://${peer.address}:${ROUTE_PORT}"`).join(', ');
+  return [
+    `server_name: ${name}`,
+    `listen: "${bind}:${PORT}"`,
+    `cluster { name: main, listen: "${bind}:${ROUTE_PORT}", cluster_advertise: "${address}:${ROUTE_PORT}", routes: [${routes}] }`,
+    `jetstream {\n${formatLines({ store_dir: 'jetstream', ...settings }, ': ')}}\n`,
+  ].join('\n');
+}
+
+/**
+ * A NATS cluster with JetStream on port 4222, for `capcheck live`. It has three hosts by default, and at least two.
+ * `settings` go to the block `jetstream` of the configuration.
+ */
+export function nats(options: StoreOptions = {}): NodeDefinition {
+  if (options.count === 1) throw new TypeError('nats(): count must be at least 2, not 1');
+  return liveStore('nats', options, {
+    argv: ['nats-server', '-c', 'nats.conf'],
+    requires: [
+      { program: 'nats-server', install: 'apt-get install nats-server' },
+      { package: '@nats-io/transport-node', install: 'npm install @nats-io/transport-node' },
+      { package: '@nats-io/jetstream', install: 'npm install @nats-io/jetstream' },
+    ],
+    files: (context) => ({ 'nats.conf': formatConfig(context, options) }),
+    ready: ({ host }) => manage(host.name, describeStreams),
+    leader: async ({ hosts }) =>
+      (await Promise.any(hosts.map(({ name }) => manage(name, describeStreams))))[0]?.cluster?.leader,
+  });
+}

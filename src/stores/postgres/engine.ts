@@ -1,0 +1,29 @@
+import type { Machine } from '../../system/node-definition.ts';
+import type { Peer, Session } from '../simulated/session.ts';
+import type { Rows } from './wire.ts';
+
+export const PORT = 5432;
+
+/** The superuser, and the only database. */
+export const POSTGRES = 'postgres';
+
+/** Runs SQL in one transaction, as the superuser. Throws a `DatabaseError`. */
+export type Query = (sql: string) => Rows;
+
+/** An implementation of PostgreSQL, with the state in which each run begins. */
+export interface PostgresEngine {
+  /** With its version. */
+  readonly name: string;
+  /** Returns to the initial state. */
+  reset(): void;
+  /** Starts a server that lives until the machine stops. It has the data that earlier ones have committed. */
+  start(machine: Machine): PostgresServer;
+  close?(): void;
+}
+
+export interface PostgresServer {
+  /** Opens a session for the parameters of a startup message. It receives whole messages. */
+  open(peer: Peer, parameters: Readonly<Record<string, string>>): Session;
+  /** Handles a CancelRequest message. */
+  cancel(request: Buffer): void;
+}

@@ -1,0 +1,89 @@
+import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { execute, nodeArgv } from '../../support/processes.ts';
+import type { LiveHost, LiveRole, RoleContext } from '../../system/live-role.ts';
+import { formatFlags, type StoreOptions } from '../live-store.ts';
+import { findHost, waitUntil } from '../requests.ts';
+import { PORT, POSTGRES } from './engine.ts';
+import { initdb, pathOf } from './programs.ts';
+import { readSchema } from './schema.ts';
+
+const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
+/** A standby reconnects quickly, and still finds the log that it has missed. */
+const REPLICATION = { wal_retrieve_retry_interval: '200ms', wal_keep_size: '256MB' };
+const RECEIVER = 'select status from pg_stat_wal_receiver';
+
+const formatSource = (host: string): string => `host=${host} port=${PORT} user=${POSTGRES} sslmode=disable`;
+
+/** `host` is an address: behind proxies, only Node resolves the names of hosts. */
+async function psql(host: string, ...args: readonly string[]): Promise<string> {
+  const source = `${formatSource(host)} dbname=${POSTGRES} connect_timeout=10`;
+  return (await execute([pathOf('psql'), source, '-XAtq', ...args])).trim();
+}
+
+/** Runs a statement, and returns its rows as lines. */
+export const query = (host: string, sql: string): Promise<string> => psql(host, '-c', sql);
+
+const isPrimary = async (host: string): Promise<boolean> => (await query(host, 'select pg_is_in_recovery()')) === 'f';
+
+/** The setting with which a standby follows a primary; without one, it stops replicating. */
+function formatConninfo({ name }: LiveHost, primary?: LiveHost): string {
+  return `primary_conninfo = '${primary ? `${formatSource(primary.address)} application_name=${name}` : ''}'`;
+}
+
+async function follow(standby: LiveHost, primary?: LiveHost): Promise<void> {
+  await query(standby.address, `alter system set ${formatConninfo(standby, primary)}`);
+  await query(standby.address, 'select pg_reload_conf()');
+}
+
+/** Promotes the standby that has most of the log. The others follow it. */
+async function promote({ hosts }: RoleContext): Promise<void> {
+  // Data of the old primary may still be in transit. A standby that received it after the comparison could never follow.
+  await Promise.all(
+    hosts.map(async (host) => {
+      await follow(host);
+      await waitUntil(`${host.name} stops replicating`, async () => (await query(host.address, RECEIVER)) === '');
+    }),
+  );
+  const position = "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'";
+  const bytes = await Promise.all(hosts.map(async ({ address }) => Number(await query(address, position))));
+  const best = hosts[bytes.indexOf(Math.max(...bytes))]!;
+  await query(best.address, 'select pg_promote()');
+  for (const standby of hosts) if (standby !== best) await follow(standby, best);
+}
+
+/**
+ * The installed PostgreSQL in a live run. Each server listens on a Unix socket, behind a front that accepts any user,
+ * password and database name, as in the simulation.
+ */
+export function livePostgres(schema: readonly string[], { count = 1, settings }: StoreOptions): LiveRole {
+  const flags = formatFlags({ ...SETTINGS, ...(count > 1 && REPLICATION), ...settings });
+  return {
+    requires: ['postgres', 'psql'].map((name) => ({ program: pathOf(name), install: 'apt-get install postgresql' })),
+    prepare({ hosts: [primary, ...standbys], directory }) {
+      readSchema(schema, directory);
+      initdb(join(primary!.data, 'postgres'));
+      writeFileSync(join(primary!.data, 'roles'), POSTGRES);
+      // A copy of the new, stopped primary replaces a base backup.
+      for (const standby of standbys) {
+        cpSync(primary!.data, standby.data, { recursive: true });
+        writeFileSync(join(standby.data, 'postgres', 'standby.signal'), '');
+        appendFileSync(join(standby.data, 'postgres', 'postgresql.conf'), `${formatConninfo(standby, primary)}\n`);
+      }
+    },
+    processes: ({ host: { data, bind } }) => [
+      { argv: [pathOf('postgres'), '-D', 'postgres', '-k', data, ...flags], env: {}, cwd: 'data', refusesRoot: true },
+      { argv: [...nodeArgv(fileURLToPath(entryFile(PROGRAMS.postgresFront))), bind], env: {}, cwd: 'data' },
+    ],
+    ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
+    async setUp({ hosts, directory }) {
+      for (const { path } of readSchema(schema, directory))
+        await psql(hosts[0]!.address, '--single-transaction', '--set=ON_ERROR_STOP=1', '--file', path);
+      const roles = await query(hosts[0]!.address, 'select rolname from pg_roles');
+      for (const { data } of hosts) writeFileSync(join(data, 'roles'), roles);
+    },
+    ...(count > 1 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPrimary) }),
+  };
+}

@@ -1,0 +1,74 @@
+import type { NodeDefinition } from '../../system/node-definition.ts';
+import { checkStoreOptions, refuseLiveOptions, type StoreOptions } from '../live-store.ts';
+import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
+import { decodePostgres } from './decoder.ts';
+import { PORT, type Query } from './engine.ts';
+import { livePostgres } from './live.ts';
+import { embeddedPostgres } from './pglite.ts';
+import { applySchema, readSchema } from './schema.ts';
+import { hasRealPostgres, realPostgres } from './server.ts';
+import { Startup } from './startup.ts';
+import { handlerFor } from '../simulated/session.ts';
+
+/** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
+const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
+const NO_RACES =
+  'Races between transactions were not tested: PGlite runs one transaction at a time. ' +
+  'To test them, install PostgreSQL (apt-get install postgresql gcc).';
+
+export interface PostgresOptions extends StoreOptions {
+  /**
+   * SQL files, or folders of migrations, relative to the test file. They are applied once, in order, each in one
+   * transaction. Each run begins with the result.
+   */
+  readonly schema?: string | readonly string[];
+  /**
+   * `server` is the installed PostgreSQL, on Linux. `embedded` is the package PGlite, which runs one transaction at a
+   * time and so hides races between them. Default: the variable `CAPCHECK_POSTGRES`, or `server` if it is available.
+   */
+  readonly engine?: 'server' | 'embedded';
+}
+
+/**
+ * A PostgreSQL server on port 5432, which accepts any user, password and database name. A crash aborts open
+ * transactions and keeps committed ones. See docs/reference/service-stores.md.
+ *
+ * Only `capcheck live` accepts `settings`, and a `count` above 1: the other hosts are then standbys of the first, and the
+ * fault `fail-over` promotes one.
+ *
+ * @throws UnknownNameError for an unknown option or engine; TypeError for an invalid value
+ */
+export function postgres(options: PostgresOptions = {}): NodeDefinition {
+  checkStoreOptions('postgres', options, { schema: undefined, engine: ENGINES });
+  const schema = [options.schema ?? []].flat();
+  return {
+    count: options.count ?? 1,
+    isStore: true,
+    live: livePostgres(schema, options),
+    async prepare({ role, directory }) {
+      refuseLiveOptions(role, 'postgres', options);
+      const files = readSchema(schema, directory);
+      const roles = new Set<string>();
+      const setUp = (query: Query): void => {
+        applySchema(files, query);
+        for (const [name] of query('select rolname from pg_roles')) roles.add(String(name));
+      };
+      const isReal = usesServer(options.engine, 'CAPCHECK_POSTGRES', hasRealPostgres);
+      const engine = isReal ? realPostgres(setUp) : await embeddedPostgres(directory, setUp);
+      return {
+        engine: engine.name,
+        caveats: isReal ? [] : [standInCaveat(engine.name, 'postgres'), NO_RACES],
+        decoder: decodePostgres,
+        reset: () => engine.reset(),
+        boot(machine) {
+          const startup = new Startup(engine.start(machine), roles);
+          machine.listen(PORT, (connection) => {
+            if (!isReal) connection.setKeepAlive(PGLITE_KEEP_ALIVE_MICROS);
+            return handlerFor(connection, startup.accept(connection));
+          });
+        },
+        close: () => engine.close?.(),
+      };
+    },
+  };
+}

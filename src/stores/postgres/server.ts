@@ -1,0 +1,105 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { serialize } from 'pg-protocol';
+import { initdb, pathOf } from './programs.ts';
+import { EPOCH_MICROS } from '../../simulation/clock.ts';
+import { ServiceError } from '../../system/service-error.ts';
+import { formatFlags } from '../live-store.ts';
+import { LockstepServer } from '../lockstep/lockstep-server.ts';
+import { obstacleTo, type Program, Workspace } from '../lockstep/workspace.ts';
+import { restoreFolder } from './data-folder.ts';
+import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
+import { messageReader, rowsOf } from './wire.ts';
+
+const SETTINGS = {
+  listen_addresses: '',
+  timezone: 'UTC',
+  // A crash ends the processes but not the real machine, so written data survives it.
+  fsync: 'off',
+  // The first process takes no turns, so it must create no other processes than those of connections.
+  autovacuum: 'off',
+  max_worker_processes: '0',
+  max_logical_replication_workers: '0',
+  // Then all files are in the temporary folder.
+  dynamic_shared_memory_type: 'mmap',
+  // These only make runs cheaper.
+  shared_buffers: '8MB',
+  bgwriter_delay: '10s',
+  jit: 'off',
+};
+
+/** The schema is applied at the time at which runs begin. */
+const STOPPED_CLOCKS = {
+  wallClockMicros: () => EPOCH_MICROS,
+  monotonicMicros: () => 0,
+  after: () => ({ cancel: () => undefined }),
+};
+
+const serverProgram = (): Program => ({ program: pathOf('postgres'), install: 'apt-get install postgresql' });
+
+export function hasRealPostgres(): boolean {
+  return obstacleTo(serverProgram()) === undefined;
+}
+
+/** The installed PostgreSQL in lockstep. Each run gets a copy of the initial data, and each boot a new server. */
+export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
+  const workspace = new Workspace(serverProgram());
+  const { program } = serverProgram();
+  const version = /\d[\w.]*/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
+  const data = workspace.path('data');
+  const initial = workspace.path('initial');
+  const settings = { ...SETTINGS, ...(Number.parseInt(version) >= 18 && { io_method: 'sync' }) };
+  const args = ['-D', data, '-k', workspace.folder, ...formatFlags(settings)];
+  const options = { program, args, forksPerConnection: true, socket: workspace.path('.s.PGSQL.5432') };
+  const pidFile = join(data, 'postmaster.pid');
+  const isReady = (): boolean => existsSync(pidFile) && /^ready/m.test(readFileSync(pidFile, 'utf8'));
+
+  initdb(data);
+  const first = new LockstepServer(workspace, STOPPED_CLOCKS, { ...options, seed: 0 });
+  try {
+    first.start(isReady);
+    const query = connect(first);
+    setUp(query);
+    const templates = query('select oid from pg_database where datistemplate');
+    first.shutDown('SIGINT');
+    // They are two thirds of the files that each run would copy.
+    for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
+  } finally {
+    first.kill();
+  }
+  renameSync(data, initial);
+
+  return {
+    name: `PostgreSQL ${version}`,
+    reset: () => restoreFolder(initial, data),
+    start(machine) {
+      const server = new LockstepServer(workspace, machine, { ...options, seed: machine.host.randomBelow(2 ** 30) });
+      machine.onStop(() => server.kill());
+      server.start(isReady);
+      return {
+        open(peer, parameters) {
+          const session = server.open(peer);
+          session.receive(serialize.startup(parameters));
+          return session;
+        },
+        cancel: (request) => server.open({ write: () => undefined, close: () => undefined }).receive(request),
+      };
+    },
+    close: () => workspace.remove(),
+  };
+}
+
+function connect(server: LockstepServer): Query {
+  const output: Uint8Array[] = [];
+  const session = server.open({ write: (bytes) => output.push(bytes), close: () => undefined });
+  const ask = (request: Buffer): ReturnType<Query> => {
+    session.receive(request);
+    const reply = Buffer.concat(output.splice(0));
+    const rows = rowsOf(reply);
+    if (messageReader()(reply).at(-1)?.type === 'Z') return rows;
+    throw new ServiceError('a statement of the schema waits for time or input, as pg_sleep and COPY FROM STDIN do');
+  };
+  ask(serialize.startup({ user: POSTGRES }));
+  return (sql) => ask(serialize.query(sql));
+}

@@ -1,0 +1,62 @@
+import { ServiceError } from '../../system/service-error.ts';
+import type { Peer, Session } from '../simulated/session.ts';
+import { POSTGRES, type PostgresServer } from './engine.ts';
+import { asksForEncryption, encode, fatalError, type Message, messageReader, parametersOf, REQUEST } from './wire.ts';
+
+/**
+ * Handles the beginning of connections, so that a service's own URL works: TLS is declined, no password is asked for,
+ * any database name stands for the only database, and a user that the schema does not create is the superuser.
+ */
+export class Startup {
+  readonly #server: PostgresServer;
+  readonly #roles: ReadonlySet<string>;
+  #database: string | undefined = undefined;
+
+  constructor(server: PostgresServer, roles: ReadonlySet<string>) {
+    this.#server = server;
+    this.#roles = roles;
+  }
+
+  accept(peer: Peer): Session {
+    const read = messageReader({ fromStartup: true });
+    let session: Session | undefined;
+    return {
+      receive: (bytes) => {
+        const messages = read(bytes);
+        for (const message of messages) if (message.type === '') session = this.#begin(peer, message);
+        const requests = messages.filter(({ type }) => type !== '');
+        if (requests.length > 0) session?.receive(encode(...requests));
+      },
+      close: () => session?.close(),
+    };
+  }
+
+  #begin(peer: Peer, message: Message): Session | undefined {
+    const { user, database = user, ...settings } = parametersOf(message);
+    if (asksForEncryption(message)) peer.write(Buffer.from('N'));
+    else if (message.body.length >= 12 && message.body.readInt32BE() === REQUEST.cancel) {
+      this.#server.cancel(encode(message));
+      peer.close();
+    } else if (user === undefined) {
+      peer.write(fatalError('28000', 'no PostgreSQL user name specified in startup packet'));
+      peer.close();
+    } else {
+      // A standby names the database `replication`, and uses none.
+      if (database !== POSTGRES && settings['replication'] !== 'true') this.#useDatabase(database);
+      return this.#server.open(peer, {
+        ...settings,
+        user: this.#roles.has(user) ? user : POSTGRES,
+        database: POSTGRES,
+      });
+    }
+    return undefined;
+  }
+
+  /** Two names for the same data would let services share tables that they do not share in production. */
+  #useDatabase(name: string | undefined): void {
+    this.#database ??= name;
+    if (name === this.#database) return;
+    const names = `"${this.#database}" and "${name}"`;
+    throw new ServiceError(`a postgres() node has one database, but clients connect to ${names}: use a node for each`);
+  }
+}

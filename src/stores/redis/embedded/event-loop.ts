@@ -1,0 +1,204 @@
+import type * as Library from 'js-redis-server/core';
+import { MICROS_PER_MILLI } from '../../../support/units.ts';
+import type { Machine } from '../../../system/node-definition.ts';
+import { ServiceError } from '../../../system/service-error.ts';
+import type { Peer, Session } from '../../simulated/session.ts';
+import type { StartOptions } from '../engine.ts';
+import { BlockedClients } from './blocked-clients.ts';
+import type { Policy } from './call.ts';
+import { ChangedKeys, restoreRecords } from './changed-keys.ts';
+import { correctedExecutor } from './executor.ts';
+
+const DATABASES = 16;
+const SWEEP_MICROS = 100 * MICROS_PER_MILLI;
+
+interface Client {
+  readonly peer: Peer;
+  readonly session: Library.ClientSession;
+  /** Commands that have not begun, and the protocol error that ends the input. */
+  readonly inbox: (Library.Resp2CommandFrame | Error)[];
+  /** The timeout of its blocked command. */
+  timer?: { cancel(): void };
+}
+
+interface Attempt {
+  /** If the command would block, this is its reply after the timeout. */
+  readonly result: Library.ExecutorResult;
+  readonly blocking: { readonly timeoutMs?: number } | undefined;
+}
+
+export function nowMillis(machine: Machine): number {
+  return Math.floor(machine.wallClockMicros() / MICROS_PER_MILLI);
+}
+
+/** Throws in an event of its own, where no script, transaction or promise catches the error. */
+function failRun(machine: Machine, error: Error): void {
+  machine.after(0, () => {
+    throw error;
+  });
+}
+
+/** Ends the run with an error that names the real server. */
+export function refuseFeature(machine: Machine, feature: string): void {
+  const advice = "install Redis (apt-get install redis-server gcc) and use redis({ engine: 'server' })";
+  failRun(machine, new ServiceError(`${feature} is not supported with js-redis-server: ${advice}`));
+}
+
+/**
+ * Runs the commands of all connections in the order in which Redis does: one at a time, each followed by the blocked
+ * commands that it lets complete. The connections of js-redis-server are concurrent tasks, which race for new elements.
+ */
+export class EventLoop {
+  readonly #library: typeof Library;
+  readonly #machine: Machine;
+  readonly #state: Library.RedisServerState;
+  readonly #executor: Library.CommandExecutor;
+  readonly #changes: ChangedKeys | undefined;
+  readonly #blocked = new BlockedClients<Client>();
+  /** Output waits for the end of the turn, so that it follows the record of whole scripts and transactions. */
+  readonly #outbox: (() => void)[] = [];
+  /** Turns consist of promise jobs, so each ends within the machine's event. */
+  #lastTurn: Promise<void> = Promise.resolve();
+  #isSweepScheduled = false;
+
+  constructor(library: typeof Library, machine: Machine, { password, records, onRecord }: StartOptions) {
+    this.#library = library;
+    this.#machine = machine;
+    this.#state = new library.RedisServerState({
+      databaseCount: DATABASES,
+      activeExpiryIntervalMs: false,
+      ...(password === undefined ? {} : { requirepass: password }),
+    });
+    restoreRecords(this.#state, records);
+    this.#changes = onRecord && new ChangedKeys(this.#state, onRecord);
+    const destroyedGroups: Policy = {
+      // The server emits no event for these.
+      name: 'destroyed groups',
+      afterExecute: ({ definition, rawArgs: [subcommand, key] }, { db }, result) => {
+        if (definition.name === 'xgroup' && /^destroy$/i.test(String(subcommand))) this.#blocked.onChange(db, key!);
+        return result;
+      },
+    };
+    this.#executor = correctedExecutor(library, {
+      policies: [destroyedGroups, ...(this.#changes === undefined ? [] : [this.#changes.policy])],
+      now: () => nowMillis(machine),
+      refuse(feature) {
+        refuseFeature(machine, feature);
+        throw new library.RedisCommandError(`${feature} is not supported`);
+      },
+    });
+  }
+
+  open(peer: Peer): Session {
+    const decoder = new this.#library.Resp2CommandDecoder();
+    const closeConnection = (): void => this.#turn(() => this.#close(client));
+    const session = new this.#library.ClientSession({ server: this.#state, executor: this.#executor, closeConnection });
+    const client: Client = { peer, session, inbox: [] };
+    session.enqueuePush = (message) => this.#reply(client, message);
+    return {
+      receive: (bytes) => {
+        const { frames, error } = decoder.push(bytes);
+        for (const input of error ? [...frames, error] : frames) client.inbox.push(input);
+        this.#turn(() => this.#drain(client));
+      },
+      close: closeConnection,
+    };
+  }
+
+  #turn(action: () => unknown): void {
+    this.#lastTurn = this.#lastTurn
+      .then(action)
+      .then(() => this.#endTurn())
+      .catch((error: Error) => failRun(this.#machine, error));
+  }
+
+  #endTurn(): void {
+    this.#changes?.flush();
+    for (const send of this.#outbox.splice(0)) send();
+    this.#scheduleSweep();
+  }
+
+  async #drain(client: Client): Promise<void> {
+    while (!client.session.signal.aborted && !this.#blocked.has(client)) {
+      const input = client.inbox.shift();
+      if (input === undefined) return;
+      if (input instanceof Error) {
+        this.#reply(client, this.#library.RedisResult.error(input.message, 'ERR'));
+        return this.#close(client);
+      }
+      await this.#execute(client, input);
+      await this.#serveBlocked();
+    }
+  }
+
+  async #execute(client: Client, { command, args }: Library.Resp2CommandFrame): Promise<void> {
+    const name = command.toString().toLowerCase();
+    const { result, blocking } = await this.#attempt(client, name, args);
+    if (!(result instanceof this.#library.RedisResult)) {
+      for await (const frame of result.frames(client.session.signal)) this.#reply(client, frame);
+    } else if (blocking === undefined || !this.#blocked.add(client, client.session.db, name, args)) {
+      this.#reply(client, result);
+    } else if (blocking.timeoutMs !== undefined) {
+      client.timer = this.#machine.after(blocking.timeoutMs * MICROS_PER_MILLI, () => this.#unblock(client, result));
+    }
+  }
+
+  /** Executes a command without letting it wait. */
+  async #attempt({ session }: Client, name: string, args: readonly Buffer[]): Promise<Attempt> {
+    let blocking: Attempt['blocking'];
+    const context = session.createExecutionContext(undefined, (request) => {
+      blocking = request;
+      return Promise.resolve(null);
+    });
+    const result = await this.#executor.executeRaw(name, args, context);
+    return { result, blocking };
+  }
+
+  async #serveBlocked(): Promise<void> {
+    const { RedisResult } = this.#library;
+    for (const { client, name, args, hasValue } of this.#blocked.woken()) {
+      if (hasValue()) {
+        const { result, blocking } = await this.#attempt(client, name, args);
+        if (blocking === undefined && result instanceof RedisResult) this.#unblock(client, result);
+      } else if (name === 'xreadgroup') {
+        this.#unblock(client, RedisResult.error('the stream key no longer exists', 'UNBLOCKED'));
+      }
+    }
+  }
+
+  #unblock(client: Client, result: Library.RedisResult): void {
+    this.#blocked.delete(client);
+    client.timer?.cancel();
+    this.#reply(client, result);
+    this.#turn(() => this.#drain(client));
+  }
+
+  #reply(client: Client, result: Library.RedisResult): void {
+    const { omitReply, afterReply, close, disconnect } = result.options ?? {};
+    const bytes = this.#library.encodeRedisResult(result, { version: client.session.protocolVersion });
+    if (omitReply !== true) this.#outbox.push(() => client.peer.write(bytes));
+    afterReply?.();
+    if (close === true || disconnect === true) this.#close(client);
+  }
+
+  #close(client: Client): void {
+    if (client.session.signal.aborted) return;
+    this.#blocked.delete(client);
+    client.timer?.cancel();
+    client.session.close();
+    this.#outbox.push(() => client.peer.close());
+  }
+
+  /** Keys expire when they are read. A sweep runs only while a subscriber or a blocked client could notice it. */
+  #scheduleSweep(): void {
+    if (this.#isSweepScheduled || (this.#state.notifyKeyspaceEvents === '' && !this.#blocked.awaitsExpiry)) return;
+    this.#isSweepScheduled = true;
+    this.#machine.after(SWEEP_MICROS, () => {
+      this.#isSweepScheduled = false;
+      this.#turn(() => {
+        this.#state.sweepExpired();
+        return this.#serveBlocked();
+      });
+    });
+  }
+}

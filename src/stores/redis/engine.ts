@@ -1,0 +1,19 @@
+import type { Machine } from '../../system/node-definition.ts';
+import type { Peer, Session } from '../simulated/session.ts';
+
+/** An implementation of Redis. Persistence and replication work on its records, which only the engine can read. */
+export interface RedisEngine {
+  /** With its version. */
+  readonly name: string;
+  /** Starts a server that lives until the machine stops. Returns a function that opens a session. */
+  start(machine: Machine, options: StartOptions): (peer: Peer) => Session;
+  close?(): void;
+}
+
+export interface StartOptions {
+  readonly password: string | undefined;
+  /** The initial data: a prefix of the records of earlier servers. */
+  readonly records: readonly string[];
+  /** Receives the effects of whole commands, scripts or transactions, before any reply that depends on them. */
+  readonly onRecord: ((record: string) => void) | undefined;
+}

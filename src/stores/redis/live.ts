@@ -1,0 +1,56 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LiveHost, LiveRole, ProcessCommand } from '../../system/live-role.ts';
+import { formatLines, type ServerSettings, type StoreOptions } from '../live-store.ts';
+import { PORT, REDIS_SERVER } from './connection.ts';
+import { formatSentinelConfig, SENTINEL_HOOKS } from './sentinel.ts';
+
+/**
+ * Takes the data of the replica `$0` as soon as that is reachable, and then runs the server at address `$1`. A replica
+ * without a primary refuses to send its data, so it is promoted meanwhile.
+ */
+const FAILOVER = `
+replica() { timeout 10 redis-cli -h "$0" "$@"; }
+until replica replicaof no one && replica --rdb dump.rdb && replica replicaof "$1" 6379; do sleep 0.2; done
+shift
+exec "$@"`;
+
+type LiveOptions = StoreOptions & { password?: string; persistence?: string; replica?: string };
+
+export const SERVER_ARGV: readonly string[] = ['redis-server', 'redis.conf'];
+
+const launch = (...argv: readonly string[]): ProcessCommand => ({ argv, env: {}, cwd: 'data' });
+
+/** Writes redis.conf. By default, a server is open to all hosts, takes no snapshots, and replicates without delay. */
+export function configure({ data, bind, address }: LiveHost, settings: ServerSettings): void {
+  const network = { bind, 'protected-mode': 'no', 'replica-announce-ip': address };
+  const config = { ...network, save: '""', 'repl-diskless-sync-delay': 0, ...settings };
+  writeFileSync(join(data, 'redis.conf'), formatLines(config, ' '));
+}
+
+/** The installed Redis in a live run, with the options of `redis()`. */
+export function liveRedis(options: LiveOptions): LiveRole {
+  const { count = 1, password = '', persistence = 'none', replica } = options;
+  const secret = JSON.stringify(password);
+  const log = persistence !== 'none' && { appendonly: 'yes', appendfsync: persistence };
+  const settings = { requirepass: secret, ...log, ...options.settings };
+  return {
+    ...(count > 1 ? SENTINEL_HOOKS : { requires: [REDIS_SERVER] }),
+    prepare({ hosts, hostsOf }) {
+      const replicaof = `${hosts[0]!.address} ${PORT}`;
+      for (const [i, host] of hosts.entries()) {
+        configure(host, i === 0 ? settings : { replicaof, ...settings });
+        if (count > 1) writeFileSync(join(host.data, 'sentinel.conf'), formatSentinelConfig(host, hosts));
+      }
+      if (replica !== undefined) configure(hostsOf(replica)[0]!, { replicaof, masterauth: secret });
+    },
+    processes({ host, hostsOf, isFirstStart }) {
+      if (count > 1) return [launch(...SERVER_ARGV), launch('redis-server', 'sentinel.conf', '--sentinel')];
+      if (replica === undefined || isFirstStart) return [launch(...SERVER_ARGV)];
+      return [launch('sh', '-c', FAILOVER, hostsOf(replica)[0]!.address, host.address, ...SERVER_ARGV)];
+    },
+  };
+}
+
+/** Its configuration comes from the `redis()` that names it. */
+export const LIVE_REPLICA: LiveRole = { requires: [REDIS_SERVER], processes: () => [launch(...SERVER_ARGV)] };

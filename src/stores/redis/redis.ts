@@ -1,0 +1,97 @@
+import type { Machine, NodeDefinition } from '../../system/node-definition.ts';
+import { checkStoreOptions, refuseLiveOptions, type StoreOptions } from '../live-store.ts';
+import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
+import { AppendOnlyFile } from './append-only-file.ts';
+import { PORT } from './connection.ts';
+import { decodeRedis } from './decoder.ts';
+import { embeddedRedis } from './embedded.ts';
+import type { RedisEngine } from './engine.ts';
+import { LIVE_REPLICA, liveRedis } from './live.ts';
+import { bootReplica, decodeReplication, ReplicaLink } from './replication.ts';
+import { hasRealRedis, realRedis } from './server.ts';
+import { handlerFor } from '../simulated/session.ts';
+
+export interface RedisOptions extends StoreOptions {
+  /**
+   * `server` is the installed Redis, version 7 or later, on Linux. `embedded` is the package js-redis-server, which lacks
+   * some commands. Default: the variable `CAPCHECK_REDIS`, or `server` if it is available.
+   */
+  readonly engine?: 'server' | 'embedded';
+  /** The setting `requirepass`. By default, clients need no password. */
+  readonly password?: string;
+  /**
+   * With `none` (the default), a crash loses all data. Otherwise writes go to an append-only file on the simulated
+   * disk, and this is the setting `appendfsync`: with `everysec`, a power loss can lose the last second.
+   */
+  readonly persistence?: 'none' | 'everysec' | 'always';
+  /**
+   * Name of a `redisReplica()` node, which receives writes asynchronously. After a crash, this node's address serves
+   * the replica's data, as after a failover of a managed Redis.
+   */
+  readonly replica?: string;
+}
+
+/**
+ * A Redis server on port 6379. See docs/reference/service-stores.md.
+ *
+ * Only `capcheck live` accepts `settings`, which go to redis.conf, and a `count` above 1: the first host is then the master
+ * of the others, and each has a sentinel on port 26379 that monitors it as `main`.
+ *
+ * @throws Error for an unknown option or value, for `replica` with `persistence`, and for a `count` above 1 with
+ *   `replica` or `password`
+ */
+export function redis(options: RedisOptions = {}): NodeDefinition {
+  checkStoreOptions('redis', options, {
+    engine: ENGINES,
+    password: undefined,
+    persistence: ['none', 'everysec', 'always'],
+    replica: undefined,
+  });
+  const { count = 1, replica, password, persistence = 'none' } = options;
+  if (replica !== undefined && persistence !== 'none')
+    throw new Error('redis() takes `replica` or `persistence`, not both: a failover discards the data of the primary');
+  if (count > 1 && (replica ?? password) !== undefined)
+    throw new Error('redis() takes neither `replica` nor `password` with a `count` above 1');
+  return {
+    count,
+    isStore: true,
+    live: liveRedis(options),
+    async prepare({ role, directory }) {
+      refuseLiveOptions(role, 'redis', options);
+      const isReal = usesServer(options.engine, 'CAPCHECK_REDIS', hasRealRedis);
+      const engine = isReal ? realRedis() : await embeddedRedis(directory);
+      return {
+        engine: engine.name,
+        caveats: isReal ? [] : [standInCaveat(engine.name, 'redis')],
+        decoder: decodeRedis,
+        boot: (machine) => boot(machine, engine, options),
+        close: () => engine.close?.(),
+      };
+    },
+  };
+}
+
+/** The replica of the `redis({ replica })` node that names it. It serves no clients under its own name. */
+export function redisReplica(): NodeDefinition {
+  return {
+    count: 1,
+    isStore: true,
+    live: LIVE_REPLICA,
+    prepare: () => Promise.resolve({ boot: bootReplica, decoder: decodeReplication }),
+  };
+}
+
+function boot(machine: Machine, engine: RedisEngine, { password, persistence = 'none', replica }: RedisOptions): void {
+  const file = persistence === 'none' ? undefined : new AppendOnlyFile(machine, persistence);
+  const isFailover = replica !== undefined && machine.host.restarts > 0;
+  const log = replica === undefined ? file : new ReplicaLink(machine, replica, isFailover ? serve : undefined);
+  if (!isFailover) serve(file?.records ?? []);
+
+  function serve(records: readonly string[]): void {
+    const open = engine.start(machine, { password, records, onRecord: log && ((record) => log.append(record)) });
+    machine.listen(PORT, (connection) => {
+      const peer = file?.guard(connection) ?? connection;
+      return handlerFor(peer, open(peer));
+    });
+  }
+}

@@ -1,0 +1,70 @@
+import { execFileSync } from 'node:child_process';
+import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ServiceError } from '../../system/service-error.ts';
+import { LockstepServer } from '../lockstep/lockstep-server.ts';
+import { obstacleTo, Workspace } from '../lockstep/workspace.ts';
+import { REDIS_SERVER } from './connection.ts';
+import type { RedisEngine } from './engine.ts';
+
+/** The files of persistence have this layout since Redis 7. */
+const MIN_MAJOR_VERSION = 7;
+
+/** The output of `--version`, and the version in it. That is 0 for other software under this name, such as Valkey. */
+function identify(): { readonly banner: string; readonly version: string } {
+  const banner = execFileSync(REDIS_SERVER.program, ['--version'], { encoding: 'utf8' }).trim();
+  return { banner, version: /^Redis server v=(\S+)/.exec(banner)?.[1] ?? '0' };
+}
+
+export function hasRealRedis(): boolean {
+  return obstacleTo(REDIS_SERVER) === undefined && Number.parseInt(identify().version) >= MIN_MAJOR_VERSION;
+}
+
+/** The installed Redis in lockstep. Each boot starts a new process, and records are pieces of its append-only file. */
+export function realRedis(): RedisEngine {
+  const workspace = new Workspace(REDIS_SERVER);
+  const { banner, version } = identify();
+  if (Number.parseInt(version) < MIN_MAJOR_VERSION)
+    throw new ServiceError(`redis({ engine: 'server' }) needs Redis ${MIN_MAJOR_VERSION} or later, not ${banner}`);
+  const data = workspace.path('data');
+  const socket = workspace.path('socket');
+
+  return {
+    name: `Redis ${version}`,
+    start(machine, { password = '', records, onRecord }) {
+      rmSync(data, { recursive: true, force: true });
+      mkdirSync(data);
+      if (records.length > 0) writeFileSync(join(data, 'appendonly.aof'), records.join(''), 'latin1');
+      const settings = {
+        ...{ port: '0', unixsocket: socket, dir: data, requirepass: password, save: '', 'jemalloc-bg-thread': 'no' },
+        ...{ appendonly: onRecord ? 'yes' : 'no', appendfsync: 'no', 'auto-aof-rewrite-percentage': '0' },
+        // Otherwise the reply to FLUSHDB waits for a background thread in Redis 8, and that takes no turns.
+        'lazyfree-lazy-user-flush': 'yes',
+      };
+      const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
+      let file: number | undefined;
+      const server = new LockstepServer(workspace, machine, {
+        program: REDIS_SERVER.program,
+        // A rewrite would move on to another file.
+        args: [...args, '--rename-command', 'BGREWRITEAOF', ''],
+        forksPerConnection: false,
+        socket,
+        seed: machine.host.randomBelow(2 ** 30),
+        afterTurn() {
+          if (onRecord === undefined) return;
+          file ??= openSync(join(data, 'appendonlydir', 'appendonly.aof.1.incr.aof'), 'r');
+          const record = readFileSync(file, 'latin1');
+          if (record !== '') onRecord(record);
+        },
+      });
+      machine.onStop(() => {
+        server.kill();
+        if (file !== undefined) closeSync(file);
+      });
+      // Redis is ready when it is idle for the first time.
+      server.start(() => true);
+      return (peer) => server.open(peer);
+    },
+    close: () => workspace.remove(),
+  };
+}

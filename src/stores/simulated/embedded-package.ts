@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { findPackage } from '../../support/machine.ts';
+import { ServiceError } from '../../system/service-error.ts';
+
+/**
+ * The npm package of an embedded store. These are not peer dependencies: npm would refuse to install capcheck in a
+ * project that has another version of them, or that has ioredis 6, which js-redis-server does not allow.
+ */
+export interface EmbeddedPackage {
+  readonly name: string;
+  /** The tested version. Others are refused, because the adapters depend on details of the package. */
+  readonly version: string;
+  /** The command that installs it, and any alternative. */
+  readonly help: string;
+}
+
+/**
+ * Finds the package in the project of `directory`.
+ *
+ * @returns a `require` that resolves from inside the package
+ * @throws ServiceError if it is missing or has another version
+ */
+export function requireFrom({ name, version, help }: EmbeddedPackage, directory: string): NodeJS.Require {
+  const entry = findPackage(name, directory);
+  if (entry === undefined) throw new ServiceError(`the package ${name} is not installed. ${help}`);
+  // Both packages have their entry point in `dist`, and neither exports its manifest.
+  const manifest = JSON.parse(readFileSync(new URL('../package.json', entry), 'utf8')) as { version: string };
+  if (manifest.version !== version)
+    throw new ServiceError(`${name} ${manifest.version} is installed, but ${version} is required. ${help}`);
+  return createRequire(entry);
+}

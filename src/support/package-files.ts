@@ -1,0 +1,52 @@
+// Locates the files of this package. This module is one folder below `src`, and its chunk one folder below `dist`. The
+// build keeps the paths of entry points, so the same relative URLs are valid in both.
+import { readFileSync } from 'node:fs';
+import { extname } from 'node:path';
+
+/** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
+export const PROGRAMS = {
+  command: 'cli/main',
+  batchWorker: 'search/batch-worker',
+  partWorker: 'search/part-worker',
+  probeWorker: 'search/shrink/probe-worker',
+  recallWorker: 'search/recall/recall-worker',
+  serviceWorker: 'service/harness/service-worker',
+  wasiWorker: 'program/engines/wasi/wasi-worker',
+  processWorker: 'program/engines/real-time/process-worker',
+  liveDriver: 'live/driver/main',
+  postgresFront: 'stores/postgres/front',
+  determinismJob: 'search/determinism/job-process',
+} as const;
+
+/** The folder of the running code: `dist` or `src`. */
+export const CODE_ROOT: URL = new URL('../', import.meta.url);
+
+interface Manifest {
+  readonly version: string;
+  readonly exports: Readonly<Record<string, string | { readonly default: string }>>;
+}
+
+/** A file by its path from the root of the package. */
+export function packageFile(path: string): URL {
+  return new URL(`../${path}`, CODE_ROOT);
+}
+
+/** The content of package.json. */
+export function readManifest(): Manifest {
+  return JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as Manifest;
+}
+
+/** The public entry points without extension, by import specifier: `{ capcheck: 'index', … }`. */
+export function publicEntries(): Readonly<Record<string, string>> {
+  const entries = Object.entries(readManifest().exports).flatMap(([subpath, target]) =>
+    typeof target === 'string'
+      ? []
+      : [[`capcheck${subpath.slice(1)}`, target.default.slice('./dist/'.length, -'.js'.length)] as const],
+  );
+  return Object.fromEntries(entries);
+}
+
+/** The file of a program or a public entry point in the running code. */
+export function entryFile(entry: string): URL {
+  return new URL(`${entry}${extname(import.meta.url)}`, CODE_ROOT);
+}

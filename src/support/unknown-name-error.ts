@@ -1,0 +1,71 @@
+/** Thrown for an unknown name. The message lists the known names and suggests the closest one. */
+export class UnknownNameError extends Error {
+  readonly what: string;
+  readonly given: string;
+  readonly known: readonly string[];
+
+  constructor(what: string, given: string, known: readonly string[]) {
+    const nearest = nearestName(given, known);
+    const hint = nearest === undefined ? '' : ` Did you mean "${nearest}"?`;
+    super(`unknown ${what} "${given}".${hint} Available: ${known.join(', ') || 'none'}.`);
+    this.name = 'UnknownNameError';
+    this.what = what;
+    this.given = given;
+    this.known = known;
+  }
+}
+
+/** The known name with the fewest edits, or undefined if none is similar. */
+export function nearestName(given: string, known: readonly string[]): string | undefined {
+  let best: string | undefined;
+  let min = Math.max(2, Math.floor(given.length / 2)) + 1;
+  for (const name of known) {
+    const edits = editDistance(given.toLowerCase(), name.toLowerCase());
+    if (edits >= min) continue;
+    min = edits;
+    best = name;
+  }
+  return best;
+}
+
+/** The Levenshtein distance, computed row by row. */
+function editDistance(a: string, b: string): number {
+  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
+  for (let i = 1; i <= a.length; i++) {
+    const next = [i];
+    for (let j = 1; j <= b.length; j++) {
+      const substituted = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      next.push(Math.min(substituted, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
+    }
+    row = next;
+  }
+  return row[b.length] ?? 0;
+}
+
+/** The options of a function that has none. */
+export type NoOptions = Readonly<Record<string, never>>;
+
+/** @throws UnknownNameError for an option that is not in `known` */
+export function checkOptionNames(subject: string, options: object, known: readonly string[]): void {
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new UnknownNameError(`option of ${subject}`, unknown, known);
+}
+
+/**
+ * Validates the options of a function, since a test file is not type-checked when it is loaded.
+ *
+ * @param allowed the values of each option, or of its items if it is a list; undefined if it is not an enumeration
+ * @throws UnknownNameError
+ */
+export function checkOptions<Options extends object>(
+  callee: string,
+  options: Options,
+  allowed: Readonly<Record<keyof Options, readonly string[] | undefined>>,
+): void {
+  checkOptionNames(`${callee}()`, options, Object.keys(allowed));
+  for (const [name, value] of Object.entries(options) as [keyof Options & string, string | string[] | undefined][]) {
+    const values = allowed[name];
+    for (const each of [value ?? []].flat())
+      if (values?.includes(each) === false) throw new UnknownNameError(`${name} of ${callee}()`, each, values);
+  }
+}

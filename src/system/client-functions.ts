@@ -1,0 +1,143 @@
+import { isAbandoned, isRejection, isTimeout, outcomeOf } from './client-errors.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import type { Completion } from '../workloads/planned-operation.ts';
+import type { SocketCounts } from './node-definition.ts';
+import { ServiceError } from './service-error.ts';
+import { type ClientContext, functionNameOf, hostsOf, type ServiceTest } from './test-definition.ts';
+
+/** The result of a test's `client`. */
+export type Functions = Readonly<Record<string, (value?: unknown) => unknown>>;
+
+/** The result of a call; undefined after a timeout. */
+export type Outcome<T = unknown> = PromiseSettledResult<T> | undefined;
+
+/** The contract between a test's `client` and the history, for one client. It is the same in simulated and live runs. */
+export class ClientContract {
+  readonly #test: ServiceTest;
+  /** An error in the test file. It is kept, since the user's code may catch what `pick` throws. */
+  #problem: string | undefined;
+  readonly #sockets: Readonly<SocketCounts>;
+  #writesBeforeCall = 0;
+
+  /** @param sockets the counts of this client, which its runner keeps up to date */
+  constructor(test: ServiceTest, sockets: Readonly<SocketCounts>) {
+    this.#test = test;
+    this.#sockets = sockets;
+  }
+
+  context(index: number, randomBelow: (bound: number) => number): ClientContext {
+    const hosts = (role: string): readonly string[] => {
+      if (Object.hasOwn(this.#test.nodes, role)) return hostsOf(this.#test, role);
+      const error = new UnknownNameError('role', role, Object.keys(this.#test.nodes));
+      this.#problem = error.message;
+      throw error;
+    };
+    return {
+      index,
+      hosts,
+      pick: (role) => hosts(role)[randomBelow(hosts(role).length)]!,
+      home: (role) => hosts(role)[index % hosts(role).length]!,
+    };
+  }
+
+  /** Checks the names of the functions that `client` returned. */
+  accept(returned: unknown): Functions {
+    const functions = Object(returned) as Functions;
+    const known = this.#names();
+    const unknown = Object.keys(functions).find((name) => name !== 'close' && !known.includes(name));
+    if (unknown !== undefined) this.#problem = new UnknownNameError('client function', unknown, known).message;
+    return functions;
+  }
+
+  /** @throws ServiceError if the client has used an unknown role, or returned an unknown function */
+  assertValid(): void {
+    if (this.#problem !== undefined) throw this.invalid(this.#problem);
+  }
+
+  /** @throws ServiceError if the client has no function for the operation */
+  callOf(functions: Functions, f: string, value: unknown): () => unknown {
+    const name = functionNameOf(f);
+    if (typeof functions[name] !== 'function')
+      throw this.invalid(`"client" returns no function ${name} for the operation "${f}".`);
+    this.#writesBeforeCall = this.#sockets.writes;
+    return () => functions[name]!(structuredClone(value));
+  }
+
+  /** Whether the client has `close`, and so must be created again after this outcome. */
+  mustClose(functions: Functions, outcome: Outcome): boolean {
+    if (typeof functions['close'] !== 'function' || this.#names().includes('close')) return false;
+    return outcome === undefined || (outcome.status === 'rejected' && !isRejection(outcome.reason));
+  }
+
+  /**
+   * The completion of the latest call.
+   *
+   * @throws ServiceError for a result that is missing or not JSON data
+   */
+  completionOf(f: string, value: unknown, outcome: Outcome, isFinal: boolean): Completion {
+    this.assertValid();
+    const sent = this.#sockets.writes > this.#writesBeforeCall;
+    // A function that has timed out is still running, and may yet send its request.
+    if (outcome === undefined) return { type: 'info', value, error: 'timeout', ...(sent && { extra: { sent } }) };
+    if (outcome.status === 'fulfilled') return { type: 'ok', value: this.#resultOf(f, value, outcome.value) };
+    const error: unknown = outcome.reason;
+    if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };
+    // A client that has never tried to connect works by other means, such as an embedded database or a native driver.
+    if (this.#sockets.connects === 0) return { type: 'info', value, error: textOf(error) };
+    const isDropped = isAbandoned(error) || outcomeOf(error) === 'fail';
+    // After a timeout of its own, a library may yet send the request from its queue.
+    if (!sent && !isDropped && isTimeout(error)) return { type: 'info', value, error: textOf(error) };
+    // A final `fail` could pass for an answer.
+    const hadNoEffect = this.#test.singleRequests === true && !isFinal && !sent && isDropped;
+    return { type: hadNoEffect ? 'fail' : 'info', value, error: textOf(error), extra: { sent } };
+  }
+
+  invalid(problem: string): ServiceError {
+    return new ServiceError(`${this.#test.file}: ${problem}`);
+  }
+
+  #names(): readonly string[] {
+    return Object.keys(this.#test.workload.operations).map(functionNameOf);
+  }
+
+  /** The value of a completion. As in Jepsen, a write without a result repeats its argument. */
+  #resultOf(f: string, argument: unknown, result: unknown): unknown {
+    const name = functionNameOf(f);
+    if (result === undefined) {
+      const { access, hasResult = access === 'read' } = this.#test.workload.operations[f]!;
+      if (!hasResult) return argument;
+      throw this.invalid(`client function ${name} returned undefined; return its result, or null if there is none.`);
+    }
+    try {
+      return JSON.parse(JSON.stringify(result, rejectLossy));
+    } catch (error) {
+      throw this.invalid(`client function ${name} must return JSON data: ${textOf(error)}`);
+    }
+  }
+}
+
+/** The completion of an operation whose client could not be created, so that its function was never called. */
+export function setupFailureOf(value: unknown, setup: PromiseRejectedResult | undefined, isFinal: boolean): Completion {
+  const error = `client setup: ${setup === undefined ? 'timeout' : textOf(setup.reason)}`;
+  // A final `fail` could pass for an answer.
+  return { type: isFinal ? 'info' : 'fail', value, error, extra: { sent: false } };
+}
+
+/**
+ * JSON would turn a `Response`, `Map` or `Set` into `{}`, and `NaN` or an undefined element into `null`. Checkers would
+ * then blame the service for a value that it never sent.
+ */
+function rejectLossy(this: unknown, _key: string, value: unknown): unknown {
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`found ${value}`);
+  if (value === undefined && Array.isArray(this)) throw new Error('found undefined in a list');
+  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (typeof value !== 'object' || ['Object', 'Array', 'Null'].includes(tag)) return value;
+  throw new Error(`found a ${tag}`);
+}
+
+/** The message of an error and of its cause, which is where `fetch` puts the reason. */
+function textOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const { message, cause } = error;
+  return cause instanceof Error && !message.includes(cause.message) ? `${message}: ${cause.message}` : message;
+}

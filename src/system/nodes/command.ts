@@ -1,0 +1,85 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import type { Argv, HostContext, RoleHooks, StartContext } from '../live-role.ts';
+import type { NodeDefinition } from '../node-definition.ts';
+
+type Texts = Readonly<Record<string, string>>;
+
+export interface CommandOptions extends RoleHooks {
+  /** Number of hosts that run the command. Default: 1. */
+  readonly count?: number;
+  /** Added to the environment of `capcheck`, as are `HOSTNAME` and `CAPCHECK_DATA`, the host's data folder. */
+  readonly env?: Texts | ((context: StartContext) => Texts);
+  /** Files to write into the host's data folder before `prepare`, by relative path. */
+  readonly files?: Texts | ((context: HostContext) => Texts);
+  /**
+   * The working directory. `test` (the default) is the folder of the test file; what a host writes there goes to its
+   * own disk. `data` is the host's data folder.
+   */
+  readonly cwd?: 'test' | 'data';
+  /** Runs the program as `nobody`. Set it for programs that refuse to run as root. */
+  readonly refusesRoot?: boolean;
+}
+
+const OPTIONS = {
+  ...{ count: undefined, env: undefined, files: undefined, cwd: ['test', 'data'], refusesRoot: undefined },
+  ...{ requires: undefined, diskMebibytes: undefined },
+  ...{ prepare: undefined, ready: undefined, setUp: undefined, leader: undefined, promote: undefined },
+};
+
+/**
+ * A program in any language, for `capcheck live` only. It must stay in the foreground, and restarts half a second after
+ * it exits.
+ *
+ * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host
+ * @throws TypeError if `argv` is neither; RangeError if `count` or `diskMebibytes` is not a positive integer;
+ *   UnknownNameError for an unknown option
+ */
+export function command(
+  argv: Argv | ((context: StartContext) => Argv | readonly Argv[]),
+  options: CommandOptions = {},
+): NodeDefinition {
+  checkOptions('command', options, OPTIONS);
+  const { count = 1, env = {}, files = {}, cwd = 'test', refusesRoot = false, ...hooks } = options;
+  if (typeof argv !== 'function' && !(Array.isArray(argv) && argv.length > 0))
+    throw new TypeError(`command() takes a program and its arguments as a list, such as ['python3', 'server.py'].`);
+  for (const [name, value] of Object.entries({ count, diskMebibytes: hooks.diskMebibytes ?? 1 }))
+    if (!Number.isInteger(value) || value < 1)
+      throw new RangeError(`command(): ${name} must be a positive integer, not ${value}`);
+  return {
+    count,
+    live: {
+      ...hooks,
+      prepare(context) {
+        for (const host of context.hosts)
+          for (const [name, text] of Object.entries(evaluate(files, { ...context, host }))) {
+            mkdirSync(dirname(join(host.data, name)), { recursive: true });
+            writeFileSync(join(host.data, name), text);
+          }
+        return hooks.prepare?.(context);
+      },
+      processes(context) {
+        const given = evaluate<Argv | readonly Argv[], StartContext>(argv, context);
+        const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
+        // Python buffers output to a pipe, so its lines would get the wrong times.
+        const inherited = {
+          PYTHONUNBUFFERED: '1',
+          ...process.env,
+          HOSTNAME: context.host.name,
+          CAPCHECK_DATA: context.host.data,
+        };
+        return lists.map((list) => ({
+          argv: list,
+          env: { ...inherited, ...evaluate(env, context) },
+          cwd,
+          refusesRoot,
+        }));
+      },
+    },
+  };
+}
+
+function evaluate<T extends object, Context>(option: T | ((context: Context) => T), context: Context): T {
+  return typeof option === 'function' ? option(context) : option;
+}

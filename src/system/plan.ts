@@ -1,0 +1,92 @@
+import type { Fault } from '../nemesis/faults/catalogue.ts';
+import type { Scenario } from '../nemesis/scenario.generated.ts';
+import type { Deviation } from '../simulation/deviations.ts';
+import type { PriorityPlan } from '../simulation/link-priorities.ts';
+import type { Topology } from '../simulation/topology.ts';
+import type { PlannedOperation } from '../workloads/planned-operation.ts';
+
+/** Parameters of a model by name, such as quorum sizes and timeouts. Plain data. */
+export type Settings = Readonly<Record<string, number | boolean>>;
+
+/** Flags as they were typed, by their names in camel case. Plain data. */
+export type RecordedOptions = Readonly<Record<string, string | true | readonly string[]>>;
+
+/** The input of a run. With an exact runner, the same plan and code always give the same run. Plain data (JSON). */
+export interface Plan {
+  readonly format: 'capcheck-plan/1';
+  readonly system: string;
+  readonly variant: string | null;
+  readonly seed: number;
+  /** The preset from which the faults were drawn. For information only: a replay uses `faults`. */
+  readonly preset: string;
+  /** The fault outside the fault model for which the plan was drawn. */
+  readonly pastContract: string | null;
+  /** The user's scenario that the faults follow. `preset` is then `none`. */
+  readonly scenario?: Scenario;
+  readonly topology: Topology;
+  readonly settings: Settings;
+  readonly operations: readonly PlannedOperation[];
+  readonly faults: readonly Fault[];
+  /** The servers that heal, if not all do. */
+  readonly core?: readonly string[];
+  /** Whether all undisturbed messages take the mean latency of their link. This leaves fewer random decisions. */
+  readonly steadyLatency?: true;
+  /**
+   * `ordered`: messages on a link arrive in the order in which they were sent, as on a TCP connection. By default, they
+   * can overtake each other.
+   */
+  readonly links?: 'ordered';
+  /** Priorities of links until the heal. */
+  readonly priorities?: PriorityPlan;
+  /** From this time on, random decisions use a new seed. Planned faults and operations stay. */
+  readonly reseed?: Reseed;
+  /** Deviations of single events, for the exhaustive search (see docs/how-to/exhaustive.md). */
+  readonly deviations?: readonly Deviation[];
+  /** The name of the runner, such as `service`, `program` or `live`; absent for a model. */
+  readonly runner?: string;
+  /** The flags that changed or defined the test. They never name a file or a program. */
+  readonly options?: RecordedOptions;
+  /** The time until the heal, if faults take turns. Otherwise the system's phases define it. */
+  readonly durationMicros?: number;
+}
+
+/** A time at which the run gets a new seed. Steady latencies end there. */
+export interface Reseed {
+  readonly atMicros: number;
+  readonly salt: number;
+}
+
+/** The input from which a plan is drawn. */
+export interface PlanRequest {
+  readonly system: string;
+  readonly variant: string | null;
+  readonly seed: number;
+  readonly preset: string;
+  readonly pastContract: string | null;
+  /** A script that replaces the preset. */
+  readonly scenario?: Scenario;
+  /** Approximate number of client operations before the heal. */
+  readonly operations: number;
+}
+
+/** Approximate number of client operations in a plan. */
+export const DEFAULT_OPERATIONS = 200;
+
+/** Maximum number of operations per run. */
+export const MAX_OPERATIONS = 100_000;
+
+/** A request in which all but the system and the seed are optional. */
+export type PartialRequest = Pick<PlanRequest, 'system' | 'seed'> & Partial<PlanRequest>;
+
+/** Applies the defaults: the correct system, 200 operations, and the preset `everything` unless other faults are given. */
+export function completeRequest(request: PartialRequest): PlanRequest {
+  const { variant = null, pastContract = null, operations = DEFAULT_OPERATIONS } = request;
+  const { preset = pastContract === null && request.scenario === undefined ? 'everything' : 'none' } = request;
+  return { ...request, variant, preset, pastContract, operations };
+}
+
+/** Picks the fields of a `PlanRequest`. */
+export function requestOf(within: PlanRequest): PlanRequest {
+  const { system, variant, seed, preset, pastContract, operations, scenario } = within;
+  return { system, variant, seed, preset, pastContract, operations, ...(scenario !== undefined && { scenario }) };
+}

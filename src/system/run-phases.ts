@@ -1,0 +1,153 @@
+import { declarationsFor } from '../claims/declare.ts';
+import { withDeclarations } from '../history/declarations.ts';
+import { History } from '../history/history.ts';
+import { supportsInSimulation } from '../nemesis/faults/catalogue.ts';
+import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
+import { Deviations } from '../simulation/deviations.ts';
+import { withGuards } from '../simulation/guards.ts';
+import { LinkPriorities } from '../simulation/link-priorities.ts';
+import { Simulation } from '../simulation/simulation.ts';
+import { waitGraph } from '../simulation/wait-graph.ts';
+import { placeInModel } from '../support/stack-frames.ts';
+import { setBreakpoint } from './breakpoint.ts';
+import type { Plan } from './plan.ts';
+import type { RunOutput } from './run.ts';
+import type { RunContext, Runner } from './system.ts';
+
+/** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
+export class SimulationError extends Error {
+  constructor(plan: Plan, simulation: Simulation, cause: unknown) {
+    const { kernel, nodes } = simulation;
+    const names = nodes.map((node) => node.name);
+    const what = cause instanceof Error ? cause.message + placeInModel(cause) : String(cause);
+    const where = `${plan.system} seed ${plan.seed}, event ${kernel.digest.events}, ${kernel.nowMicros} µs`;
+    super(`${what}\n  in ${where}; last events:\n    ${kernel.describeRecentEvents(names, 8).join('\n    ')}`, {
+      cause,
+    });
+    this.name = 'SimulationError';
+  }
+}
+
+/** Time that a run continues after its last operation, so that messages in flight arrive. */
+const SETTLE_MICROS = 1_000_000;
+
+/** The runner of systems whose nodes are handlers and tasks on the kernel. */
+export const MODEL_RUNNER: Runner = {
+  replay: 'exact',
+  supports: supportsInSimulation,
+  run: (plan, context) =>
+    runPhases(plan, context, (simulation, phases) => {
+      const run = (): void => {
+        context.system.build(simulation, plan);
+        phases();
+      };
+      withGuards(run, () => simulation.kernel.digest.events);
+    }),
+};
+
+/**
+ * Simulates a plan: faults, heal, quiet phase, reports of all servers, final operations.
+ *
+ * @param enclose adds the nodes to the simulation, and calls `phases` once
+ * @throws SimulationError when the code under test failed. A NondeterminismError is its cause.
+ */
+export function runPhases(
+  plan: Plan,
+  { system, ...options }: RunContext,
+  enclose: (simulation: Simulation, phases: () => void) => void,
+): RunOutput {
+  const simulation = new Simulation(plan.seed, options);
+  const { kernel, recorder } = simulation;
+  // If a run changed its plan, the next run of this plan would differ.
+  kernel.share(plan);
+  kernel.network.hasSteadyLatency = plan.steadyLatency === true;
+  kernel.network.isOrdered = plan.links === 'ordered';
+  kernel.network.releaseMicros = system.phases.quietMicros;
+  if (plan.priorities !== undefined) kernel.network.priorities = new LinkPriorities(kernel.random, plan.priorities);
+  let { reseed } = plan;
+  const runUntil = (micros: number): void => {
+    if (reseed !== undefined && reseed.atMicros < micros) {
+      kernel.runUntil(reseed.atMicros);
+      kernel.random.reseed(reseed.salt);
+      kernel.network.hasSteadyLatency = false;
+      reseed = undefined;
+    }
+    kernel.runUntil(micros);
+  };
+  const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
+  kernel.hooks = deviations;
+  const closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
+  let misses: readonly Miss[] = [];
+  try {
+    enclose(simulation, () => {
+      const { topology, settings } = plan;
+      const hasSettings = Object.keys(settings).length > 0;
+      recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
+      const nemesis = new Nemesis(simulation, plan.faults, system.faults);
+      simulation.start();
+      runUntil(system.phases.healMicros);
+      nemesis.heal(plan.core);
+      deviations?.end();
+      runUntil(system.phases.finalMicros);
+      if (plan.core !== undefined) {
+        recordLastCopies(simulation, plan.core);
+        recordWaits(simulation);
+      }
+      recorder.observe('nemesis', 'final', null);
+      simulation.report(plan.core);
+      const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
+      if (hasFinalOperations && system.phases.isEndFixed !== true) runUntilDone(simulation, system.phases.endMicros);
+      else runUntil(system.phases.endMicros);
+      recordWaits(simulation);
+      misses = nemesis.misses();
+    });
+  } catch (cause) {
+    throw new SimulationError(plan, simulation, cause);
+  } finally {
+    closeInspector?.();
+  }
+  return {
+    isSimulated: true,
+    history: new History(withDeclarations(recorder.operations, declarationsFor(system.claim))),
+    digest: kernel.digest.text(),
+    checkpoints: kernel.digest.checkpoints,
+    events: kernel.digest.events,
+    coverage: kernel.coverage.counts(),
+    maxima: kernel.coverage.maxima(),
+    ...(misses.length > 0 && { misses }),
+    trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
+    invokedAt: recorder.invokedAt,
+    ...(recorder.stacks.size > 0 && { stacks: recorder.stacks }),
+    choices: deviations?.choices ?? [],
+  };
+}
+
+/**
+ * Runs until the clients are done and their effects have settled, or until the given time. Only for plans with final
+ * operations: without them (`shrink` may remove them), the violation may come from later background work of the
+ * servers.
+ */
+function runUntilDone({ kernel, nodes }: Simulation, endMicros: number): void {
+  const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
+  while (kernel.nowMicros < endMicros && isBusy()) {
+    // Clients may sleep for days, and nothing changes between events.
+    const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / SETTLE_MICROS));
+    kernel.runUntil(Math.min(kernel.nowMicros + periods * SETTLE_MICROS, endMicros));
+  }
+  kernel.runUntil(Math.min(kernel.nowMicros + SETTLE_MICROS, endMicros));
+}
+
+/**
+ * Records which tasks are still blocked, and on whom, so that the liveness checker can decide whether each wait is
+ * justified.
+ */
+function recordWaits(simulation: Simulation): void {
+  const tasks = waitGraph(simulation);
+  if (tasks.length > 0) simulation.recorder.observe('nemesis', 'wait-for', { tasks });
+}
+
+/** Records which servers the core names as possible holders of a last copy. */
+function recordLastCopies({ nodes, recorder }: Simulation, core: readonly string[]): void {
+  const copies = nodes.flatMap(({ name, program }) => (core.includes(name) ? (program?.lastCopies?.() ?? []) : []));
+  if (copies.length > 0) recorder.observe('nemesis', 'last-copies', { servers: [...new Set(copies)].sort() });
+}

@@ -1,0 +1,23 @@
+import { checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
+import type { Workload } from '../workload.ts';
+import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+
+/** Several, so that they are likely to reach every node. */
+const FINAL_CHECKS = 5;
+
+/**
+ * A workload for any service: `check` succeeds if the service works. Checks may fail during faults, and must succeed
+ * again after the recovery time. It says nothing about the service's data.
+ */
+export function healthCheck(options: NoOptions = {}): Workload<{ check(): unknown }> {
+  checkOptions('healthCheck', options, {});
+  return {
+    name: 'health-check',
+    operations: { check: { access: 'write' } },
+    guarantees: [RECOVERY],
+    generator: () => ({
+      next: () => ['check', null],
+      final: () => Array.from({ length: FINAL_CHECKS }, () => ['check', null]),
+    }),
+  };
+}

@@ -1,0 +1,93 @@
+import type { Guarantee } from '../checkers/guarantee.ts';
+import type { HistoryFile } from '../checkers/history-file.ts';
+import type { IncrementalCheck } from '../checkers/online/incremental-check.ts';
+import { type Verdict, withAssumptions } from '../checkers/verdict.ts';
+import { HistoryError, show } from '../history/history-error.ts';
+import { History } from '../history/history.ts';
+import type { Operation } from '../history/operation.generated.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+import type { Workload } from './workload.ts';
+
+export interface Selection {
+  /** The names of the operations to check. Default: all. */
+  readonly fs: readonly string[] | undefined;
+  /** Whether an invocation is checked although the workload does not declare it. */
+  readonly accepts: ((invoke: Operation) => boolean) | undefined;
+  /** Advice on an unknown operation, besides renaming it. */
+  readonly alternative: string;
+  /** Whether the guarantees take the order of a history without invocations for real time. */
+  readonly assumesOrder: boolean;
+}
+
+/**
+ * The same workload, with guarantees that throw a `HistoryError` for an operation that it does not declare. Skipping
+ * an update, such as the `remove` of a set, would make a correct history a violation.
+ *
+ * @throws UnknownNameError if `fs` has an unknown operation
+ */
+export function withDeclaredOperations(workload: Workload, selection: Selection): Workload {
+  const { fs, accepts, alternative, assumesOrder } = selection;
+  const known = Object.keys(workload.operations);
+  const unknown = accepts === undefined ? fs?.find((f) => !known.includes(f)) : undefined;
+  if (unknown !== undefined) throw new UnknownNameError(`${workload.name} operation`, unknown, known);
+
+  /** Whether an entry is checked. */
+  const admits = (entry: Operation): boolean => {
+    const { process, type, f, index } = entry;
+    if (typeof process === 'string') return true;
+    if (fs?.includes(f) === false) return false;
+    if (type !== 'invoke' || known.includes(f) || accepts?.(entry) === true) return true;
+    throw new HistoryError(
+      `unknown operation ${show(f)} in workload ${workload.name}, which has ${known.join(', ')}. Map it to one of these with --rename ${f}=…, ${alternative}`,
+      { operation: index, field: 'f' },
+    );
+  };
+  const select = (all: History): { readonly history: History; readonly assumed: readonly string[] } => {
+    const { operations, invocations, hasRealTime } = all;
+    const excluded = new Set(invocations.flatMap(({ invoke }) => (admits(invoke) ? [] : [invoke.f])));
+    return {
+      history:
+        excluded.size === 0 ? all : new History(operations.filter(admits), { approximateTime: true, hasRealTime }),
+      assumed: [...describeExcluded(excluded), ...(assumesOrder && !hasRealTime ? [ORDER_OF_FILE] : [])],
+    };
+  };
+  const validating = (file: HistoryFile): HistoryFile => ({
+    ...file,
+    history: async () => select(await file.history()).history,
+    operations: (visit) => file.operations((entry) => admits(entry) && visit(entry)),
+  });
+  const restrict = ({ check, checkFile, online, ...guarantee }: Guarantee): Guarantee => ({
+    ...guarantee,
+    check(all) {
+      const { history, assumed } = all.view(select);
+      return withAssumptions(check(history), assumed);
+    },
+    ...(checkFile && fs === undefined && { checkFile: (file) => checkFile(validating(file)) }),
+    ...(online && { online: { ...online, start: () => filterCalls(online.start(), admits) } }),
+  });
+  return { ...workload, guarantees: workload.guarantees.map(restrict) };
+}
+
+const ORDER_OF_FILE = 'the operations ran one at a time in the order of the file, which has no invocations';
+
+function describeExcluded(names: ReadonlySet<string>): readonly string[] {
+  return [...names].map((f) => `the excluded operation ${f} changed nothing`);
+}
+
+function filterCalls(check: IncrementalCheck, admits: (invoke: Operation) => boolean): IncrementalCheck {
+  const excluded = new Set<string>();
+  const annotate = <V extends Verdict>(verdict: V): V => withAssumptions(verdict, describeExcluded(excluded));
+  return {
+    invoke: (call) => (admits(call.invoke) ? check.invoke(call) : void excluded.add(call.invoke.f)),
+    observe: (entry) => check.observe?.(entry),
+    violation(isThorough) {
+      const verdict = check.violation(isThorough);
+      return verdict && annotate(verdict);
+    },
+    end: (hasFinalMarks) => annotate(check.end(hasFinalMarks)),
+    forget: (before) => check.forget?.(before),
+    get warning() {
+      return check.warning;
+    },
+  };
+}

@@ -1,0 +1,59 @@
+// Runners that test nothing, change, or break the contract of `Runner` must not pass.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const PRELUDE = `
+import { defineSystem, historyFrom, register } from 'capcheck';
+const call = (f, value) => [{ process: 0, type: 'invoke', f, value: f === 'read' ? null : value }, { process: 0, type: 'ok', f, value }];
+const reading = (value) => ({ history: historyFrom([...call('write', 1), ...call('read', value)]) });
+const define = (name, run, more) =>
+  defineSystem({ name, workload: register(), runner: { replay: 'exact', supports: () => 'no faults', run, ...more } });
+`;
+
+/** Writes a module with these exports, and returns a function that runs it. */
+function project(exports: string): (flags: string, env?: NodeJS.ProcessEnv) => Promise<Finished> {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'test.mjs'), PRELUDE + exports);
+  const common = ['run', 'test.mjs', '--faults', 'none', '--workers', '1'];
+  return (flags, env = {}) => runBuiltCli([...common, ...flags.split(' ')], { cwd, env });
+}
+
+test('a system that holds does not hide one that tested nothing', async () => {
+  const run = project(`export const good = define('good', () => reading(1));
+    export const idle = define('idle', () => ({ history: historyFrom(call('read', null)) }));`);
+  expect(await run('--seed 1 --variant good')).toMatchObject({ code: 0 });
+  const { code, out } = await run('--seed 1 --json');
+  expect([code, JSON.parse(out)]).toMatchObject([2, { verdict: 'vacuous' }]);
+});
+
+test('a system for which --max-time leaves no run makes the result unknown', async () => {
+  // Each run outlasts the limit, and there are more systems than runs that begin together.
+  const run = project(`const slow = () => new Promise((resolve) => setTimeout(() => resolve(reading(1)), 60));
+    export const systems = Array.from({ length: 60 }, (_, i) => define('system-' + i, slow));`);
+  const { code, out } = await run('--seed 1 --max-time 50ms --json');
+  const incomplete = expect.stringMatching(/^no time was left for .*system-59$/);
+  expect([code, JSON.parse(out)]).toMatchObject([2, { verdict: 'unknown', incomplete }]);
+});
+
+test('--resume refuses results if a change that the code version misses gives other runs', async () => {
+  const run = project("export default define('store', () => reading(Number(process.env.READ)));");
+  expect(await run('--seeds 1..2 --resume', { READ: '1' })).toMatchObject({ code: 0 });
+  expect(await run('--seeds 1..2 --resume', { READ: '1' })).toMatchObject({ code: 0 });
+  expect(await run('--seeds 1..2 --resume', { READ: '2' })).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('is out of date: seed 1 of store now gives another run'),
+  });
+});
+
+test.each([
+  ["() => reading(1), { tryOut: async () => { throw new Error('late'); } }", '--seed 1', 'it must be synchronous'],
+  ["() => ({ ...reading(1), ending: { type: 'done' } })", '--seed 1', 'returned an invalid ending'],
+  ['() => reading(1)', '--seed 1 --log-net-send', '--log-net-send applies only to simulated runs'],
+  ['() => undefined', '--seed 1', 'must return { history }'],
+])('the runner %s with %s is refused', async (runner, flags, message) => {
+  const finished = await project(`export default define('store', ${runner});`)(flags);
+  expect(finished).toMatchObject({ code: 254, err: expect.stringContaining(message) });
+});

@@ -1,0 +1,86 @@
+import { expect, test } from 'vitest';
+import { OPTION_TABLES, OPTIONS, parseFlags } from '../../../../src/cli/options/table.ts';
+import { buildProgram } from '../../../../src/cli/program.ts';
+import type { Terminal } from '../../../../src/cli/terminal.ts';
+import { flagOf } from '../../../../src/text/plain-text.ts';
+import { BUNDLED_MODULE } from '../../../helpers/bundled.ts';
+import { runCliHere } from '../../../helpers/run-cli-here.ts';
+
+const { commands } = await buildProgram(undefined, {} as Terminal, BUNDLED_MODULE, () => undefined);
+const ACCEPTED = commands.flatMap((command) =>
+  command.options.filter(({ hidden }) => !hidden).map((option) => ({ command: command.name(), option })),
+);
+
+function findRepeated(names: readonly string[]): readonly string[] {
+  return names.filter((name, i) => names.indexOf(name) < i);
+}
+
+/** The headings of a help text, each with the commands or long flags under it. */
+async function readSections(...argv: readonly string[]): Promise<Record<string, readonly string[]>> {
+  const { out } = await runCliHere(...argv, '--help');
+  const sections = [...out.matchAll(/^(\S.*):\n((?: .*\n)+)/gm)].map(([, heading, body = '']) => [
+    heading,
+    [...body.matchAll(/^ {2}(?:-\S+, )?(\S+)/gm)].map(([, name]) => name),
+  ]);
+  return Object.fromEntries(sections) as Record<string, readonly string[]>;
+}
+
+test('each option and each spelling of a flag is declared once', () => {
+  expect(findRepeated(OPTION_TABLES.flatMap((table) => Object.keys(table)))).toEqual([]);
+  expect(findRepeated(Object.values(OPTIONS).flatMap(({ flags }) => flags.match(/(?<!\S)-[\w-]+/g)!))).toEqual([]);
+});
+
+test('the commands accept exactly the flags of the table, under the names by which they read them', () => {
+  const accepted = new Set(ACCEPTED.map(({ option }) => `${option.attributeName()}: ${option.flags}`));
+  expect(accepted).toEqual(new Set(Object.entries(OPTIONS).map(([name, { flags }]) => `${name}: ${flags}`)));
+});
+
+test.each([
+  ['workers', 'invalid --workers "x": expected an integer from 1 to 256.'],
+  ['ops', 'invalid --ops "x": expected an integer from 1 to 100000.'],
+  ['maxTime', 'invalid --max-time "x": expected a duration such as 90s, 10m or 1.5h, up to 500h.'],
+])('every command rejects an invalid value of %s with the same message', async (name, message) => {
+  const having = ACCEPTED.filter(({ option }) => option.attributeName() === name).map(({ command }) => command);
+  expect(having.length).toBeGreaterThan(2);
+  for (const command of commands.filter((one) => having.includes(one.name()))) {
+    const args = command.registeredArguments.filter(({ required }) => required).map(() => 'argument');
+    const result = await runCliHere(command.name(), ...args, flagOf(name), 'x');
+    expect(result, command.name()).toEqual({ code: 254, out: '', err: `capcheck: ${message}\n` });
+  }
+});
+
+test('durations are parsed to milliseconds; only the flags shared with Jepsen take bare seconds', () => {
+  const flags = parseFlags({ timeLimit: '30', recovery: '0', pace: '5ms', maxTime: '2m' });
+  expect(flags).toEqual({ timeLimit: 30_000, recovery: 0, pace: 5, maxTime: 120_000 });
+  expect(() => parseFlags({ pace: '5' })).toThrow('invalid --pace "5"');
+});
+
+test('a list of faults has one spelling, whatever its separators and repetitions', () => {
+  for (const faults of ['partition,crash', 'partition+crash', ' partition, crash crash'])
+    expect(parseFlags({ faults })).toEqual({ faults: 'partition+crash' });
+});
+
+test('the help lists the commands in groups, those for a first test first', async () => {
+  const sections = await readSections();
+  expect(Object.keys(sections)).toEqual([
+    'Options',
+    'Test a system',
+    'Run with other defaults',
+    'Search at scale',
+    'Explore the reference systems',
+    'Help',
+    'Examples',
+  ]);
+  expect(sections['Test a system']?.slice(0, 3)).toEqual(['init', 'run', 'check']);
+});
+
+test.each(['run', 'campaign', 'live', 'maelstrom'])('the help of %s groups its flags, plans first', async (command) => {
+  const sections = await readSections(command);
+  expect(Object.keys(sections).slice(0, 5)).toEqual(['Arguments', 'Plans', 'Test', 'Search', 'Output']);
+  expect(sections).toMatchObject({
+    Plans: expect.arrayContaining(['--variant', '--faults', '--seeds']),
+    Test: expect.arrayContaining(['--module', '--time-limit']),
+    Search: expect.arrayContaining(['--workers', '--max-time']),
+    Output: expect.arrayContaining(['--out', '--json']),
+  });
+});

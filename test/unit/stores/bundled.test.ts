@@ -1,0 +1,77 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { type ListSession, type Step, transact } from '../../../src/stores/bundled/lists.ts';
+import { STORE_NAMES, storeFile } from '../../../src/stores/catalogue.ts';
+import { isRejection, Refused } from '../../../src/system/client-errors.ts';
+import { asServiceTest, loadTests } from '../../../src/system/load-test.ts';
+import { STORE_CASES } from '../../helpers/live/store-cases.ts';
+
+const PAGE = readFileSync(new URL('../../../docs/reference/live-stores.md', import.meta.url), 'utf8');
+
+/** The cells of the table rows in a store's section. */
+function rowsOf(store: string): readonly string[][] {
+  const section = PAGE.split(/^## /m).find((text) => text.startsWith(`${store}\n`)) ?? '';
+  const rows = section.split('\n').filter((line) => line.startsWith('| `'));
+  return rows.map((row) => row.split(/ *\| */).slice(1, -1));
+}
+
+describe.each(STORE_NAMES)('%s', (store) => {
+  test('its variants bear its name, by which a case finds them', async () => {
+    for (const { name } of (await loadTests(storeFile(store))).values()) expect(name.split('/')[0]).toBe(store);
+  });
+
+  test('the page on stores lists its variants, the default first', async () => {
+    const rows = [...(await loadTests(storeFile(store)))].map(([variant, loaded]) => {
+      const { description, workload, expect: verdict } = asServiceTest(loaded);
+      return [
+        `\`${variant}\``,
+        description,
+        workload.name === 'kafka' ? 'logs' : workload.guarantees[0]!.name,
+        verdict,
+      ];
+    });
+    expect(rowsOf(store)[0]).toEqual(rows[0]);
+    expect(new Set(rowsOf(store))).toEqual(new Set(rows));
+  });
+
+  test('the live tier tests the expected verdict of each variant', async () => {
+    const expected = [...(await loadTests(storeFile(store)))].map(([variant, one]) => `${variant} ${one.expect}`);
+    const cases = STORE_CASES.filter((one) => one.store === store);
+    const tested = cases.map(({ variant, violates }) => `${variant} ${violates ? 'violated' : 'holds'}`);
+    expect(tested.toSorted()).toEqual(expected.toSorted());
+  });
+});
+
+describe('a transaction on lists', () => {
+  const STEPS: readonly Step[] = [
+    ['append', 1, 7],
+    ['r', 1, null],
+  ];
+  const lost = () => Promise.reject(new Error('connection lost'));
+  const conflict = () => Promise.reject(Object.assign(new Error('conflict'), { severity: 'ERROR', code: '40001' }));
+  const done = () => Promise.resolve();
+  const session: ListSession = { begin: done, append: done, read: async () => [3, 7], commit: done, rollBack: done };
+  const errorWith = (changes: Partial<ListSession>) =>
+    transact({ ...session, ...changes }, STEPS).catch((error: unknown) => error);
+
+  test('returns the lists that it read', async () => {
+    expect(await transact(session, STEPS)).toEqual([STEPS[0], ['r', 1, [3, 7]]]);
+  });
+
+  test('is refused after any error before the commit, and after a conflict at the commit', async () => {
+    expect(isRejection(await errorWith({ read: lost }))).toBe(true);
+    expect(isRejection(await errorWith({ commit: conflict }))).toBe(true);
+  });
+
+  test('discards the connection if the rollback fails', async () => {
+    const error = await errorWith({ read: conflict, rollBack: lost });
+    expect(error).toBeInstanceOf(Refused);
+    expect(isRejection(error)).toBe(false);
+  });
+
+  test('has an unknown outcome after any other error of the commit', async () => {
+    const error = await errorWith({ commit: lost });
+    expect(error).toEqual(new Error('connection lost'));
+    expect(error).not.toBeInstanceOf(Refused);
+  });
+});

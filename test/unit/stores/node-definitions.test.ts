@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import * as capcheck from '../../../src/index.ts';
+import type { NodeDefinition } from '../../../src/system/node-definition.ts';
+import { temporaryFolder } from '../../helpers/temporary-folder.ts';
+
+const { postgres, redis, etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats } = capcheck;
+const LIVE_ONLY = { etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats };
+const simulate = (node: NodeDefinition) => node.prepare!({ role: 'db', directory: '.' });
+
+describe.each(Object.entries({ ...LIVE_ONLY, postgres, redis }))('%s()', (name, define) => {
+  test('is a store', () => {
+    expect(define().isStore).toBe(true);
+  });
+
+  test('refuses unknown options and invalid values', () => {
+    expect(() => define({ setings: {} } as never)).toThrow(`unknown option of ${name}() "setings"`);
+    for (const count of [0, 3.5, '3']) expect(() => define({ count } as never)).toThrow(/count/);
+    for (const settings of [['--flag'], 'a=1', null, { a: true }, { a: undefined }])
+      expect(() => define({ settings } as never)).toThrow(`${name}(): settings must map names to strings or numbers`);
+  });
+});
+
+test('a count that a store cannot have is refused', () => {
+  expect(() => mariadb({ count: 2 } as never)).toThrow('unknown option of mariadb() "count"');
+  expect(() => redisCluster({ count: 8 } as never)).toThrow('unknown option of redisCluster() "count"');
+  expect(() => kafkaCluster({ count: 2 })).toThrow('at least 3');
+  expect(() => nats({ count: 1 })).toThrow('at least 2');
+  expect(() => redis({ count: 3, password: 'secret' })).toThrow('with a `count` above 1');
+  expect(() => redis({ count: 3, replica: 'standby' })).toThrow('with a `count` above 1');
+});
+
+test.each<[string, NodeDefinition]>([
+  ...Object.entries(LIVE_ONLY).map(([name, define]): [string, NodeDefinition] => [`${name}()`, define()]),
+  ['postgres({ count: 3 })', postgres({ count: 3 })],
+  ['postgres({ settings })', postgres({ settings: { fsync: 'off' } })],
+  ['redis({ count: 3 })', redis({ count: 3 })],
+  ['redis({ settings })', redis({ settings: { maxmemory: '1mb' } })],
+])('a simulation refuses %s', async (call, node) => {
+  await expect(simulate(node)).rejects.toThrow(`db: ${call} cannot be simulated. Run this test with "capcheck live".`);
+});
+
+test.each([
+  ['zookeeper', 'zoo.cfg', 'tickTime', 'tickTime=77'],
+  ['kafkaCluster', 'server.properties', 'min.insync.replicas', 'min.insync.replicas=77'],
+  ['redisCluster', 'redis.conf', 'cluster-node-timeout', 'cluster-node-timeout 77'],
+] as const)("a setting of %s() replaces capcheck's own in %s", async (name, file, setting, line) => {
+  const host = { name: 'db', address: '10.0.0.1', bind: '10.0.0.1', data: temporaryFolder() };
+  const { live } = LIVE_ONLY[name]({ settings: { [setting]: 77 } });
+  await live!.prepare!({ hosts: [host], hostsOf: () => [], directory: '.' });
+  const lines = readFileSync(join(host.data, file), 'utf8').split('\n');
+  expect(lines.filter((text) => text.startsWith(setting))).toEqual([line]);
+});

@@ -1,0 +1,51 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect, it, vi } from 'vitest';
+import { usesServer } from '../../../src/stores/simulated/choose-engine.ts';
+import { requireFrom } from '../../../src/stores/simulated/embedded-package.ts';
+import { postgres } from '../../../src/stores/postgres/postgres.ts';
+import { readSchema } from '../../../src/stores/postgres/schema.ts';
+import { redis } from '../../../src/stores/redis/redis.ts';
+import { prepare } from '../../helpers/stores/run-client.ts';
+import { temporaryFolder } from '../../helpers/temporary-folder.ts';
+
+it('names a missing package with its install command', () => {
+  const missing = { name: 'not-installed', version: '1.0.0', help: 'npm install not-installed' };
+  expect(() => requireFrom(missing, temporaryFolder())).toThrow('is not installed. npm install not-installed');
+});
+
+it("prefers the project's copy of a package, and refuses an untested version", async () => {
+  const project = temporaryFolder();
+  const folder = join(project, 'node_modules', 'js-redis-server');
+  mkdirSync(join(folder, 'dist'), { recursive: true });
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ version: '0.2.0', main: 'dist/index.js' }));
+  writeFileSync(join(folder, 'dist', 'index.js'), '');
+  await expect(prepare(redis(), project)).rejects.toThrow(
+    /0\.2\.0 is installed, but 0\.3\.0 is required.*npm install/s,
+  );
+});
+
+it('orders migrations by number, without down migrations', () => {
+  const files = readSchema(['migrations'], 'test/fixtures/services');
+  expect(files.map(({ path }) => basename(path))).toEqual(['9_accounts.sql', '10_rows.sql']);
+});
+
+it('rejects a missing schema, and an unknown engine', async () => {
+  await expect(prepare(postgres({ schema: 'missing.sql' }))).rejects.toThrow(/does not exist: .*missing\.sql/);
+  vi.stubEnv('CAPCHECK_POSTGRES', 'pglite');
+  await expect(prepare(postgres())).rejects.toThrow('unknown engine in CAPCHECK_POSTGRES "pglite"');
+});
+
+it.each([
+  [undefined, '', true, true],
+  [undefined, '', false, false],
+  [undefined, 'embedded', true, false],
+  [undefined, 'server', false, true],
+  ['embedded', 'server', true, false],
+])(
+  'with the option %s, the variable %j and an installed server (%s), uses the server: %s',
+  (option, variable, isInstalled, expected) => {
+    vi.stubEnv('CAPCHECK_STORE', variable);
+    expect(usesServer(option, 'CAPCHECK_STORE', () => isInstalled)).toBe(expected);
+  },
+);
