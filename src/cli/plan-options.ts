@@ -152,6 +152,8 @@ function settingsOfFile(
   const wanted = options.variant ?? (named.includes(scenario.system ?? '') ? scenario.variant : undefined);
   const chosen = systemsWith(catalog, named, wanted);
   return chosen.map((system): Setting => {
+    if (scenario.workload?.operations !== undefined && system.turns !== undefined)
+      throw file.errorAt('/workload/operations', 'does not apply to live runs; use --time-limit and --pace.');
     const operations =
       options.ops ?? scenario.workload?.operations ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
     const variant = wanted === undefined ? null : variantNamed(system, wanted).name;

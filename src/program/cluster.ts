@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { EPOCH_MICROS } from '../simulation/clock.ts';
 import { Future } from '../simulation/future.ts';
 import type { Host } from '../simulation/host.ts';
 import { purposeOf } from '../simulation/keyed-random.ts';
@@ -20,8 +21,6 @@ import { addServices } from './services/services.ts';
 import { stderrText } from './stderr-log.ts';
 import type { ProgramWorkload } from './workloads/program-workload.ts';
 
-/** 1 January 2030, UTC. */
-const EPOCH_MICROS = 1_893_456_000_000_000;
 const SECONDS_PER_DAY = 86_400;
 /** Less than the shortest latency: without clock faults, no message arrives at an earlier time than it was sent. */
 const MAX_CLOCK_OFFSET_MICROS = 200;

@@ -49,29 +49,30 @@ export class ScenarioFile {
 
   /** Adds the line and field of the scenario to an error from drawing a plan. Returns unrelated errors unchanged. */
   locate(error: unknown): unknown {
-    if (error instanceof StepError) return this.#errorAt(`/steps/${error.step}/${error.field}`, error.problem);
+    if (error instanceof StepError) return this.errorAt(`/steps/${error.step}/${error.field}`, error.problem);
     const isAboutSetting =
       error instanceof TypeError || (error instanceof UnknownNameError && error.what.endsWith(' setting'));
-    return isAboutSetting ? this.#errorAt('/workload/settings', error.message) : error;
+    return isAboutSetting ? this.errorAt('/workload/settings', error.message) : error;
   }
 
   #checkNames(systems: readonly System[]): void {
     const { system, variant } = this.scenario;
     if (variant !== undefined && system === undefined)
-      throw this.#errorAt('/variant', 'a variant requires the field "system".');
+      throw this.errorAt('/variant', 'a variant requires the field "system".');
     try {
       if (system !== undefined) systemNamed(systems, system);
     } catch (error) {
-      throw error instanceof UnknownNameError ? this.#errorAt('/system', error.message) : error;
+      throw error instanceof UnknownNameError ? this.errorAt('/system', error.message) : error;
     }
     try {
       if (system !== undefined && variant !== undefined) variantNamed(systemNamed(systems, system), variant);
     } catch (error) {
-      throw error instanceof UnknownNameError ? this.#errorAt('/variant', error.message) : error;
+      throw error instanceof UnknownNameError ? this.errorAt('/variant', error.message) : error;
     }
   }
 
-  #errorAt(pointer: string, problem: string): ScenarioError {
+  /** An error about the field at a JSON pointer, with its line. */
+  errorAt(pointer: string, problem: string): ScenarioError {
     return new ScenarioError(this.#path, lineOf(this.#lines, pointer), fieldOf(pointer), problem);
   }
 }

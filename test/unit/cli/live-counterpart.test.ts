@@ -22,7 +22,8 @@ const SCENARIO = /^```json\n(.*?)^```$/ms.exec(PAGE)?.[1] ?? '';
 async function runScenario(text: string) {
   const out = temporaryFolder();
   const path = join(out, 'scenario.json');
-  writeFileSync(path, text.replace('"steps"', '"workload": { "operations": 20 }, "steps"'));
+  // Short runs of the model, if there is one.
+  writeFileSync(path, text.replace('"system"', '"workload": { "operations": 20 }, "system"'));
   const system = fakeLiveSystem({}, { nodes: { n: command(['kafka'], { count: 3 }) }, timeLimitMillis: 30_000 });
   const file = exportSystem(system, 'acks_1');
   const result = await runCliHere('live', file, '--variant', 'acks-1', '--scenario', path, '--out', out);

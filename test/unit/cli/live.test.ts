@@ -52,6 +52,15 @@ test.each([
   expectRejection(['live', fileWith('tally.ts', TEST), ...flags], message),
 );
 
+test("a scenario's number of operations is refused, since the clients of a live run work until its end", async () => {
+  const steps = [{ fault: 'crash', target: 'node', at: '1s', for: '1s' }];
+  const content = { format: 'capcheck-scenario/1', name: 'a', description: 'a', workload: { operations: 5 }, steps };
+  await expectRejection(
+    ['live', fileWith('tally.ts', TEST), '--scenario', fileWith('a.json', JSON.stringify(content))],
+    'field "workload.operations": does not apply to live runs',
+  );
+});
+
 test('an impossible step of a scenario is reported with its line', async () => {
   const steps = [{ at: '1s', for: '1s', fault: 'pause', target: { servers: ['n3'] } }];
   const scenario = fileWith(
