@@ -16,6 +16,7 @@ const belowRunners = ['system', 'claims', 'checkers', 'nemesis', 'workloads', 's
 const layers = {
   history: [],
   text: ['history'],
+  runtime: ['history'],
   checkers: ['text', 'history'],
   simulation: ['history'],
   workloads: ['checkers', 'text', 'simulation', 'history'],
@@ -36,6 +37,8 @@ const layers = {
 const exceptions = {
   // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
   nemesis: ['^src/claims/vocabulary\\.ts$'],
+  // Libraries throw the same error as client functions.
+  runtime: ['^src/system/client-errors\\.ts$'],
   // The catalog chooses the runner of each test.
   search: ['^src/(service/harness/service|program/program|live/live)-system\\.ts$'],
   // A report names every preset, and describes faults in their own words.

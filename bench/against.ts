@@ -3,15 +3,14 @@
 // median over the rounds, and above 1 is an improvement. The same seed runs differently if a model has changed.
 // `profile` requires source maps in both builds.
 // Run: npm run bench -- against COMMIT [--rounds 5] [--seeds 300] [--only seeds,long,recall,start,workers,profile]
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { packageFile } from '../src/support/package-files.ts';
+import { buildCommit, HERE } from './build-commit.ts';
 import { median } from './measure.ts';
 import { millisByPart, PART_NAMES } from './profile.ts';
 
@@ -43,7 +42,6 @@ const sections = values.only.split(',').map((name) => {
 
 const PARALLEL_RUNS = 700;
 const PROFILED_SEEDS = 100;
-const HERE = fileURLToPath(packageFile(''));
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-against-'));
 const there = join(folder, 'build');
 
@@ -189,10 +187,7 @@ async function compareProfiles(systems: readonly string[]): Promise<void> {
 }
 
 try {
-  execFileSync('git', ['clone', '--quiet', HERE, there]);
-  execFileSync('git', ['checkout', '--quiet', commit], { cwd: there });
-  console.log(`Building ${commit} in a temporary folder.`);
-  execFileSync('npm', ['ci', '--silent'], { cwd: there, stdio: ['ignore', 'ignore', 'inherit'] });
+  buildCommit(commit, there);
   const { systems } = JSON.parse((await use(there, ['list', '--json'])).stdout) as { systems: { name: string }[] };
   for (const section of sections) await section(systems.map(({ name }) => name));
 } finally {

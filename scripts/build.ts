@@ -30,19 +30,21 @@ function removeOutputs(pattern: RegExp): void {
 
 async function bundle(): Promise<void> {
   removeOutputs(/\.(js|map)$/);
+  const common = { absWorkingDir: ROOT, outbase: 'src', outdir: DIST, format: 'esm', platform: 'node' } as const;
+  const { command, ...programs } = PROGRAMS;
+  await build({ ...common, entryPoints: [sourceOf(command)] });
+  const entries = [...Object.values(publicEntries()), ...Object.values(programs), ...STORE_NAMES.map(storeEntry)];
+  // The nodes of a test load these at each start, so they must not import the shared chunk.
+  const runsOnNodes = (entry: string): boolean => entry.startsWith('runtime/') || entry === PROGRAMS.tlsFront;
+  await build({ ...common, entryPoints: entries.filter(runsOnNodes).map(sourceOf), bundle: true, target: 'node20' });
   await build({
-    absWorkingDir: ROOT,
-    entryPoints: [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)].map(
-      sourceOf,
-    ),
-    outbase: 'src',
-    outdir: DIST,
+    ...common,
+    entryPoints: entries.filter((entry) => !runsOnNodes(entry)).map(sourceOf),
+    inject: ['scripts/shared-chunk.ts'],
     bundle: true,
     // The command and the library share their modules, since a system of `--module` uses both.
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
-    format: 'esm',
-    platform: 'node',
     target: 'node20',
     external: Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
     // Names are kept for stack traces without source maps, and lines stay short for the excerpts in uncaught errors.

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import type * as Capcheck from '../src/search/index.ts';
 
 const [seeds = '1000', ...given] = process.argv.slice(2);
-const names = given.length > 0 ? given : ['payments', 'lock', 'jobs', 'cache'];
+const names = given.length > 0 ? given : ['payments', 'lock', 'jobs', 'cache', 'checkout'];
 const SEEDS_PER_TURN = 25;
 /** The other runs may be vacuous: faults can make all of their few operations fail. */
 const MIN_TESTED = 0.95;

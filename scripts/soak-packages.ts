@@ -54,7 +54,7 @@ const SUBJECTS: Readonly<Record<string, Nodes>> = {
 /** Programs that cannot run, each with a part of its error. */
 const REFUSED: Readonly<Record<string, string>> = {
   bcrypt: 'a native add-on cannot be simulated',
-  grpc: 'dns.Resolver cannot be simulated',
+  grpc: 'http2.createServer cannot be simulated',
   'pino-transport': 'worker_threads.Worker cannot be simulated',
 };
 
@@ -115,7 +115,7 @@ function faultsOf(seed: number, hosts: readonly string[]): Fault[] {
 
 /** Returns the client's output, and a digest of the run's events and of all output. */
 async function run(hosts: Hosts, seed: number, faults = faultsOf(seed, Object.keys(hosts))) {
-  for (const host of Object.values(hosts)) host.reset?.(seed);
+  for (const host of Object.values(hosts)) host.reset?.(seed, false);
   const at = { 0: (simulation: Simulation) => void new Nemesis(simulation, faults) };
   const { output, digest } = await runHosts(hosts, { seed, at, untilMs: 120_000, untilLine: 'done' });
   const lines = output['client']!;

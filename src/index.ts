@@ -8,7 +8,9 @@ export { del, get, HttpError, post, put, type RequestOptions } from './system/ht
 export type { HostContext, LiveHost, Requirement, RoleContext, StartContext } from './system/live-role.ts';
 export type { NodeDefinition } from './system/node-definition.ts';
 export { command, type CommandOptions } from './system/nodes/command.ts';
+export { library } from './system/nodes/library.ts';
 export { node, type NodeOptions } from './system/nodes/node.ts';
+export { paymentProvider, type PaymentProviderOptions } from './system/nodes/payment-provider.ts';
 export { program, type ProgramNodeOptions } from './system/nodes/program.ts';
 export type { ClientContext, OperationMessages, TestDefinition } from './system/test-definition.ts';
 
@@ -44,11 +46,14 @@ export { bank } from './workloads/catalogue/anomalies.ts';
 export { workloadNamed, type WorkloadOptions } from './workloads/catalogue/catalogue.ts';
 export { convergent } from './workloads/catalogue/convergent.ts';
 export { healthCheck } from './workloads/catalogue/health-check.ts';
+export { limit, type LimitOptions, type Take } from './workloads/catalogue/limit.ts';
 export { kafka, queue, stream } from './workloads/catalogue/messaging.ts';
 export { counter, lock, set, uniqueIds } from './workloads/catalogue/objects.ts';
 export { type Charge, payments } from './workloads/catalogue/payments.ts';
 export { casRegister, register, sessions, staleness } from './workloads/catalogue/registers.ts';
+export { type Hold, semaphore, type SemaphoreOptions } from './workloads/catalogue/semaphore.ts';
 export { keyValue, listAppend, rwRegister } from './workloads/catalogue/transactions.ts';
+export { defineWorkload, type InputContext, type OperationDefinition } from './workloads/define-workload.ts';
 export type { Completion, PlannedOperation } from './workloads/planned-operation.ts';
 export type { OperationGenerator, Workload } from './workloads/workload.ts';
 
@@ -68,6 +73,9 @@ export { boundedStaleness } from './checkers/staleness/check-staleness.ts';
 export { visibility } from './checkers/staleness/stale-reads.ts';
 export { externalConsistency } from './checkers/timestamps/external-consistency.ts';
 export { type Anomaly, type Verdict, type VerdictKind, verdictOf } from './checkers/verdict.ts';
+export { invariant, type InvariantOptions } from './system/invariants/invariant.ts';
+export type { InvariantContext, PerformedOperation, RecordedEffect } from './system/invariants/invariant-context.ts';
+export { linearizableModel, type ModelDefinition } from './system/model/linearizable-model.ts';
 export { cite, sentence } from './text/sentence.ts';
 
 // Histories, and checks of them
@@ -76,9 +84,7 @@ export { checkIsolation, type IsolationOptions } from './checkers/isolation/chec
 export { checkLinearizability, type LinearizabilityOptions } from './checkers/linearizability/check-linearizability.ts';
 export { createMonitor } from './checkers/online/create-monitor.ts';
 export type { Monitor } from './checkers/online/monitor.ts';
-export { measureProgress } from './checkers/progress/measure-progress.ts';
 export { checkStaleness } from './checkers/staleness/check-staleness.ts';
-export { checkExternalConsistency } from './checkers/timestamps/check-timestamps.ts';
 export { assertHolds, ViolationError } from './claims/assert-holds.ts';
 export { HistoryError } from './history/history-error.ts';
 export type { History, Invocation } from './history/history.ts';

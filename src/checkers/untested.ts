@@ -44,9 +44,12 @@ export function describeKindsWithout(
 ): readonly string[] {
   return [...groupBy(history.invocations, ({ invoke }) => invoke.f)]
     .filter(([, operations]) => !operations.some(isWanted))
-    .map(([f, operations]) => {
-      const byError = groupBy(operations, ({ completion }) => plainValue(completion?.error ?? 'no reply'));
-      const [error, { length }] = [...byError].reduce((a, b) => (b[1].length > a[1].length ? b : a));
-      return `${f} never succeeded; ${length} of ${operations.length} attempts ended with: ${error}`;
-    });
+    .map(([f, operations]) => `${f} never succeeded; ${describeCommonError(operations)}`);
+}
+
+/** Describes the most frequent error of some operations. */
+export function describeCommonError(operations: readonly Invocation[]): string {
+  const byError = groupBy(operations, ({ completion }) => plainValue(completion?.error ?? 'no reply'));
+  const [error, { length }] = [...byError].reduce((a, b) => (b[1].length > a[1].length ? b : a));
+  return `${length} of ${operations.length} attempts ended with: ${error}`;
 }

@@ -1,3 +1,5 @@
+import { groupBy } from '../support/group-by.ts';
+import { describeExit } from '../text/exit.ts';
 import { overallVerdict, type Verdict } from '../checkers/verdict.ts';
 import type { Guarantee } from '../checkers/guarantee.ts';
 import { HistoryError, show } from '../history/history-error.ts';
@@ -57,10 +59,11 @@ export function caveatsOf(history: History): readonly string[] {
   const recorded = history
     .nemesis()
     .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
-  const exits = history.observations('exit').map(({ process, value }) => {
-    const { code } = Object(value) as { code?: unknown };
-    return `${process} exited by itself${typeof code === 'number' ? ` with code ${code}` : ''}.`;
-  });
+  // Errors often differ only in an id, so each process and code has one note, with its first error.
+  const kindOf = ({ process, value }: Operation): string => `${process} ${String(Reflect.get(Object(value), 'code'))}`;
+  const exits = [...groupBy(history.observations('exit'), kindOf).values()].map(
+    ([first]) => `${first!.process} exited by itself${describeExit(first!.value)}`,
+  );
   return [...new Set([...recorded, ...exits])];
 }
 

@@ -1,14 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { UsageError } from './arguments.ts';
+import { composeEnvironment } from './first-environment.ts';
 import { isSourceFile } from './load-systems.ts';
-
-interface Manifest {
-  readonly name?: string;
-  readonly main?: string;
-  readonly scripts?: Readonly<Record<string, string>>;
-  readonly dependencies?: Readonly<Record<string, string>>;
-}
+import { frameworkProgram, type Manifest, notesOn, prismaOf, readJson, replacementsFor } from './project-stack.ts';
 
 /** The service for which `init` writes a test. */
 export interface FirstTest {
@@ -22,9 +17,10 @@ export interface FirstTest {
 /** Stores by the packages that connect to them. */
 const STORES = [
   {
-    packages: ['pg', 'postgres'],
+    packages: ['pg', 'postgres', 'pg-promise', '@prisma/adapter-pg', '@mikro-orm/postgresql'],
     factory: 'postgres',
     role: 'db',
+    port: 5432,
     comment: " // To create tables first: postgres({ schema: './schema.sql' })",
     url: ['DATABASE_URL', 'postgres://postgres@db/app'],
     settings: /^(PG|POSTGRES|DB|DATABASE)/,
@@ -33,11 +29,15 @@ const STORES = [
     packages: ['ioredis', 'redis', '@redis/client', 'bullmq'],
     factory: 'redis',
     role: 'redis',
+    port: 6379,
     comment: '',
     url: ['REDIS_URL', 'redis://redis'],
     settings: /^(REDIS|CACHE)/,
   },
-];
+] as const;
+
+const MAX_INLINE_VARIABLES = 3;
+const MIGRATION_FOLDERS = ['./migrations', './db/migrations', './database/migrations', './drizzle'];
 
 const USUAL_ENTRIES = ['', 'src/'].flatMap((folder) =>
   ['server', 'app', 'index', 'main'].flatMap((name) =>
@@ -46,17 +46,39 @@ const USUAL_ENTRIES = ['', 'src/'].flatMap((folder) =>
 );
 
 /**
- * The text of a test for the service in a folder, with the stores that its package.json suggests.
+ * The text of a test for the service in a folder, with the stores that its package.json suggests, and notes on what it lacks.
  *
  * @throws UsageError if the main module cannot be found
  */
-export function composeFirstTest(folder: string, { entry: given, port, path }: FirstTest): string {
-  const manifest = readPackage(folder);
-  const entry = findEntry(folder, manifest, given);
-  const stores = STORES.filter(({ packages }) => packages.some((name) => name in (manifest.dependencies ?? {})));
+export function composeFirstTest(
+  folder: string,
+  { entry: given, port, path }: FirstTest,
+): { readonly text: string; readonly notes: readonly string[] } {
+  const manifest: Manifest = readJson(join(folder, 'package.json'));
+  const program = given === undefined ? frameworkProgram(folder, manifest) : undefined;
+  const entry = findEntry(folder, manifest, given ?? program?.entry);
+  const prisma = prismaOf(folder, manifest);
+  const clients = { ...manifest.dependencies, ...(prisma?.provider === 'postgresql' && { pg: '' }) };
+  const stores = STORES.filter(({ packages }) => packages.some((name) => name in clients));
+  const migrations = prisma?.migrations ?? findMigrations(folder);
+  const storeLines = stores.map(({ role, factory, comment }) =>
+    factory === 'postgres' && migrations !== undefined
+      ? `    ${role}: postgres({ schema: ${quote(migrations)} }),\n`
+      : `    ${role}: ${factory}(),${comment}\n`,
+  );
+  const replace = replacementsFor(manifest).map((pair) => pair.map(quote).join(': '));
+  const options = [
+    ...(program?.args === undefined ? [] : [`args: [${program.args.map(quote).join(', ')}]`]),
+    ...(replace.length === 0 ? [] : [`replace: { ${replace.join(', ')} }`]),
+  ];
   const imports = ['defineTest', 'healthCheck', 'node', ...stores.map(({ factory }) => factory)];
-  const used = variablesIn(folder);
-  const env = [`PORT: '${port}'`, ...stores.flatMap((store) => variablesFor(store, used))];
+  const env = Object.entries(composeEnvironment(folder, port, stores)).map(
+    ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quote(key)}: ${quote(value)}`,
+  );
+  const envText =
+    env.length > MAX_INLINE_VARIABLES
+      ? `\n${env.map((line) => `        ${line},\n`).join('')}      `
+      : ` ${env.join(', ')} `;
   const name =
     manifest.name
       ?.toLowerCase()
@@ -64,15 +86,15 @@ export function composeFirstTest(folder: string, { entry: given, port, path }: F
       ?.join('-') ?? 'service';
   // Many services have no route for the root, but an error for a path that the user chose means that nothing was tested.
   const isFailure = path === '/' ? 'response.status >= 500' : '!response.ok';
-  return `import { ${imports.join(', ')} } from 'capcheck';
+  const text = `import { ${imports.join(', ')} } from 'capcheck';
 
 export default defineTest({
   name: '${name}',
   nodes: {
-${stores.map(({ role, factory, comment }) => `    ${role}: ${factory}(),${comment}\n`).join('')}    api: node(${quote(entry)}, {
+${storeLines.join('')}    api: node(${quote(entry)}, {
       count: 2,
-      env: { ${env.join(', ')} },
-    }),
+      env: {${envText}},
+${options.map((option) => `      ${option},\n`).join('')}    }),
   },
   // This checks only that the service recovers from faults. To check its data, choose a workload such as payments()
   // or uniqueIds(), and write a client function for each of its operations: see node_modules/capcheck/docs/reference/test-file.md.
@@ -87,30 +109,15 @@ ${stores.map(({ role, factory, comment }) => `    ${role}: ${factory}(),${commen
   }),
 });
 `;
+  return { text, notes: notesOn(resolve(folder), manifest, entry) };
 }
 
-/** The names of the variables in the service's `.env` files. Their values may be secrets, so they are not copied. */
-function variablesIn(folder: string): readonly string[] {
-  const files = ['.env', '.env.example'].map((name) => join(folder, name)).filter((path) => existsSync(path));
-  const names = files.flatMap((path) => readFileSync(path, 'utf8').match(/(?<=^(?:export )?)\w+(?==)/gm) ?? []);
-  return [...new Set(names)];
-}
-
-/** Entries of `env` that point the service to a store: for the variables that it uses, or else the usual one. */
-function variablesFor({ role, url, settings }: (typeof STORES)[number], used: readonly string[]): readonly string[] {
-  const entries = used
-    .filter((name) => settings.test(name) && /(HOST|URL|URI)$/.test(name))
-    .map((name) => `${name}: '${name.endsWith('HOST') ? role : url[1]}'`);
-  return entries.length > 0 ? entries : [`${url[0]}: '${url[1]}'`];
-}
-
-function readPackage(folder: string): Manifest {
-  const path = join(folder, 'package.json');
-  try {
-    return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Manifest) : {};
-  } catch (error) {
-    throw new UsageError(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`);
-  }
+/** A folder of SQL migrations with a usual name. */
+function findMigrations(folder: string): string | undefined {
+  const hasSql = (path: string): boolean =>
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
+    readdirSync(path).some((name) => name.endsWith('.sql'));
+  return MIGRATION_FOLDERS.find((name) => hasSql(join(folder, name)));
 }
 
 function findEntry(folder: string, { scripts = {}, main = '' }: Manifest, given: string | undefined): string {
@@ -125,5 +132,5 @@ function findEntry(folder: string, { scripts = {}, main = '' }: Manifest, given:
 }
 
 function quote(text: string): string {
-  return `'${text.replaceAll(/['\\]/g, String.raw`\$&`)}'`;
+  return `'${text.replaceAll(/['\\]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}'`;
 }

@@ -127,6 +127,8 @@ function chooseModules(
     return [{ ...changes, file: resolve(definition.name!), definition }];
   }
   const file = process.env['CAPCHECK_MODULE'];
+  // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
+  if (file && code.names.length > 0 && code.names.every(isSourceFile)) return [{ ...changes, file }];
   if (file) return [code.bundled.href, { ...changes, file }];
   if (!isLive) return [code.bundled.href];
   const [name, another] = new Set(code.names.map((given) => given.split('/')[0]!));

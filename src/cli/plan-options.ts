@@ -38,6 +38,7 @@ export function chooseSettings(
   given: readonly string[],
   flags: Flags,
   file: ScenarioFile | undefined = readScenario(catalog.systems, flags),
+  firstSeed?: number,
 ): readonly Setting[] {
   const [names, options] = selectExport(catalog, given, flags);
   const settings =
@@ -47,7 +48,10 @@ export function chooseSettings(
     refuseUnreadFlags(system, flags);
     const runner = runnerOf(system);
     const { operations } = system.defaults ?? setting!;
-    const returned: unknown = runner.tryOut?.(drawPlan(system, { seed: 0, preset: 'none', operations }), { system });
+    const isDrawn = firstSeed !== undefined && file === undefined;
+    const drawFirst = isDrawn ? () => drawPlan(system, { ...setting!, seed: firstSeed }) : undefined;
+    const trial = drawPlan(system, { seed: 0, preset: 'none', operations });
+    const returned: unknown = runner.tryOut?.(trial, { system }, drawFirst);
     if (returned instanceof Promise) {
       returned.catch(() => undefined);
       throw new ModuleError(`the runner of ${name} has an asynchronous tryOut(); it must be synchronous.`);

@@ -19,9 +19,15 @@ export const LIVE_KINDS = [
   'sync-error',
   'clock-offset',
   'fail-over',
+  'broken-reply',
+  'shutdown',
+  'rolling-upgrade',
+  'terminated-session',
+  'read-only',
 ] as const;
 export type LiveKind = (typeof LIVE_KINDS)[number];
 
+const OPENSSL: Requirement = { program: 'openssl', install: 'apt-get install openssl' };
 const STRACE: Requirement = { program: 'strace', install: 'apt-get install strace' };
 
 const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
@@ -34,7 +40,10 @@ const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
 /** The requirements of a test that are not installed, each with a command that installs it. */
 export function missingFor({ nodes, file }: Test): readonly string[] {
   if (process.platform !== 'linux') return ['Linux'];
-  const requirements = Object.values(nodes).flatMap(({ live }) => live?.requires ?? []);
+  const requirements = Object.values(nodes).flatMap(({ live, aliases }) => [
+    ...(live?.requires ?? []),
+    ...(aliases ? [OPENSSL] : []),
+  ]);
   return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
 }
 
@@ -51,6 +60,11 @@ export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>):
   const missing = requirement && describeMissing(requirement);
   if (missing !== undefined) return `requires ${missing}`;
   if ((kind === 'power-loss' || kind === 'full-disk') && proxies) return 'requires namespaces';
+  // A packet filter can drop a segment, but not shorten it.
+  if (kind === 'broken-reply' && !proxies) return 'requires --proxies';
+  const stores = Object.values(test.nodes).filter(({ hasSessions }) => hasSessions === true);
+  if (kind === 'read-only' && stores.some(({ live }) => live?.demote === undefined))
+    return 'requires stores without replicas; use fail-over or crash for those';
   if (kind === 'power-loss' && (rights() !== 'root' || !existsSync('/dev/loop-control')))
     return 'requires root and loop devices';
   if (

@@ -9,7 +9,9 @@ import { defineSystem } from '../system/define-system.ts';
 import { buildTestTopology, describeTest, withAllGuarantees } from '../system/describe-test.ts';
 import type { Runner, System } from '../system/system.ts';
 import { allHosts, hostsOf, type ServiceTest } from '../system/test-definition.ts';
+import { rolesHitBy } from '../system/test-faults.ts';
 import { phasesOf } from '../workloads/client-program.ts';
+import { checkAliases } from './aliases.ts';
 import { missingFor, whyNotLive } from './doctor.ts';
 import { runLive } from './run-live.ts';
 
@@ -28,8 +30,8 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
   const hostsOfAll = (roles: readonly string[]): readonly string[] => roles.flatMap((role) => hostsOf(test, role));
   const roles = Object.keys(test.nodes);
   // Replies come from the second role of a link.
-  const networkRoles = links?.map(([, to]) => to) ?? roles;
-  const targetRoles = test.targets.length > 0 ? test.targets : roles;
+  const callees = links?.map(([, to]) => to);
+  const targets = test.targets.length > 0 ? test.targets : roles;
   const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
   const faultsMicros = (timeLimitMillis ?? DEFAULTS.timeLimitMillis) * MICROS_PER_MILLI;
   const basics = describeTest(test);
@@ -40,7 +42,8 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
     claim: { recoveryMicros, contract: { clockOffsetMicros: 60 * MICROS_PER_SECOND } },
     phases: phasesOf({ faultsMicros, loadAfterHealMicros: 0, recoveryMicros }),
     roles: { ...basics.roles, [CLIENTS]: [] },
-    faultTargets: (kind) => hostsOfAll(isNetworkFault(kind) ? networkRoles : targetRoles),
+    faultTargets: (kind) =>
+      hostsOfAll(callees !== undefined && isNetworkFault(kind) ? callees : rolesHitBy(kind, { ...test, targets })),
     faultStyle: { scopes: ['node'], isSwarm: false, gapMicros: 0, ...choosePartitions(test) },
     turns: {
       faultMicros: faultMillis * MICROS_PER_MILLI,
@@ -83,6 +86,7 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
     },
     run: (plan, context) => run(test, plan, context),
     tryOut() {
+      checkAliases(test);
       const missing = missingFor(test);
       if (missing.length > 0) throw new ModuleError(`${test.name} requires ${missing.join(', ')}.`);
     },

@@ -10,6 +10,7 @@ import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import type { Plan } from '../system/plan.ts';
 import type { Ending, RunOptions, RunOutput } from '../system/run.ts';
 import type { ServiceTest } from '../system/test-definition.ts';
+import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
 import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
 import { Evidence } from './evidence.ts';
@@ -30,10 +31,11 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
   const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
   const evidence = new Evidence(directory);
   const finish = (ending: Ending | undefined): RunOutput => withClientView(evidence.run(ending));
+  const trust = await certifyAliases(test);
   if (signal?.aborted === true) return finish({ type: 'stopped' });
 
   const proxies = usesProxies(test);
-  const driver = startDriver(proxies);
+  const driver = startDriver(proxies, trust);
   const closed = new Promise<string>((done) => {
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
@@ -96,14 +98,14 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
   }
 }
 
-function startDriver(proxies: boolean): ChildProcess {
+function startDriver(proxies: boolean, env: NodeJS.ProcessEnv): ChildProcess {
   const node = nodeArgv(fileURLToPath(entryFile(PROGRAMS.liveDriver)));
   // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
   const prefix = proxies ? endWithThisProcess('SIGTERM') : [...endWithThisProcess(), ...inNamespaces()];
   const [program = '', ...args] = [...prefix, ...node];
   return spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-    env: { ...process.env, PATH: SEARCH_PATH },
+    env: { ...process.env, ...env, PATH: SEARCH_PATH },
     // Ctrl-C must reach only this process.
     detached: true,
   });

@@ -2,7 +2,7 @@ import type { Contract } from '../claims/vocabulary.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
 import type { Interval } from './fault-definition.ts';
-import { behaviorOf, type Fault, type FaultKind } from './faults/catalogue.ts';
+import { behaviorOf, definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
 import type { CustomFaultDefinition } from './faults/custom.ts';
 import { drawSwizzle } from './faults/partition.ts';
 import type { Preset } from './preset.ts';
@@ -27,6 +27,8 @@ export interface FaultField {
   readonly topology: Topology;
   /** End of the faults: none begins at or after this time. */
   readonly healMicros: number;
+  /** The measured time that the servers need to start. */
+  readonly startMicros?: number | undefined;
   readonly customFaults?: readonly CustomFaultDefinition[] | undefined;
   readonly turns?: Turns | undefined;
   /** Names that a script may use for groups of servers. If `CLIENTS` is among them, clients have links of their own. */
@@ -46,6 +48,12 @@ export function whyNotDrawable(kind: FaultKind, field: FaultField): string | und
 }
 
 export const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
+
+/** The number of faults of a kind that one run may have. */
+export function maxFaults(kind: FaultKind, { contract }: FaultField): number {
+  if (isDiskDamage(kind)) return contract.disksLost;
+  return definitionOf(kind).isOnce === true ? 1 : Infinity;
+}
 
 /** The faults of a swizzle, one for each link; any other fault alone. */
 export function expandSwizzle(random: Random, fault: Fault, topology: Topology): readonly Fault[] {
@@ -74,4 +82,14 @@ export function drawFault(
     names,
   });
   return { kind, ...interval, ...fields } as Fault;
+}
+
+/** Draws a short, medium or long duration, since timeouts at each scale have their own bugs. */
+export function drawDuration(random: Random, { durationMicros }: Pick<Preset, 'durationMicros'>): number {
+  if (durationMicros !== undefined) return random.between(...durationMicros);
+  return random.pick([
+    random.between(50_000, 300_000),
+    random.between(300_000, 1_500_000),
+    random.between(1_500_000, 4_000_000),
+  ]);
 }

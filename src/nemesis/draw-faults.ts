@@ -1,7 +1,8 @@
 import type { Random } from '../workloads/random.ts';
-import { drawFault, expandSwizzle, type FaultField, whyNotDrawable } from './draw-fault.ts';
+import { drawDuringStartup, drawEpisodes } from './draw-episodes.ts';
+import { drawDuration, drawFault, expandSwizzle, type FaultField, maxFaults, whyNotDrawable } from './draw-fault.ts';
 import { drawInTurn } from './draw-in-turn.ts';
-import { definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
 import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
 import { keepWithinFaultModel } from './within-contract.ts';
@@ -79,12 +80,16 @@ function drawWithin(
   const rare = preset.rareKinds.filter(
     (kind) => isAllowed(kind) && random.stream(`rare ${kind}`).percent(RARE_PERCENT),
   );
-  const faults = [...drawn, ...rare].flatMap((kind, i) =>
-    drawKind(random.stream(kind), kind, 1000 * (i + 1), preset, field),
-  );
+  const faults = drawSchedule(random, { ...preset, kinds: [...drawn, ...rare] }, field);
   const begun = faults.filter((fault) => fault.atMicros < field.healMicros);
   begun.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id);
   return keepWithinFaultModel(begun, field.contract);
+}
+
+function drawSchedule(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
+  if (preset.isColdStart === true) return drawDuringStartup(random, preset, field);
+  if (preset.hasEpisodes === true) return drawEpisodes(random, preset, field);
+  return preset.kinds.flatMap((kind, i) => drawKind(random.stream(kind), kind, 1000 * (i + 1), preset, field));
 }
 
 function drawSwarm(random: Random, kinds: readonly FaultKind[]): readonly FaultKind[] {
@@ -93,9 +98,9 @@ function drawSwarm(random: Random, kinds: readonly FaultKind[]): readonly FaultK
 }
 
 function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Preset, field: FaultField): Fault[] {
-  const { isOnce, lastsMicros } = definitionOf(kind);
+  const { lastsMicros } = definitionOf(kind);
   const faults: Fault[] = [];
-  const max = isDiskDamage(kind) ? field.contract.disksLost : isOnce === true ? 1 : Infinity;
+  const max = maxFaults(kind, field);
   const isRecurring = random.stream('recurring').percent(preset.recurringPercent ?? 0);
   const overlapping = preset.overlapping?.[kind];
   const rhythm = overlapping ?? preset;
@@ -110,14 +115,4 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
     atMicros += (overlapping === undefined ? durationMicros : 0) + random.between(100_000, 2 * rhythm.gapMicros);
   }
   return faults;
-}
-
-/** Draws a short, medium or long duration, since timeouts at each scale have their own bugs. */
-function drawDuration(random: Random, { durationMicros }: Pick<Preset, 'durationMicros'>): number {
-  if (durationMicros !== undefined) return random.between(...durationMicros);
-  return random.pick([
-    random.between(50_000, 300_000),
-    random.between(300_000, 1_500_000),
-    random.between(1_500_000, 4_000_000),
-  ]);
 }

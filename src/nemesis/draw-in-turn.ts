@@ -59,7 +59,8 @@ function createDrawer(
       ...(kind === 'slow-disk' && { micros: SLOW_SYNC_MICROS }),
       ...(kind === 'clock-offset' && { amount: random.pick(CLOCK_OFFSETS_SECONDS) * MICROS_PER_SECOND }),
     } as Fault;
-    if (kind === 'fail-over' || preset.scopes.some((scope) => scope !== 'node')) return fault;
+    if (kind === 'fail-over' || kind === 'rolling-upgrade' || preset.scopes.some((scope) => scope !== 'node'))
+      return fault;
     // Replicas hide the loss of unsynced writes, unless all of them lose power at once.
     if (kind === 'power-loss') return { ...fault, targets: eligible } as Fault;
     const takesLeader = definitionOf(kind).fields['targets'] === 'targets';

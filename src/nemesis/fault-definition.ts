@@ -100,6 +100,10 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly serverState?: 'down' | 'paused' | 'intermittent';
   /** Whether only live runs have it. */
   readonly isLiveOnly?: true;
+  /** Whether only tests of services have it, simulated or live. */
+  readonly isForServices?: true;
+  /** For a kind that only some servers can have: why a run without one skips it. */
+  readonly withoutTarget?: string;
   /** Whether a run has at most one. */
   readonly isOnce?: true;
   /** Fixed duration; drawn by default. */

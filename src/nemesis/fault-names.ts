@@ -7,7 +7,10 @@ import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
 import { ALL_SHAPES, type Preset, PRESETS } from './preset.ts';
 
 /** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
-export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'isSwarm' | 'gapMicros' | 'durationMicros'>;
+export type FaultStyle = Pick<
+  Preset,
+  'scopes' | 'shapes' | 'cuts' | 'isSwarm' | 'hasEpisodes' | 'gapMicros' | 'durationMicros'
+>;
 
 const DEFAULT_STYLE: FaultStyle = {
   scopes: ['node', 'node', 'primaries', 'minority', 'majority', 'all'],

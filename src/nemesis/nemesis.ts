@@ -34,7 +34,7 @@ export class Nemesis {
     for (const fault of faults) {
       const { id, atMicros, durationMicros } = fault;
       simulation.kernel.scheduleAction(atMicros, mix(BEGIN, id), () => this.#beginUnlessOver(fault));
-      simulation.kernel.scheduleAction(atMicros + durationMicros, mix(END, id), () => this.#end(fault));
+      simulation.kernel.scheduleAction(atMicros + durationMicros, mix(END, id), () => this.#finish(fault));
     }
   }
 
@@ -78,6 +78,12 @@ export class Nemesis {
     coverage.reachable(`fault ${fault.kind}`);
     coverage.recordMax('faults at once', this.#active.size);
     this.#simulation.recorder.observe('nemesis', `start-${fault.kind}`, { fault: fault.id, ...effect.resolved });
+  }
+
+  #finish(fault: Fault): void {
+    const effect = this.#active.get(fault);
+    if (effect?.finish === undefined) this.#end(fault);
+    else effect.finish(() => this.#end(fault));
   }
 
   #end(fault: Fault): void {

@@ -16,6 +16,10 @@ export interface Preset {
   readonly cuts?: readonly Grudge[];
   /** Whether each run enables a random subset of the kinds (swarm testing, Groce et al., ISSTA 2012). */
   readonly isSwarm: boolean;
+  /** Whether faults come in episodes with time for work between them. `gapMicros` is then the shortest such time. */
+  readonly hasEpisodes?: true;
+  /** Whether the faults hit the first start of the services, with their migrations, instead of their operations. */
+  readonly isColdStart?: true;
   /** Mean time between two faults of one kind. */
   readonly gapMicros: number;
   /** Minimum and maximum duration of a fault; by default, faults are short, medium or long. */
@@ -251,6 +255,19 @@ export const PRESETS: readonly Preset[] = [
     gapMicros: 3_000_000,
   },
 ];
+
+/** The preset that simulated tests of services have in addition. */
+export const STARTUP: Preset = {
+  name: 'startup',
+  description: 'faults during the first start of the services, with their migrations',
+  kinds: ['crash', 'power-loss', 'pause', 'partition', 'reset'],
+  rareKinds: [],
+  scopes: ['node'],
+  shapes: ['random-node', 'one-way'],
+  isSwarm: false,
+  isColdStart: true,
+  gapMicros: 0,
+};
 
 /** A preset that follows the script of an incident. */
 export function presetOf({ name, description, steps, workload }: Scenario): Preset {

@@ -116,6 +116,10 @@ export interface Step {
         | 'bad-configuration'
         | 'sync-error'
         | 'fail-over'
+        | 'broken-reply'
+        | 'shutdown'
+        | 'terminated-session'
+        | 'read-only'
       )
     | `custom-${string}`;
   /**

@@ -9,6 +9,11 @@ export interface Effect {
   readonly resolved: Readonly<Record<string, unknown>>;
   /** Set if the fault found nothing to act on. */
   readonly whyMissed?: string;
+  /**
+   * For a fault that lasts as long as its targets take: called at its planned end. It calls `end`, which heals it, when
+   * it is over. The heal of the run does not wait for that.
+   */
+  finish?(end: () => void): void;
   heal(): void;
 }
 

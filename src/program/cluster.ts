@@ -65,8 +65,12 @@ export class Cluster {
     for (const server of plan.topology.servers) this.#addNode(server);
     addServices(simulation, this.#wire);
     const clientOf = definition.workload.clients(this.#wire);
-    addClients(simulation, plan, definition.phases, (host, client) =>
-      afterSetup(host, clientOf(host, client), this.#ready.get(client.home)!),
+    addClients(
+      simulation,
+      plan,
+      definition.phases,
+      (host, client) => afterSetup(host, clientOf(host, client), this.#ready.get(client.home)!),
+      definition.workload.workload.inputs?.(),
     );
     this.#ids = new Set([INIT_CLIENT, ...simulation.nodes.map(({ name }) => name)]);
   }

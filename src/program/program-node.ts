@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { CLOCK_START_MICROS } from '../simulation/clock.ts';
 import type { Host } from '../simulation/host.ts';
 import type { Kernel } from '../simulation/kernel.ts';
@@ -73,7 +74,9 @@ export class ProgramNode implements Program {
   constructor(host: Host<Message>, environment: NodeEnvironment) {
     this.#host = host;
     this.#environment = environment;
-    this.#stderr = new StderrLog((lines) => host.annotate('log', () => ({ stream: 'stderr', text: lines.join('\n') })));
+    this.#stderr = new StderrLog((lines) =>
+      host.annotate('log', () => ({ stream: 'stderr', text: stripVTControlCharacters(lines.join('\n')) })),
+    );
   }
 
   start(): void {

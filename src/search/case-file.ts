@@ -198,8 +198,13 @@ export function validateCase(systems: readonly System[], path: string, given: un
     const support = runner.supports(kind);
     if (support !== true) throw new CaseError(path, `cannot inject ${kind}: ${support}.`);
   }
-  if ((plan.durationMicros === undefined) !== (system.turns === undefined))
-    throw new CaseError(path, 'field "plan.durationMicros" is required in live runs, and allowed only there.');
+  if ((plan.durationMicros === undefined) !== (system.turns === undefined && system.measure === undefined))
+    throw new CaseError(
+      path,
+      'field "plan.durationMicros" is required for services and live runs, and allowed only there.',
+    );
+  if (plan.isColdStart !== undefined && system.measure === undefined)
+    throw new CaseError(path, 'field "plan.isColdStart" applies only to simulated services.');
   checkReferences(path, plan, system);
   try {
     system.build(new Simulation(plan.seed), plan);

@@ -1,7 +1,7 @@
 import type { Guarantee } from '../checkers/guarantee.ts';
 import { createMonitor } from '../checkers/online/create-monitor.ts';
 import { RECOVERY } from '../checkers/recovery/recovery.ts';
-import type { Verdict } from '../checkers/verdict.ts';
+import type { Anomaly, Verdict } from '../checkers/verdict.ts';
 import { checkClaim } from '../claims/check-claim.ts';
 import { type ClaimResult, untestedResult } from '../claims/claim-result.ts';
 import type { Claim } from '../claims/vocabulary.ts';
@@ -25,7 +25,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
   const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending, whyUntested } = run;
   const { variant, preset, pastContract, seed, scenario } = plan;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
-  const checked = withSources(checkClaim(run.history, claimFor(system, run)), run);
+  const checked = withWaits(withSources(checkClaim(run.history, claimFor(system, run)), run), run);
   const caveats = [
     ...(checked.caveats ?? []),
     ...(ending?.type === 'not-recovered' || ending?.type === 'failed' ? [ending.message] : []),
@@ -45,6 +45,24 @@ export function checkRun(system: System, run: Run): CheckedRun {
       ...(scenario !== undefined && { scenario }),
     },
   };
+}
+
+/** Adds to a failed recovery what each process waits for. The history does not show that, so no checker can. */
+function withWaits(claimResult: ClaimResult, { waits }: Run): ClaimResult {
+  if (waits === undefined) return claimResult;
+  const explained = (anomaly: Anomaly): Anomaly => ({
+    ...anomaly,
+    ...sentence`${anomaly} At the end: ${waits.join(' ')}`,
+  });
+  const guarantees = claimResult.guarantees.map((result) => {
+    if (result.name !== RECOVERY.name || result.verdict.verdict !== 'violated') return result;
+    const [first, ...others] = result.verdict.anomalies;
+    return {
+      ...result,
+      verdict: { ...result.verdict, anomalies: [explained(first), ...others.map(explained)] as const },
+    };
+  });
+  return { ...claimResult, guarantees };
 }
 
 /**

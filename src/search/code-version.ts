@@ -29,14 +29,19 @@ export function withoutTestIdentity(version: string): string {
 /** Hashes the names and contents of all code below `root`, and the contents of `module` and its sources. */
 export function hashCode(root: string, module?: string): string {
   const hash = createHash('sha256');
-  const paths = readdirSync(root, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /(?<!\.d)\.(js|tsx?)$/.test(path))
-    .map((path) => path.replaceAll('\\', '/'));
+  const paths = filesBelow(root).filter((path) => /(?<!\.d)\.(js|tsx?)$/.test(path));
   for (const path of paths.sort()) hash.update(path).update(readFileSync(join(root, path)));
   // The C code is compiled at run time, so it is not part of the build.
   const sources = fileURLToPath(packageFile('src'));
-  for (const path of readdirSync(sources, { recursive: true, encoding: 'utf8' }).sort())
+  for (const path of filesBelow(sources).sort())
     if (/\.[ch]$/.test(path)) hash.update(readFileSync(join(sources, path)));
   for (const file of module ? sourcesOf(module) : []) hash.update(readFileSync(file));
   return hash.digest('hex').slice(0, HASH_LENGTH);
+}
+
+/** Relative paths with slashes. The option `recursive` is several times slower, since it asks for the status of each file. */
+function filesBelow(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? filesBelow(join(folder, entry.name)).map((path) => `${entry.name}/${path}`) : [entry.name],
+  );
 }

@@ -1,15 +1,16 @@
 import { drawLastingFaults, drawMajority } from '../nemesis/core.ts';
-import type { Turns } from '../nemesis/draw-fault.ts';
+import type { FaultField, Turns } from '../nemesis/draw-fault.ts';
 import { drawFaults } from '../nemesis/draw-faults.ts';
 import { drawPastContract } from '../nemesis/draw-past-contract.ts';
-import type { Fault } from '../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault } from '../nemesis/faults/catalogue.ts';
 import { followScript } from '../nemesis/follow-script.ts';
 import type { PriorityChange, PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import { faultFieldOf, findNamed, presetNamed, variantNamed, whyUnsupported } from '../system/look-up.ts';
 import { completeRequest, type PartialRequest, type Plan, type PlanRequest, type Settings } from '../system/plan.ts';
-import type { System } from '../system/system.ts';
+import type { System, Timing } from '../system/system.ts';
+import { scheduleBursts } from '../workloads/bursts.ts';
 import type { Phases } from '../workloads/client-program.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
 import { Random } from '../workloads/random.ts';
@@ -19,6 +20,8 @@ const PRIORITIES_PERCENT = 75;
 /** Ranges from reordering simultaneous messages to delays longer than timeouts. */
 const STEP_MICROS: readonly number[] = [500, 2_000, 8_000];
 const MAX_CHANGES = 3;
+/** The time over which operations are spread after a cold start. */
+const AFTER_COLD_START_MICROS = 2_000_000;
 
 /** Options of `drawPlan`. Defaults: the correct system, 200 operations, and the preset `everything`. */
 export type DrawOptions = Omit<PartialRequest, 'system'>;
@@ -38,9 +41,13 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const random = new Random(`${system.name}/${request.seed}`);
   const topology = system.drawTopology(random.stream('topology'));
   const settings = chooseSettings(system, system.drawSettings(random.stream('settings')), request);
-  const operations = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
-  const core = drawCoreFor(system, topology, operations, random.stream('core'), request);
-  const faults = drawFaultsFor(system, topology, core, random.stream('faults'), request);
+  const drawn = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
+  const core = drawCoreFor(system, topology, drawn, random.stream('core'), request);
+  const { isColdStart } = presetNamed(system, request.preset);
+  const timing = system.measure?.(isColdStart === true);
+  const field = { ...faultFieldOf(system, topology), ...timing };
+  const faults = drawFaultsFor(system, field, core, random.stream('faults'), request);
+  const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
   const priorities = drawPriorities(system, topology, random.stream('priorities'), request);
   const { variant, seed, preset, pastContract, scenario } = request;
   return {
@@ -55,6 +62,8 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
     ...(runner !== undefined && { runner }),
     ...(Object.keys(options).length > 0 && { options }),
     ...(system.turns && { durationMicros: durationOf(system.phases, system.turns, faults) }),
+    ...(timing && { durationMicros: timing.healMicros }),
+    ...(isColdStart && { isColdStart }),
     topology,
     settings,
     operations,
@@ -69,14 +78,30 @@ function durationOf({ healMicros }: Phases, { mayExtendRun, faultMicros }: Turns
   return mayExtendRun ? Math.max(healMicros, ...ends) : healMicros;
 }
 
+/** After a cold start, operations begin at the heal. Otherwise they surround the faults. */
+function fitOperations(
+  random: Random,
+  operations: readonly PlannedOperation[],
+  faults: readonly Fault[],
+  { healMicros, startMicros }: Timing,
+  isColdStart = false,
+): readonly PlannedOperation[] {
+  if (isColdStart) return scheduleBursts(random, operations, [], [healMicros, healMicros + AFTER_COLD_START_MICROS]);
+  const outages = faults.map(({ kind, atMicros, durationMicros }) => ({
+    atMicros,
+    durationMicros:
+      Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
+  }));
+  return scheduleBursts(random, operations, outages, [0, healMicros]);
+}
+
 function drawFaultsFor(
   system: System,
-  topology: Topology,
+  field: FaultField,
   core: readonly string[] | undefined,
   random: Random,
   { scenario, preset, pastContract }: PlanRequest,
 ): readonly Fault[] {
-  const field = faultFieldOf(system, topology);
   if (scenario !== undefined) return followScript(random, scenario.steps, field);
   if (pastContract !== null) {
     const past = findNamed('pastContract fault', system.claim.pastContract, pastContract);

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type * as Jiti from 'jiti';
+import type { Jiti } from 'jiti';
+import { createJiti } from '../support/jiti.ts';
 
 const CODE = /\.[cm]?[jt]s$/;
 const SOURCE = /\.([cm]?[jt]s|sql)$/;
@@ -33,9 +33,7 @@ export function sourcesOf(module: string): readonly string[] {
 }
 
 function importResolver(): (specifier: string, from: string) => string | undefined {
-  // Loaded here, since most commands have no module.
-  const { createJiti } = createRequire(import.meta.url)('jiti') as typeof Jiti;
-  const byFolder = new Map<string, Jiti.Jiti>();
+  const byFolder = new Map<string, Jiti>();
   return (specifier, from) => {
     if (/^capcheck(\/|$)/.test(specifier)) return undefined;
     const folder = dirname(from);

@@ -11,6 +11,10 @@ import type { CheckedRun } from './check-run.ts';
 
 export const NO_FAULT = 'none of the requested faults occurred';
 const NO_PRIMARY = 'no server was a primary (`isPrimary`), so the first server was hit instead';
+const NO_UPGRADE = {
+  kind: 'rolling-upgrade',
+  reason: 'it is not among the faults, so `upgrade` was never deployed',
+} as const;
 
 /** The requested faults that a run lacks. */
 export interface FaultAccount {
@@ -33,7 +37,9 @@ export function accountForFaults(system: System, run: Run): FaultAccount {
       : (whyUnsupported(system, kind) ?? whyUnplanned(kind, system, plan));
     return reason === undefined ? [] : [{ kind, reason }];
   });
-  return { skipped, isUntested: requested.length > 0 && skipped.length === requested.length };
+  const isUntested = requested.length > 0 && skipped.length === requested.length;
+  if (system.hasUpgrade !== true || requested.includes(NO_UPGRADE.kind)) return { skipped, isUntested };
+  return { skipped: [...skipped, NO_UPGRADE], isUntested };
 }
 
 /** Adds the skipped faults to the result of a run from `drawPlan`. If all were skipped, nothing holds. */
@@ -77,7 +83,7 @@ function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
 function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): string {
   if (isDiskDamage(kind) && system.claim.contract.disksLost === 0)
     return `the fault model of ${system.name} allows no damaged disk (\`disksLost\` is 0)`;
-  if (system.faultTargets?.(kind, topology).length === 0) return NO_TARGET;
+  if (system.faultTargets?.(kind, topology).length === 0) return definitionOf(kind).withoutTarget ?? NO_TARGET;
   if (system.turns !== undefined) return 'the time limit is too short for one fault of each kind';
   return 'not drawn; run more seeds, or make faults more frequent';
 }

@@ -1,4 +1,5 @@
-import { Piscina } from 'piscina';
+import { createRequire } from 'node:module';
+import type { Piscina } from 'piscina';
 
 type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
 
@@ -8,7 +9,9 @@ export function startThreads<Task, Result>(
   threads: number,
   options: PoolOptions = {},
 ): Piscina<Task, Result> {
-  return new Piscina<Task, Result>({
+  // Loaded here, since a single run needs no threads.
+  const { Piscina: Pool } = createRequire(import.meta.url)('piscina') as { Piscina: typeof Piscina };
+  return new Pool<Task, Result>({
     filename: worker.href,
     minThreads: threads,
     maxThreads: threads,

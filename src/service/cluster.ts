@@ -1,16 +1,22 @@
 import type { Host } from '../simulation/host.ts';
 import type { Node, Place } from '../simulation/node.ts';
 import type { Simulation } from '../simulation/simulation.ts';
-import type { Machine, PreparedNode } from '../system/node-definition.ts';
+import type { BootedStore, Machine, PreparedNode } from '../system/node-definition.ts';
+import { describeWaits } from './harness/describe-waits.ts';
 import { installPlatform } from './platform/install.ts';
+import { saveCompiledModules } from './process/compile.ts';
 import { assertCanDrain } from './process/drain.ts';
 import { BootedMachine, type Chassis } from './process/machine.ts';
 import { Supervisor } from './process/supervisor.ts';
 import { TcpStack } from './tcp/stack.ts';
 
 export interface ClusterOptions {
+  /** Whether a program that never starts is a possible result of faults, and so no error of the test. */
+  readonly mayNeverStart?: boolean;
   /** Receives the output of all hosts as it is written. */
   readonly onOutput?: Chassis['onOutput'];
+  /** The hosts that fake outside services, by their further names in lower case. */
+  readonly aliases?: ReadonlyMap<string, string>;
 }
 
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
@@ -21,6 +27,9 @@ export class Cluster {
   readonly #chassis = new Map<Node, Chassis>();
   /** The latest boot of each host. */
   readonly #machines = new Map<Node, BootedMachine>();
+  /** The latest boot of each store. */
+  readonly #stores = new Map<Node, BootedStore>();
+  readonly #decoders = new Map<string, PreparedNode['decoder']>();
   readonly #usedKeys = new Set<number>();
 
   constructor(simulation: Simulation, options: ClusterOptions = {}) {
@@ -33,13 +42,18 @@ export class Cluster {
   }
 
   /** Adds a server, which boots the prepared node at the start of the run and after each crash. */
-  addServer(name: string, place: Place, prepared: Pick<PreparedNode, 'boot'>): Node {
+  addServer(name: string, place: Place, prepared: Pick<PreparedNode, 'boot' | 'graceMicros' | 'decoder'>): Node {
+    this.#decoders.set(name, prepared.decoder);
     const node = this.#simulation.addNode(name, place, 'server', (host) => {
       const machine = this.#boot(host);
-      return { start: () => machine.runEvent(() => prepared.boot(machine)), receive: () => undefined };
+      const boot = (): void => {
+        const store = prepared.boot(machine);
+        if (store !== undefined) this.#stores.set(node, store);
+      };
+      return { start: () => machine.runEvent(boot), receive: () => undefined };
     });
     // The host refuses connections even if a fault keeps it from booting.
-    this.#chassisOf(node);
+    this.#chassisOf(node, prepared.graceMicros);
     return node;
   }
 
@@ -53,9 +67,36 @@ export class Cluster {
     return this.#stacks.get(server)!.hasAccepted;
   }
 
+  /** The hosts that listen on some port now. */
+  listeners(): readonly string[] {
+    return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
+  }
+
+  /** The number of segments that all hosts have sent. */
+  get traffic(): number {
+    return [...this.#stacks.values()].reduce((sum, { sent }) => sum + sent, 0);
+  }
+
   /** Sentences about connections to ports on which nothing has listened so far. */
   describeWrongPorts(): readonly string[] {
     return [...this.#stacks.values()].flatMap((stack) => stack.describeWrongPorts());
+  }
+
+  /** The names that some host has failed to resolve so far. */
+  unresolvedNames(): readonly string[] {
+    return [...new Set([...this.#stacks.values()].flatMap(({ unresolved }) => [...unresolved]))];
+  }
+
+  /**
+   * Sentences about what each process waits for: its unanswered requests, and the locks that block them. Call it within
+   * `run`, after the last event: it may ask a real server, which would change later events.
+   */
+  describeWaits(): readonly string[] {
+    const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
+      ...{ name: node.name, isClient: node.role === 'client', tcp, decoder: this.#decoders.get(node.name) },
+      store: node.isRunning ? this.#stores.get(node) : undefined,
+    }));
+    return describeWaits(hosts);
   }
 
   /**
@@ -69,13 +110,15 @@ export class Cluster {
     const uninstall = installPlatform();
     try {
       const result = simulate();
-      for (const { supervisor } of this.#chassis.values()) supervisor.assertStarted();
+      if (this.#options.mayNeverStart !== true)
+        for (const { supervisor } of this.#chassis.values()) supervisor.assertStarted();
       return result;
     } finally {
       try {
         for (const machine of this.#machines.values()) machine.stop('end-of-run');
       } finally {
         uninstall();
+        saveCompiledModules();
       }
     }
   }
@@ -87,16 +130,19 @@ export class Cluster {
     return machine;
   }
 
-  #chassisOf(node: Node): Chassis {
+  #chassisOf(node: Node, graceMicros?: number): Chassis {
     const known = this.#chassis.get(node);
     if (known !== undefined) return known;
-    const tcp = new TcpStack(this.#simulation, node, this.#stacks);
+    const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
     const { kernel } = this.#simulation;
     const { onOutput } = this.#options;
     const chassis = { kernel, node, tcp, supervisor: new Supervisor(), usedKeys: this.#usedKeys, onOutput };
     this.#stacks.set(node.name, tcp);
     this.#chassis.set(node, chassis);
     node.os = {
+      graceMicros,
+      terminate: (onEnded) => chassis.supervisor.terminate(onEnded),
+      sessions: () => (node.isRunning ? this.#stores.get(node)?.sessions : undefined),
       receive: (from, segment) => tcp.receive(from, segment),
       kill: () => {
         tcp.kill();

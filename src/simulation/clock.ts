@@ -57,6 +57,11 @@ export class Clock {
     this.#driftPpm += ppm;
   }
 
+  /** Keeps the reading when the true time is set back by this duration. */
+  rebase(micros: number): void {
+    this.#anchorTrueMicros -= micros;
+  }
+
   /** Moves the reading forwards or backwards. */
   shift(micros: number): void {
     this.#anchorShownMicros += micros;

@@ -18,6 +18,8 @@ export interface Disturbance {
   readonly lossPerMillion?: number;
   /** Whether only replies are disturbed. */
   readonly hitsRepliesOnly?: boolean;
+  /** Probability that a TCP connection breaks inside a reply. */
+  readonly breakPerMillion?: number;
   readonly duplicatePerMillion?: number;
   /** Number of copies of a duplicated message, beside the message itself; default 1. */
   readonly copies?: number;

@@ -63,6 +63,11 @@ export class EventQueue<T> {
     return this.#take(slot);
   }
 
+  /** Makes all payloads due earlier by the same duration. */
+  advance(micros: number): void {
+    this.#times = this.#times.map((time) => time - micros);
+  }
+
   /** All payloads, in no particular order. */
   payloads(): readonly T[] {
     return this.#payloads.filter((payload) => payload !== undefined);

@@ -191,9 +191,9 @@ export class Host<in P extends Message = never> {
    * `clock` { earliest, latest } (bounds of true time minus own clock, in microseconds) and `state` { key, value }.
    */
   annotate(name: string, valueOf: () => object): void {
-    const { trace, nowMicros } = this.#simulation.kernel;
+    const { trace, nowMicros, setupMicros } = this.#simulation.kernel;
     if (trace === undefined) return;
-    trace.annotate(nowMicros, this.name, name, this.now() - CLOCK_START_MICROS - nowMicros, valueOf());
+    trace.annotate(nowMicros, this.name, name, this.now() - CLOCK_START_MICROS - setupMicros - nowMicros, valueOf());
   }
 
   /**

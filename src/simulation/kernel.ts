@@ -29,6 +29,8 @@ interface EventHooks {
  */
 export class Kernel implements Scheduler {
   nowMicros = 0;
+  /** The time that passed before time 0. See `Simulation.resetTime`. */
+  setupMicros = 0;
   readonly random: KeyedRandom;
   readonly network: Network;
   readonly digest: Digest = new Digest();
@@ -117,6 +119,14 @@ export class Kernel implements Scheduler {
     }
     this.nowMicros = micros;
     this.#checkWaits('outside any event');
+  }
+
+  /** Makes the present time 0. Scheduled events keep their distance from it. */
+  resetTime(): void {
+    this.#queue.advance(this.nowMicros);
+    this.trace?.advance(this.nowMicros);
+    this.setupMicros += this.nowMicros;
+    this.nowMicros = 0;
   }
 
   scheduleAction(delayMicros: number, label: number, action: () => void): void {

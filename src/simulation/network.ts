@@ -199,14 +199,14 @@ export class Network {
     return minMicros + factor * random.exponential(meanMicros, label, DELAY);
   }
 
-  /** Decides whether a fault that drops replies hits one that is sent now. */
-  dropsReply(from: Node, to: Node): boolean {
+  /** Decides whether a fault that drops replies, or breaks them off, hits one that is sent now. */
+  hitsReply(from: Node, to: Node, share: 'lossPerMillion' | 'breakPerMillion'): boolean {
     const kernel = this.#kernel;
     return (
       from !== to &&
       this.#route(from, to).link.disturbances.some(
-        ({ hitsRepliesOnly, lossPerMillion = 0 }) =>
-          hitsRepliesOnly === true && kernel.random.chance(lossPerMillion, kernel.nextLabel(), DROPPED_REPLY),
+        ({ hitsRepliesOnly, [share]: perMillion = 0 }) =>
+          hitsRepliesOnly === true && kernel.random.chance(perMillion, kernel.nextLabel(), DROPPED_REPLY),
       )
     );
   }

@@ -6,10 +6,14 @@ export interface Segment {
   /** The server's port. */
   readonly port: number;
   readonly isFromServer: boolean;
-  /** Position among the segments of its direction, from 0. A retransmission repeats it. -1 for `rst`. */
+  /** Position among the segments of its direction, from 0. A retransmission repeats it. -1 for an `rst` that overtakes data. */
   readonly sequence: number;
   /** The payload, one character per byte (latin1). */
   readonly data: string;
+  /** Set if the next segment has the rest of the same writes. */
+  readonly isContinued?: true;
+  /** Set if the connection breaks in place of the rest of these writes, which has this many bytes. */
+  readonly lostBytes?: number;
   /** In traced runs: the line of the user's code that wrote the payload, as `file:line:column`. */
   readonly source?: string;
 }
@@ -21,4 +25,22 @@ export interface OperatingSystem {
   kill(): void;
   /** The machine is off until its program starts again. Precedes `kill`. */
   losePower(): void;
+  /** The time between SIGTERM and a kill; undefined if the program is not made of processes that get signals. */
+  readonly graceMicros: number | undefined;
+  /** Sends SIGTERM to the program, once. Calls `onEnded` when its processes have ended, for whatever reason. */
+  terminate(onEnded: () => void): void;
+  /** The connections of the running program, if it is a store. */
+  sessions(): StoreSessions | undefined;
 }
+
+/** The faults that a store can inflict on its clients. Each method returns a function that ends the fault. */
+export interface StoreSessions {
+  /** Terminates a share of the open sessions now, and then a session at this share of the requests. */
+  terminate(perMillion: number): () => void;
+  /** Makes the open sessions read-only, and closes them at the end. */
+  demote(): () => void;
+}
+
+/** Coverage marks of `StoreSessions`. */
+export const SESSION_TERMINATED = 'fault terminated-session: applied';
+export const SESSION_DEMOTED = 'fault read-only: applied';

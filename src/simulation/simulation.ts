@@ -49,15 +49,49 @@ export class Simulation {
     return node;
   }
 
-  /** Starts every node that is neither crashed nor paused. */
+  /** Starts every node that is not running, crashed or paused. */
   start(): void {
-    for (const node of this.#nodes) this.#launch(node);
+    for (const node of this.#nodes) if (!node.isRunning) this.#launch(node);
+  }
+
+  /**
+   * Ends a setup phase: the present becomes time 0 of the plan and the history. Nodes notice nothing, since their clocks
+   * continue. Earlier entries of the history get the time 0. Call it before the first fault.
+   */
+  resetTime(): void {
+    for (const { clock } of this.#nodes) clock.rebase(this.kernel.nowMicros);
+    this.kernel.resetTime();
+    const { operations } = this.recorder;
+    for (const [i, operation] of operations.entries()) operations[i] = { ...operation, time: 0 };
   }
 
   /** Crashes the process. Its disk keeps all writes. Each `crash` needs its own `restart`. */
   crash(node: Node): void {
     node.activeCrashes++;
     this.#kill(node);
+  }
+
+  /**
+   * Sends SIGTERM to the processes of a service, and kills them after the grace period. A store has none, and stops at
+   * once. Ended by `restart`.
+   *
+   * @param onDown called in a later event, with whether the grace period has expired
+   */
+  shutDown(node: Node, onDown: (isKilled: boolean) => void): void {
+    const { kernel } = this;
+    const label = kernel.nextLabel();
+    const end = (isKilled: boolean): void => {
+      this.#kill(node);
+      onDown(isKilled);
+    };
+    // From now on, the end of another fault does not start the program again.
+    node.activeCrashes++;
+    let hasExpired = false;
+    const grace = kernel.scheduleTimer(undefined, node.os!.graceMicros ?? 0, label, () => end((hasExpired = true)));
+    node.os!.terminate(() => {
+      grace.cancel();
+      if (!hasExpired) kernel.scheduleAction(0, label, () => end(false));
+    });
   }
 
   /** Crashes the node and loses its unsynced writes at random. Ended by `restart`. */

@@ -127,6 +127,15 @@ export class Trace {
     this.#origin = { operation: message.operation, cause: message.kind };
   }
 
+  /** Moves all messages back in time by a duration, and all annotations to time 0. */
+  advance(micros: number): void {
+    for (const message of this.messages) {
+      const arrivals = message.arrivals.map((arrival) => ({ ...arrival, micros: arrival.micros - micros }));
+      Object.assign(message, { sentMicros: message.sentMicros - micros, arrivals });
+    }
+    for (const annotation of this.annotations) Object.assign(annotation, { micros: 0 });
+  }
+
   annotate(micros: number, node: string, name: string, clockOffsetMicros: number, value: object): void {
     this.annotations.push({ micros, node, name, clockOffsetMicros, value: JSON.stringify(value), ...this.#origin });
   }

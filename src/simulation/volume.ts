@@ -110,6 +110,11 @@ export class Volume {
     return this.#names.has(path);
   }
 
+  /** All paths for which `isChanged` holds. */
+  changedPaths(): string[] {
+    return [...this.#names.keys()];
+  }
+
   /** The names in a directory, sorted. */
   list(directory: string): string[] {
     const prefix = this.#join(directory, '');

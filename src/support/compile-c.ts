@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { cacheEntry } from './disk-cache.ts';
 import { packageFile } from './package-files.ts';
 
 /**
@@ -18,9 +20,22 @@ export function compileC(sources: readonly string[], flags: readonly string[], o
 }
 
 /**
- * Compiles a library for `LD_PRELOAD` that replaces `clock_gettime`, and adds the clocks that derive from it. It is not
- * cached, since servers may run as a user who cannot read the cache.
+ * Compiles a library for `LD_PRELOAD` that replaces `clock_gettime`, and adds the clocks that derive from it. The output
+ * is a copy, since servers may run as a user who cannot read the cache.
  */
 export function compileClockLibrary(source: string, output: string): void {
-  compileC([source, 'src/support/derived-clocks.c'], ['-shared', '-fPIC', '-O2', '-ldl'], output);
+  const sources = [source, 'src/support/derived-clocks.c'];
+  const flags = ['-shared', '-fPIC', '-O2', '-ldl'];
+  const paths = sources.map((path) => fileURLToPath(packageFile(path)));
+  // The compiler prints its version and its target.
+  const compiler = String(spawnSync('cc', ['-v']).stderr);
+  const entry = cacheEntry(paths[0]!, 'library', [
+    compiler,
+    ...flags,
+    ...paths.map((path) => readFileSync(path, 'utf8')),
+  ]);
+  const cached = entry.read();
+  if (cached !== undefined) return writeFileSync(output, cached, { mode: 0o755 });
+  compileC(sources, flags, output);
+  entry.write(readFileSync(output));
 }

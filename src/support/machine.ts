@@ -1,21 +1,23 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { createJiti } from 'jiti';
+import { createJiti } from './jiti.ts';
 
 /** On Debian, only root has `ip`, `nft` and similar programs on the PATH. */
 export const SEARCH_PATH: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
 
-/** Path of the program with this name or path; undefined if there is none. */
-function findProgram(name: string): string | undefined {
-  const env = { ...process.env, PATH: SEARCH_PATH };
-  const { status, stdout } = spawnSync('sh', ['-c', 'command -v "$0"', name], { env, encoding: 'utf8' });
-  return status === 0 ? stdout.trim() : undefined;
-}
-
+/** Whether there is a program with this name or path. */
 export function hasProgram(name: string): boolean {
-  return findProgram(name) !== undefined;
+  const paths = name.includes('/') ? [name] : SEARCH_PATH.split(delimiter).map((folder) => join(folder, name));
+  return paths.some((path) => {
+    try {
+      accessSync(path, constants.X_OK);
+      return statSync(path).isFile();
+    } catch {
+      return false;
+    }
+  });
 }
 
 /** URL of an npm package's module. Searches the project in `directory`, then this package. */

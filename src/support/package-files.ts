@@ -6,6 +6,7 @@ import { extname } from 'node:path';
 /** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
 export const PROGRAMS = {
   command: 'cli/main',
+  commandStart: 'cli/start',
   batchWorker: 'search/batch-worker',
   partWorker: 'search/part-worker',
   probeWorker: 'search/shrink/probe-worker',
@@ -14,7 +15,12 @@ export const PROGRAMS = {
   wasiWorker: 'program/engines/wasi/wasi-worker',
   processWorker: 'program/engines/real-time/process-worker',
   liveDriver: 'live/driver/main',
+  typescriptRegister: 'live/typescript/register',
+  typescriptHooks: 'live/typescript/hooks',
   postgresFront: 'stores/postgres/front',
+  tlsFront: 'live/tls-front',
+  libraryServer: 'runtime/library-server',
+  paymentProvider: 'runtime/payment-provider',
   determinismJob: 'search/determinism/job-process',
 } as const;
 

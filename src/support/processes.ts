@@ -12,9 +12,10 @@ export function endWithThisProcess(signal: NodeJS.Signals = 'SIGKILL'): readonly
   return ['setpriv', '--pdeathsig', signal, 'sh', '-c', '[ "$PPID" = "$0" ] && exec "$@"', String(process.pid)];
 }
 
-/** The command line that runs a JavaScript or TypeScript file with this Node. */
-export function nodeArgv(file: string): readonly string[] {
-  return [process.execPath, ...(/\.[cm]?tsx?$/.test(file) ? ['--import', findPackage('jiti/register')!] : []), file];
+/** The command line that runs a JavaScript or TypeScript file with this Node, and lets it import these others. */
+export function nodeArgv(file: string, ...imported: readonly string[]): readonly string[] {
+  const hasTypeScript = [file, ...imported].some((path) => /\.[cm]?tsx?$/.test(path));
+  return [process.execPath, ...(hasTypeScript ? ['--import', findPackage('jiti/register')!] : []), file];
 }
 
 /**

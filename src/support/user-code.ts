@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { createJiti } from './jiti.ts';
 import { ModuleError } from './module-error.ts';
 import { entryFile, publicEntries } from './package-files.ts';
 import { addUserFile } from './stack-frames.ts';
@@ -13,7 +14,6 @@ import { addUserFile } from './stack-frames.ts';
 export async function importFile(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw new ModuleError(`file not found: "${path}".`);
   addUserFile(resolve(path));
-  const { createJiti } = await import('jiti');
   // Lets the module import this package without installing it.
   const alias = Object.fromEntries(
     Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),

@@ -1,4 +1,5 @@
 import { isAbandoned, isRejection, isTimeout, outcomeOf } from './client-errors.ts';
+import { jsonOf } from '../support/json-data.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Completion } from '../workloads/planned-operation.ts';
 import type { SocketCounts } from './node-definition.ts';
@@ -25,7 +26,8 @@ export class ClientContract {
     this.#sockets = sockets;
   }
 
-  context(index: number, randomBelow: (bound: number) => number): ClientContext {
+  /** @param pickAmong chooses one of the hosts of a role */
+  context(index: number, setup: unknown, pickAmong: (hosts: readonly string[]) => string): ClientContext {
     const hosts = (role: string): readonly string[] => {
       if (Object.hasOwn(this.#test.nodes, role)) return hostsOf(this.#test, role);
       const error = new UnknownNameError('role', role, Object.keys(this.#test.nodes));
@@ -35,9 +37,21 @@ export class ClientContract {
     return {
       index,
       hosts,
-      pick: (role) => hosts(role)[randomBelow(hosts(role).length)]!,
+      setup: structuredClone(setup),
+      pick: (role) => pickAmong(hosts(role)),
       home: (role) => hosts(role)[index % hosts(role).length]!,
     };
+  }
+
+  /**
+   * The result of the test's `setup`, as JSON data.
+   *
+   * @throws ServiceError if it has failed or timed out, or if its result is not JSON data
+   */
+  setupResultOf(outcome: Outcome): unknown {
+    this.assertValid();
+    if (outcome?.status !== 'fulfilled') throw this.invalid(describeSetupFailure(outcome));
+    return outcome.value === undefined ? undefined : this.#toJson('setup', outcome.value);
   }
 
   /** Checks the names of the functions that `client` returned. */
@@ -108,12 +122,25 @@ export class ClientContract {
       if (!hasResult) return argument;
       throw this.invalid(`client function ${name} returned undefined; return its result, or null if there is none.`);
     }
+    return this.#toJson(`client function ${name}`, result);
+  }
+
+  #toJson(who: string, result: unknown): unknown {
     try {
-      return JSON.parse(JSON.stringify(result, rejectLossy));
+      return JSON.parse(jsonOf(result));
     } catch (error) {
-      throw this.invalid(`client function ${name} must return JSON data: ${textOf(error)}`);
+      throw this.invalid(`${who} must return JSON data: ${textOf(error)}`);
     }
   }
+}
+
+/** The time that a test's `setup` may take. */
+export const SETUP_TIMEOUT_MILLIS = 60_000;
+
+/** Why a test's `setup` has no result. */
+export function describeSetupFailure(outcome: PromiseRejectedResult | undefined): string {
+  if (outcome === undefined) return `setup did not return within ${SETUP_TIMEOUT_MILLIS / 1000} s`;
+  return `setup failed: ${textOf(outcome.reason)}`;
 }
 
 /** The completion of an operation whose client could not be created, so that its function was never called. */
@@ -121,18 +148,6 @@ export function setupFailureOf(value: unknown, setup: PromiseRejectedResult | un
   const error = `client setup: ${setup === undefined ? 'timeout' : textOf(setup.reason)}`;
   // A final `fail` could pass for an answer.
   return { type: isFinal ? 'info' : 'fail', value, error, extra: { sent: false } };
-}
-
-/**
- * JSON would turn a `Response`, `Map` or `Set` into `{}`, and `NaN` or an undefined element into `null`. Checkers would
- * then blame the service for a value that it never sent.
- */
-function rejectLossy(this: unknown, _key: string, value: unknown): unknown {
-  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`found ${value}`);
-  if (value === undefined && Array.isArray(this)) throw new Error('found undefined in a list');
-  const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  if (typeof value !== 'object' || ['Object', 'Array', 'Null'].includes(tag)) return value;
-  throw new Error(`found a ${tag}`);
 }
 
 /** The message of an error and of its cause, which is where `fetch` puts the reason. */

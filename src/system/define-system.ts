@@ -9,6 +9,7 @@ import { requireFields } from '../support/module-error.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import { addClients, type Phases, phasesOf } from '../workloads/client-program.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
+import { unlessSkipped } from '../workloads/skipped-operations.ts';
 import { stagger } from '../workloads/stagger.ts';
 import type { OperationGenerator, Workload } from '../workloads/workload.ts';
 import type { ClaimDefinition, DefinedSystem, PresetDefinition, SystemDefinition } from './definition.ts';
@@ -96,7 +97,7 @@ function claimOf<Mechanisms>(definition: SystemDefinition<Mechanisms>): Claim {
 function withWorkload(claim: Partial<ClaimDefinition>, workload: Workload): ClaimDefinition {
   return {
     ...claim,
-    guarantees: [...new Set([...workload.guarantees, ...(claim.guarantees ?? [])])],
+    guarantees: unlessSkipped(workload, [...new Set([...workload.guarantees, ...(claim.guarantees ?? [])])]),
     operations: { ...workload.operations, ...claim.operations },
     observations: { ...workload.observations, ...claim.observations },
     ...((workload.units ?? claim.units) && { units: { ...workload.units, ...claim.units } }),
@@ -150,8 +151,13 @@ function addNodes<Mechanisms>(
   const context = { topology, settings, servers, mechanisms };
   for (const server of topology.servers)
     simulation.addNode(server.name, server, 'server', (host) => definition.server(host, context));
-  addClients(simulation, plan, phases, (host, { home }) =>
-    definition.client(host, { ...context, servers: [home, ...servers.filter((name) => name !== home)] }),
+  addClients(
+    simulation,
+    plan,
+    phases,
+    (host, { home }) =>
+      definition.client(host, { ...context, servers: [home, ...servers.filter((name) => name !== home)] }),
+    'workload' in definition ? definition.workload.inputs?.() : undefined,
   );
 }
 

@@ -1,27 +1,26 @@
 import { RECOVERY } from '../checkers/recovery/recovery.ts';
 import { withoutUnsentEffects } from '../checkers/unsent-requests.ts';
 import { unlessUntested } from '../checkers/untested.ts';
-import { isNetworkFault } from '../nemesis/faults/catalogue.ts';
 import { buildTopology, type Topology, zonePlace } from '../simulation/topology.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { DEFAULT_PRESET } from './look-up.ts';
 import type { System } from './system.ts';
 import { allHosts, hasPrograms, hostsOf, type ServiceTest, type Test } from './test-definition.ts';
+import { hasUpgrade, rolesHitBy } from './test-faults.ts';
 
 /** The parts of a test's system that don't depend on its runner. */
 export type TestBasics = Required<
   Pick<System, 'name' | 'title' | 'defaults' | 'defaultFaults' | 'roles' | 'faultTargets' | 'drawTopology' | 'build'>
 > &
-  Pick<System, 'expectedVerdict'>;
+  Pick<System, 'expectedVerdict' | 'hasUpgrade'>;
 
-const DEFAULT_OPERATIONS = 80;
+const DEFAULT_OPERATIONS = 120;
 
 /** The fields of `defineSystem` that all runners share. `build` only checks that a plan has the test's nodes. */
 export function describeTest(test: Test): TestBasics {
   const { name, nodes, workload, faults, operations = DEFAULT_OPERATIONS } = test;
   const roles = Object.keys(nodes);
   const hosts = allHosts(test);
-  const targets = test.targets.flatMap((role) => hostsOf(test, role));
   const workloadName = typeof workload === 'string' ? workload : workload.name;
   return {
     name,
@@ -29,7 +28,8 @@ export function describeTest(test: Test): TestBasics {
     defaults: { preset: faults.length === 0 ? 'none' : DEFAULT_PRESET, operations },
     defaultFaults: faults,
     roles: Object.fromEntries(roles.map((role) => [role, hostsOf(test, role)])),
-    faultTargets: (kind) => (isNetworkFault(kind) ? hosts : targets),
+    faultTargets: (kind) => rolesHitBy(kind, test).flatMap((role) => hostsOf(test, role)),
+    ...(hasUpgrade(test) && { hasUpgrade: true }),
     ...(test.expect && { expectedVerdict: test.expect }),
     drawTopology: () => buildTestTopology(test),
     build(_simulation, { topology }) {

@@ -1,5 +1,8 @@
 import { Refused } from './client-errors.ts';
 import { checkOptions } from '../support/unknown-name-error.ts';
+import { clipped } from '../text/plain-text.ts';
+
+const MAX_BODY_CHARACTERS = 160;
 
 /** Options of the HTTP helpers. */
 export interface RequestOptions {
@@ -16,8 +19,11 @@ export class HttpError extends Error {
   override readonly name = 'HttpError';
   readonly status: number;
 
-  constructor(method: string, url: string, status: number) {
-    super(`${method} ${new URL(url).pathname} returned ${status}`);
+  /** @param body that of the response. For a status below 500, which usually blames the request, the message has its start. */
+  constructor(method: string, url: string, status: number, body = '') {
+    const reason =
+      status >= 500 || body.startsWith('<') ? '' : clipped(body.replaceAll(/\s+/g, ' ').trim(), MAX_BODY_CHARACTERS);
+    super(`${method} ${new URL(url).pathname} returned ${status}${reason && `: ${reason}`}`);
     this.status = status;
   }
 }
@@ -57,7 +63,7 @@ async function send<Body>(method: string, url: string, body: unknown, options: R
   const text = await response.text();
   const reason = refusals?.[response.status];
   if (reason !== undefined) throw new Refused(reason);
-  if (!response.ok) throw new HttpError(method, url, response.status);
+  if (!response.ok) throw new HttpError(method, url, response.status, text);
   if (text === '') return undefined as Body;
   return (/\bjson\b/.test(response.headers.get('content-type') ?? '') ? JSON.parse(text) : text) as Body;
 }

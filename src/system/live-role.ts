@@ -29,6 +29,8 @@ export interface HostContext extends RoleContext {
 export interface StartContext extends HostContext {
   /** False after a crash, a power loss or an exit. */
   readonly isFirstStart: boolean;
+  /** 1, or 2 once the fault `rolling-upgrade` has reached the host. */
+  readonly version: number;
 }
 
 /** A required program, by name or path, or a required npm package. */
@@ -77,4 +79,10 @@ export interface LiveRole extends RoleHooks {
   processes(context: StartContext): readonly ProcessCommand[];
   /** Set if the program may never listen, as a queue worker. It then also counts as ready once it is idle. */
   readonly mayNotListen?: true;
+  /** For a store: terminates each session of a client with a probability, from 0 to 1. */
+  terminateSessions?(host: LiveHost, probability: number): Promise<unknown>;
+  /** For a store: makes it refuse writes as a replica does, or accept them again. */
+  demote?(host: LiveHost, isDemoted: boolean): Promise<unknown>;
+  /** Limits of a verdict with this role, as sentences. Printed with the verdict. */
+  readonly caveats?: readonly string[];
 }

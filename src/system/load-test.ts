@@ -1,31 +1,22 @@
 import { basename, extname, resolve } from 'node:path';
-import type { FaultKind } from '../nemesis/faults/catalogue.ts';
 import { ModuleError } from '../support/module-error.ts';
 import { importFile } from '../support/user-code.ts';
 import { workloadNamed } from '../workloads/catalogue/catalogue.ts';
 import { type DefinedTest, isDefinedTest } from './define-test.ts';
+import { libraryClient } from './nodes/library.ts';
 import {
   allHosts,
   hasPrograms,
+  isDependency,
+  librariesOf,
   type ServiceTest,
   type Test,
   type TestDefinition,
   type TestOrigin,
 } from './test-definition.ts';
+import { defaultFaultsOf } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
-/** Faults that every deployed service meets. */
-const DEFAULT_FAULTS: readonly FaultKind[] = [
-  'crash',
-  'power-loss',
-  'pause',
-  'partition',
-  'reset',
-  'lost-reply',
-  'delay',
-];
-/** Programs have no connections. */
-const PROGRAM_FAULTS = DEFAULT_FAULTS.filter((kind) => kind !== 'reset' && kind !== 'lost-reply');
 const DEFAULT_CLIENTS = 4;
 
 /**
@@ -37,15 +28,17 @@ export function completeTest(definition: TestDefinition, origin: TestOrigin): Te
   const { name = toWords(basename(file, extname(file))), nodes, live = {} } = definition;
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
   const { clients: _, recoveryMillis = definition.recoveryMillis ?? 10_000, ...liveOverrides } = overrides;
+  const { targets = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!)) } = definition;
   return {
     guarantees: [],
-    faults: hasPrograms(definition) ? PROGRAM_FAULTS : DEFAULT_FAULTS,
-    targets: Object.keys(nodes).filter((role) => nodes[role]!.isStore !== true),
+    faults: defaultFaultsOf({ nodes, targets }),
+    targets,
     timeoutMillis: 2_000,
     ...definition,
     ...origin,
     name: exportName === 'default' ? name : `${name}/${variantName(exportName)}`,
     clients: Number.parseInt(clients, 10) * (clients.endsWith('n') ? allHosts(definition).length : 1),
+    hasFixedClients: (overrides.clients ?? definition.clients) !== undefined,
     recoveryMillis,
     ...(overrides.timeLimitMillis !== undefined && { timeLimitMillis: overrides.timeLimitMillis }),
     live: { ...live, ...liveOverrides },
@@ -58,8 +51,10 @@ export function completeTest(definition: TestDefinition, origin: TestOrigin): Te
  * @throws UnknownNameError for an unknown workload
  */
 export function asServiceTest(test: Test): ServiceTest {
-  const { workload } = test;
-  return { ...(test as ServiceTest), workload: typeof workload === 'string' ? workloadNamed(workload) : workload };
+  const workload = typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
+  if (test.client !== undefined) return { ...(test as ServiceTest), workload };
+  const client = libraryClient(librariesOf(test)[0]!, Object.keys(workload.operations));
+  return { singleRequests: true, ...test, workload, client };
 }
 
 /**

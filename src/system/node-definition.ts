@@ -1,6 +1,7 @@
 import type { LiveRole } from './live-role.ts';
 import type { Future } from '../simulation/future.ts';
 import type { Host } from '../simulation/host.ts';
+import type { StoreSessions } from '../simulation/operating-system.ts';
 
 /** An entry of a test file's `nodes`: the result of `node()`, `command()`, `program()`, or a store such as `redis()`. */
 export interface NodeDefinition {
@@ -10,8 +11,22 @@ export interface NodeDefinition {
   readonly ids?: readonly string[];
   /** Set for a program that speaks Maelstrom's protocol: its path and arguments as the user gave them. */
   readonly program?: { readonly path: string; readonly args: readonly string[] };
-  /** Set for a database. By default, only network faults hit it. */
+  /** Set for a database. By default, only the faults of the network and of sessions hit it. */
   readonly isStore?: true;
+  /** Host names of an outside service that this node fakes. By default, only network faults hit it. */
+  readonly aliases?: readonly string[];
+  /** Set if a crash would lose state that the real service keeps, so that the node cannot be among the `targets`. */
+  readonly isVolatile?: true;
+  /** Set for `library()`, whose functions clients can call without a `client`. */
+  readonly isLibrary?: true;
+  /** Set for a store that answers the `sql` of invariants. */
+  readonly query?: Querier;
+  /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
+  readonly hasSessions?: true;
+  /** Set for a program that the fault `shutdown` can hit: the time between SIGTERM and the kill. */
+  readonly graceMillis?: number;
+  /** Set if the fault `rolling-upgrade` starts other code: its name for pages. */
+  readonly upgrade?: string;
   /**
    * Called once per thread, before any run, to load modules or start a real server. Paths are relative to `directory`,
    * the folder of the test file. Without it, the node cannot be simulated as a service.
@@ -21,16 +36,35 @@ export interface NodeDefinition {
   readonly live?: LiveRole;
 }
 
+/** Performs one query over a connection to a host of the node, in either runner. Calls `done` at most once. */
+export type Querier = (
+  connect: (port: number, handler: ConnectionHandler) => Pick<Connection, 'write' | 'close'>,
+  sql: string,
+  done: (result: QueryResult) => void,
+) => void;
+
+/** After a `failure`, another attempt may succeed; an `invalid` query is an error of the test. */
+export type QueryResult =
+  | { readonly rows: readonly Readonly<Record<string, unknown>>[] }
+  | { readonly failure: string }
+  | { readonly invalid: string };
+
 /** A node definition that is ready for any number of runs, one at a time. */
 export interface PreparedNode {
   /** Called at each boot of each host: at the start of a run, and after each crash. */
-  boot(machine: Machine): void;
-  /** Called before each run. */
-  reset?(seed: number): void;
+  boot(machine: Machine): BootedStore | void;
+  /** See `NodeDefinition.graceMillis`. */
+  readonly graceMicros?: number;
+  /** Called before each run. With `isMigrated`, the run begins with the data that `keepMigrated` has kept. */
+  reset?(seed: number, isMigrated: boolean): void;
+  /** Keeps the data that the first start of the services has left, for later runs. Called at most once, between runs. */
+  keepMigrated?(): void;
   /** Called when the thread has finished its runs. */
   close?(): void;
   /** Limits of a verdict with this node, as sentences. Printed with the verdict. */
   readonly caveats?: readonly string[];
+  /** Called after each run, for limits of that run alone. */
+  caveatsOfRun?(): readonly string[];
   /** Makes the traffic of connections to this node readable on pages. Default: HTTP. */
   readonly decoder?: Decoder;
   /**
@@ -40,9 +74,18 @@ export interface PreparedNode {
   readonly engine?: string;
 }
 
+/** One boot of a store, for faults and for the explanation of a hang. */
+export interface BootedStore {
+  readonly sessions: StoreSessions;
+  /** Set if its decoder gives one line for each request, and one for each answer. */
+  readonly answersEachRequest?: true;
+  /** Sentences about blocked requests and what blocks them. Called after the last event of a run. */
+  describeLocks?(): readonly string[];
+}
+
 /**
- * Creates the reader of one direction of one connection. It gets each segment once and in order, and returns a short
- * line for each message that the segment completes.
+ * Creates the reader of one direction of one connection. It gets the writes of each event once and in order, and returns
+ * a short line for each message that they complete.
  */
 export type Decoder = (isFromServer: boolean) => (bytes: Buffer) => readonly string[];
 
@@ -78,7 +121,7 @@ export interface Machine {
 export type StopReason = 'crash' | 'power-loss' | 'end-of-run';
 export type OutputStream = 'stdout' | 'stderr';
 
-/** One end of a TCP connection. All writes of one event travel as one segment. */
+/** One end of a TCP connection. The writes of one event travel together, but may be split at any byte. */
 export interface Connection {
   /** Name of the host at the other end. */
   readonly peer: string;
@@ -120,6 +163,8 @@ export interface ProcessOptions {
   readonly cwd: string;
   /** Exports by specifier, for modules that the process shares with the harness instead of loading its own copy. */
   readonly sharedModules?: Readonly<Record<string, unknown>>;
+  /** The absolute path of the file to load in place of a package name or an absolute path; undefined for none. */
+  readonly replace?: (module: string, importer: string, loader: 'require' | 'import') => string | undefined;
   /** Called when the process exits. By default it is restarted, as by a supervisor. Throw to fail the run. */
   onExit?(exit: ProcessExit): void;
 }

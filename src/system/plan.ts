@@ -46,8 +46,10 @@ export interface Plan {
   readonly runner?: string;
   /** The flags that changed or defined the test. They never name a file or a program. */
   readonly options?: RecordedOptions;
-  /** The time until the heal, if faults take turns. Otherwise the system's phases define it. */
+  /** The time until the heal, in live runs and tests of services. Otherwise the system's phases define it. */
   readonly durationMicros?: number;
+  /** Set if time 0 is the first start of the services, instead of the end of the setup phase. */
+  readonly isColdStart?: true;
 }
 
 /** A time at which the run gets a new seed. Steady latencies end there. */

@@ -48,7 +48,7 @@ export const MODEL_RUNNER: Runner = {
 /**
  * Simulates a plan: faults, heal, quiet phase, reports of all servers, final operations.
  *
- * @param enclose adds the nodes to the simulation, and calls `phases` once
+ * @param enclose adds the nodes to the simulation, runs a setup phase if there is one, and calls `phases` once
  * @throws SimulationError when the code under test failed. A NondeterminismError is its cause.
  */
 export function runPhases(
@@ -61,9 +61,7 @@ export function runPhases(
   // If a run changed its plan, the next run of this plan would differ.
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
-  kernel.network.isOrdered = plan.links === 'ordered';
   kernel.network.releaseMicros = system.phases.quietMicros;
-  if (plan.priorities !== undefined) kernel.network.priorities = new LinkPriorities(kernel.random, plan.priorities);
   let { reseed } = plan;
   const runUntil = (micros: number): void => {
     if (reseed !== undefined && reseed.atMicros < micros) {
@@ -76,11 +74,14 @@ export function runPhases(
   };
   const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
   kernel.hooks = deviations;
-  const closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
+  let closeInspector: (() => void) | undefined;
   let misses: readonly Miss[] = [];
   try {
     enclose(simulation, () => {
-      const { topology, settings } = plan;
+      const { topology, settings, priorities } = plan;
+      kernel.network.isOrdered = plan.links === 'ordered';
+      kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
+      closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
       const hasSettings = Object.keys(settings).length > 0;
       recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
       const nemesis = new Nemesis(simulation, plan.faults, system.faults);

@@ -39,6 +39,8 @@ export interface Run extends Pick<ClaimResult, 'faultEffects' | 'clientErrors'> 
   readonly output?: readonly OutputLine[];
   /** Absent if the run reached its end. */
   readonly ending?: Ending;
+  /** For a simulated service that may hang: sentences about what each process waits for at the end. */
+  readonly waits?: readonly string[];
   /** Why the run is no evidence that a guarantee holds. */
   readonly whyUntested?: string;
   /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */

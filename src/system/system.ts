@@ -69,6 +69,14 @@ export interface SmallWorkload extends Pick<SystemPlan, 'topology' | 'settings' 
   readonly deviable?: TimeWindow;
 }
 
+/** The times to which a plan is fitted, in microseconds. */
+export interface Timing {
+  /** Replaces `phases.healMicros`. */
+  readonly healMicros: number;
+  /** The time that the servers need to start. */
+  readonly startMicros: number;
+}
+
 /** A system under test: its claim, how to draw its plans, and how to build it in a simulation. */
 export interface System {
   readonly name: string;
@@ -100,6 +108,8 @@ export interface System {
   readonly codeHash?: string;
   /** The names of a test's `faults`, which are its preset `default`. */
   readonly defaultFaults?: readonly string[];
+  /** Set if a node of a test has a second version. A run whose faults never deploy it says so. */
+  readonly hasUpgrade?: true;
   /** How faults are drawn that are named by kind. Default: as in most presets, about every 1.5 seconds. */
   readonly faultStyle?: FaultStyle;
   /** Set if its runner uses the kernel's network, so that plans with delays can also have link priorities. */
@@ -110,6 +120,12 @@ export interface System {
   readonly roles?: FaultField['roles'];
   /** Start times of the heal, the quiet period and the final operations, and the end. */
   readonly phases: Phases;
+  /**
+   * Set if plans are fitted to the measured speed of the system: their operations then come in bursts around the faults.
+   *
+   * @param isColdStart see `Preset.isColdStart`
+   */
+  measure?(isColdStart: boolean): Timing;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */
   faultTargets?(kind: FaultKind, topology: Topology): readonly string[];
   /** Draws a set of servers that suffices for progress. Default: a majority of the voters and all non-voters. */
@@ -146,8 +162,12 @@ export interface Runner {
    * process `nemesis` for each fault, with the value `{ fault: id }`; a fault without them counts as skipped.
    */
   run(plan: Plan, context: RunContext): RunOutput | Promise<RunOutput>;
-  /** Throws if the system does not work even with this plan, which has no faults. Commands call it before the first seed. */
-  tryOut?(plan: Plan, context: RunContext): void;
+  /**
+   * Throws if the system does not work even with this plan, which has no faults. Commands call it before the first seed.
+   *
+   * @param drawFirst draws the plan that the command will run first, if it knows that
+   */
+  tryOut?(plan: Plan, context: RunContext, drawFirst?: () => Plan): void;
 }
 
 /** The second argument of `Runner.run`. A runner may ignore any part of it. */

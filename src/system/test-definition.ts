@@ -6,10 +6,10 @@ import type { UntypedCalls, Workload } from '../workloads/workload.ts';
 import type { NodeDefinition } from './node-definition.ts';
 
 /** The argument of a test's `client`. */
-export interface ClientContext<Role extends string = string> {
+export interface ClientContext<Role extends string = string, Setup = unknown> {
   /**
    * The host name of a random node of a role, as a load balancer would choose it. The node may be down or unreachable.
-   * Live runs prefer the nodes with the fewest operations in progress.
+   * Simulated clients avoid a node for a while after it has failed them; live runs prefer the nodes with the fewest operations in progress.
    *
    * @throws UnknownNameError for an unknown role, which also ends the test
    */
@@ -23,6 +23,14 @@ export interface ClientContext<Role extends string = string> {
   readonly hosts: (role: Role) => readonly string[];
   /** The number of this client, from 0. */
   readonly index: number;
+  /** A copy of the result of the test's `setup`; undefined without one. */
+  readonly setup: Setup;
+}
+
+/** The argument of a test's `setup`. */
+export interface SetupContext<Role extends string = string> extends Pick<ClientContext<Role>, 'pick' | 'hosts'> {
+  /** The number of clients in this run. */
+  readonly clients: number;
 }
 
 /**
@@ -42,8 +50,14 @@ type TypedFunctions<Calls> = {
     : never;
 };
 
+/** A guarantee that gets the types of its operations from the workload of its test. */
+export interface TestGuarantee<Calls> extends Guarantee {
+  /** Never callable. TypeScript checks a call that returns a function only after it has inferred the workload's type. */
+  (calls: Calls, never: never): never;
+}
+
 /** The argument of `defineTest`. It describes what to test, not where it runs. */
-export interface TestDefinition<Role extends string = string, Calls = UntypedCalls> {
+export interface TestDefinition<Role extends string = string, Calls = UntypedCalls, Setup = unknown> {
   /** Appears in results and names of case files. Default: the file's name. */
   readonly name?: string;
   /** One line about this test, for a file that exports several. */
@@ -55,12 +69,18 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   /** A workload such as `payments()`, or the name of one in the catalogue. Programs have Maelstrom's messages for a name. */
   readonly workload: Workload<Calls> | string;
   /**
+   * Creates accounts, logs in or loads fixtures. Called once in each run, when the services are ready and before any
+   * operation or fault. Its result must be JSON data; clients get it as `setup`. An error, or a minute without a result,
+   * ends the test. In TypeScript, write it above `client`, whose argument gets its type.
+   */
+  setup?(context: SetupContext<NoInfer<Role>>): Setup | Promise<Setup>;
+  /**
    * Creates the functions that perform the workload's operations. Called once in each client process. A function's
    * result must be JSON data; a write may return nothing. If it throws `Refused`, the operation definitely had no
-   * effect. After any other error, or the timeout, its outcome is unknown. Required, except for programs.
+   * effect. After any other error, or the timeout, its outcome is unknown. Required, except for programs and a `library()`.
    */
   client?(
-    context: ClientContext<NoInfer<Role>>,
+    context: ClientContext<NoInfer<Role>, NoInfer<Setup>>,
   ): ClientFunctions<NoInfer<Calls>> | Promise<ClientFunctions<NoInfer<Calls>>>;
   /** For programs, instead of `client`: the request of each of the workload's operations, and the result in its reply. */
   readonly messages?: Readonly<Record<string, OperationMessages>>;
@@ -70,19 +90,20 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
    */
   readonly singleRequests?: boolean;
   /** Checked in addition to the workload's guarantees. */
-  readonly guarantees?: readonly Guarantee[];
+  readonly guarantees?: readonly (Guarantee | TestGuarantee<NoInfer<Calls>>)[];
   /**
    * The faults to inject, as for `--faults`: one preset, or kinds, partition shapes and aliases. Default: crash,
-   * power-loss, pause, partition, reset, lost-reply and delay. Results name the kinds that did not occur.
+   * power-loss, pause, partition, reset, lost-reply, delay, broken-reply and, if some node can have them, shutdown,
+   * terminated-session and rolling-upgrade. Results name the kinds that did not occur.
    */
   readonly faults?: readonly (FaultKind | PartitionShape | (string & {}))[];
-  /** The roles that faults other than network faults may hit. Default: all but stores. */
+  /** The roles that faults may hit, except those of the network and of a store's sessions. Default: all but stores and fakes. */
   readonly targets?: readonly NoInfer<Role>[];
-  /** Number of client processes. Each performs one operation at a time. Default: 4; for programs, two for each node. */
+  /** Number of client processes. Each performs one operation at a time. Default: 2 to 30, by the seed; 4 in live runs; for programs, two for each node. */
   readonly clients?: number;
-  /** Number of operations in a simulated run, without the final ones. Default: 80; for programs, see `rate`. */
+  /** Number of operations in a simulated run, without the final ones. Default: 120; for programs, see `rate`. */
   readonly operations?: number;
-  /** Duration of the operations and faults. Default: 10,000; 60,000 for programs; 45,000 or more in live runs. */
+  /** Duration of the operations and faults. Default: 15,000, or more for slow starts; 60,000 for programs; 45,000 or more in live runs. */
   readonly timeLimitMillis?: number;
   /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */
   readonly timeoutMillis?: number;
@@ -162,7 +183,10 @@ export interface TestOrigin {
 type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live';
 
 /** A definition with the defaults that don't depend on the runner. */
-export interface Test extends Omit<TestDefinition, Defaulted>, Required<Pick<TestDefinition, Defaulted>>, TestOrigin {}
+export interface Test extends Omit<TestDefinition, Defaulted>, Required<Pick<TestDefinition, Defaulted>>, TestOrigin {
+  /** Whether the test or a flag gives `clients`. */
+  readonly hasFixedClients: boolean;
+}
 
 /** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
 export interface ServiceTest extends Omit<Test, 'workload' | 'client'>, Required<Pick<Test, 'client'>> {
@@ -183,6 +207,25 @@ export function hostsOf({ nodes }: Pick<Test, 'nodes'>, role: string): readonly 
 /** The host names of all nodes. */
 export function allHosts(test: Pick<Test, 'nodes'>): readonly string[] {
   return Object.keys(test.nodes).flatMap((role) => hostsOf(test, role));
+}
+
+/** The host of each alias, which is in lower case. */
+export function aliasesOf(test: Pick<Test, 'nodes'>): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(test.nodes).flatMap(([role, { aliases = [] }]) =>
+      aliases.map((alias) => [alias.toLowerCase(), hostsOf(test, role)[0]!] as const),
+    ),
+  );
+}
+
+/** Whether a node is a store or a fake, which the code under test only uses. */
+export function isDependency({ isStore, aliases }: NodeDefinition): boolean {
+  return isStore === true || aliases !== undefined;
+}
+
+/** The roles that are a `library()`. */
+export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(nodes).filter((role) => nodes[role]!.isLibrary === true);
 }
 
 /** Whether the nodes of a test are programs that speak Maelstrom's protocol. */

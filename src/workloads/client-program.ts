@@ -6,6 +6,7 @@ import type { Simulation } from '../simulation/simulation.ts';
 import type { Task } from '../simulation/task.ts';
 import type { PlannedClient, Topology } from '../simulation/topology.ts';
 import type { Completion, PlannedOperation } from './planned-operation.ts';
+import type { Inputs } from './workload.ts';
 
 /**
  * The client side of a system. It performs one operation at a time. With a `receive` method, servers can send it
@@ -15,6 +16,10 @@ export interface Client extends Partial<Pick<Program, 'start' | 'receive' | 'rep
   perform(operation: PlannedOperation): Task<Completion>;
   /** The pause in microseconds after which an operation is invoked again; undefined if it is not. Attempts count from 1. */
   retryAfter?(operation: PlannedOperation, completion: Completion, attempt: number): number | undefined;
+  /** Runs in the final phase, after the client's last operation. */
+  finish?(): Task<void>;
+  /** The shortest pause before the next operation, in microseconds, for a client that backs off after errors. */
+  readonly backOffMicros?: number;
   /** Redirects the operation to the hot key. Clients without this method ignore `hot-key` faults. */
   aimAtHotKey?(operation: PlannedOperation): PlannedOperation;
 }
@@ -76,6 +81,7 @@ export class ClientProgram implements Program {
   readonly #phases: Phases;
   readonly #processStep: number;
   readonly #hasFinalOperations: boolean;
+  readonly #inputs: Inputs | undefined;
   #process: number;
   #isBusy = true;
 
@@ -87,7 +93,9 @@ export class ClientProgram implements Program {
     phases: Phases,
     firstProcess: number,
     processStep: number,
+    inputs?: Inputs,
   ) {
+    this.#inputs = inputs;
     this.#host = host;
     this.#client = client;
     this.#recorder = recorder;
@@ -121,19 +129,29 @@ export class ClientProgram implements Program {
     for (const operation of this.#operations) {
       const elapsed = this.#host.now() - startedAt;
       const { phase, earliestMicros = 0 } = operation;
-      const thinkMicros = Math.max(operation.thinkMicros, earliestMicros - elapsed);
+      const thinkMicros = Math.max(operation.thinkMicros, earliestMicros - elapsed, this.#client.backOffMicros ?? 0);
       if (phase === 'chaos' && elapsed + thinkMicros >= this.#phases.quietMicros) continue;
       // One microsecond after the servers' reports, which must come first.
       const wait = phase === 'final' ? Math.max(0, this.#phases.finalMicros + 1 - elapsed) : 0;
       yield* this.#host.sleep(wait + thinkMicros);
-      const task = this.#perform(this.#withHotKey(operation));
+      const input = this.#inputs === undefined ? operation : this.#inputs.resolve(operation, this.#setup());
+      if (input === undefined) continue;
+      const task = this.#perform(this.#withHotKey(input === operation ? operation : { ...operation, ...input }));
       yield* this.#host.wait(
         this.#host.spawnNamed(`operation ${operation.id}`, task),
         Infinity,
         'its operation to end',
       );
     }
+    if (this.#client.finish !== undefined) {
+      yield* this.#host.sleep(Math.max(0, this.#phases.finalMicros + 1 - (this.#host.now() - startedAt)));
+      yield* this.#client.finish();
+    }
     this.#isBusy = false;
+  }
+
+  #setup(): unknown {
+    return this.#recorder.operations.find(({ process, f }) => process === 'nemesis' && f === 'setup')?.value;
   }
 
   #withHotKey(operation: PlannedOperation): PlannedOperation {
@@ -152,6 +170,7 @@ export class ClientProgram implements Program {
     const { type, error, extra } = completion;
     const cause = error === undefined ? extra : { error, ...extra };
     this.#recorder.record(process, type, f, completion.value, cause);
+    if (type === 'ok') this.#inputs?.succeeded(operation, completion.value);
     if (type === 'info') this.#process += this.#processStep;
     const pause = this.#client.retryAfter?.(operation, completion, attempt);
     if (pause === undefined) return;
@@ -166,12 +185,22 @@ export function addClients(
   { topology, operations }: ClientPlan,
   phases: Phases,
   makeClient: (host: Host<Message>, client: PlannedClient) => Client,
+  inputs?: Inputs,
 ): void {
   const { clients } = topology;
   clients.forEach((client, process) => {
     simulation.addNode(client.name, client, 'client', (host) => {
       const performer = makeClient(host, client);
-      return new ClientProgram(host, performer, simulation.recorder, operations, phases, process, clients.length);
+      return new ClientProgram(
+        host,
+        performer,
+        simulation.recorder,
+        operations,
+        phases,
+        process,
+        clients.length,
+        inputs,
+      );
     });
   });
 }

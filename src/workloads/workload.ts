@@ -1,6 +1,6 @@
 import type { Guarantee } from '../checkers/guarantee.ts';
 import type { Vocabulary } from '../text/vocabulary.ts';
-import type { DrawnOperation } from './planned-operation.ts';
+import type { DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
 
 /**
@@ -13,11 +13,25 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   readonly guarantees: readonly Guarantee[];
   /** Creates the generator of one run, which draws all its decisions from `random`. */
   generator(random: Random): OperationGenerator;
+  /** Set if drawn values only stand for inputs that depend on earlier results. Called once for each run. */
+  inputs?(): Inputs;
   /**
    * Never set. Its type has the argument and the result of each operation, by its name in camel case, as in
    * `{ add(amount: number): unknown; read(): number }`. It types the client functions of `defineTest`.
    */
   readonly calls?: Calls;
+}
+
+/** Computes the inputs of one run. All clients share it. */
+export interface Inputs {
+  /**
+   * The value to invoke now; undefined if the operation must be skipped.
+   *
+   * @param setup the result of the test's `setup`
+   * @throws InvalidTestError if the user's function fails
+   */
+  resolve(drawn: Pick<PlannedOperation, 'id' | 'f' | 'value'>, setup: unknown): { readonly value: unknown } | undefined;
+  succeeded(operation: Pick<PlannedOperation, 'id' | 'f'>, output: unknown): void;
 }
 
 /** The operations of a workload that declares no types. */

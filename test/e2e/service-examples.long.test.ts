@@ -20,6 +20,7 @@ test.each([
   ['lock', 'repeated-id'],
   ['jobs', 'duplicate'],
   ['cache', 'stale-beyond-bound'],
+  ['checkout', 'broken-invariant'],
 ])('the example %s shows the anomaly %s, and its fixed version holds under the same plan', async (example, kind) => {
   const files = [example, `${example}-fixed`].map((name) => `examples/${example}/${name}.ts`);
   const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', PROGRAM, ...files]);

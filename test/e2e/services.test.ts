@@ -29,3 +29,20 @@ test('run finds the bug of a service, and the printed command replays it in a ne
   for (const part of ['<code>POST /ids</code>', '<code>200 OK 1</code>', '<code>issued 1</code>', '>ids.js:11<'])
     expect(page).toContain(part);
 });
+
+const STUCK = resolve('test/fixtures/services/stuck.ts');
+
+test('a service that does not recover is shown with what it waits for, also on the page', async () => {
+  const cwd = temporaryFolder();
+  const { code, out } = await runBuiltCli(['run', STUCK, '--seeds', '1..2', '--workers', '1'], { cwd });
+  const waits = /api waits for cache: .*BLPOP lock 0.* connections\. Clients wait for api: .*GET \/work/;
+  expect([code, out]).toEqual([1, expect.stringMatching(waits)]);
+  const page = readFileSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!), 'utf8');
+  expect(page.replaceAll(/<script.*?<\/script>/gs, '')).toMatch(waits);
+  expect(page).toContain('The process ends after SIGTERM, with code 143.');
+});
+
+test('so is a service that does not work without faults', async () => {
+  const { code, err } = await runBuiltCli(['run', STUCK, '--variant', 'misspelled'], { cwd: temporaryFolder() });
+  expect([code, err]).toEqual([254, expect.stringContaining('note: api waits for cache: "BLPOP lokc 0"')]);
+});

@@ -109,6 +109,7 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, Sample>> = {
     ...Array<string>(2).fill("charge {'idempotencyKey':'k','account':'a','amount':5} → {'id':1}"),
     "list-charges final {'account':'a'} → [{'idempotencyKey':'k','account':'a','amount':5}]",
   ),
+  limit: sample(...Array<string>(2).fill("take {'key':'k','id':1}"), "take {'key':'k','id':2} times out"),
   'list-append': transactions("txn [['append','x',1],['append','x',2]]", "txn [['r','x',null]] → [['r','x',[1,2]]]"),
   'rw-register': transactions(
     ...["txn [['w','x',1]]", "txn [['r','x',null]] → [['r','x',1]]"],

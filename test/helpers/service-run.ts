@@ -1,6 +1,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Fault as PlannedFault } from '../../src/nemesis/faults/catalogue.ts';
+import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import { Cluster } from '../../src/service/cluster.ts';
 import type { PreparedNode } from '../../src/system/node-definition.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
@@ -13,6 +15,11 @@ export interface RunOptions {
   /** Ends the run early, when a host has logged this as its last line. */
   readonly untilLine?: string;
   readonly trace?: boolean;
+  readonly faults?: readonly PlannedFault[];
+  /** The time at which they all end. Default: never. */
+  readonly healMs?: number;
+  /** Whether to ask what each process waits for at the end. */
+  readonly withWaits?: boolean;
   /** Actions by their time in milliseconds. */
   readonly at?: Readonly<Record<number, (simulation: Simulation) => void>>;
 }
@@ -22,6 +29,8 @@ export interface ServiceRun {
   /** The lines of output of each host. */
   readonly output: Readonly<Record<string, string[]>>;
   readonly digest: string;
+  readonly waits: readonly string[];
+  readonly wrongPorts: readonly string[];
 }
 
 function outsidePromiseJob<T>(action: () => T): Promise<T> {
@@ -39,7 +48,16 @@ function outsidePromiseJob<T>(action: () => T): Promise<T> {
 /** Runs hosts by name, with no workload: each program is its own client. */
 export function runHosts(
   hosts: Readonly<Record<string, Pick<PreparedNode, 'boot'>>>,
-  { seed = 1, untilMs = 10_000, untilLine, trace = false, at = {} }: RunOptions = {},
+  {
+    seed = 1,
+    untilMs = 10_000,
+    untilLine,
+    trace = false,
+    at = {},
+    faults = [],
+    healMs,
+    withWaits = false,
+  }: RunOptions = {},
 ): Promise<ServiceRun> {
   const simulation = new Simulation(seed, { trace });
   const { kernel } = simulation;
@@ -50,30 +68,34 @@ export function runHosts(
   for (const [name, prepared] of Object.entries(hosts)) cluster.addServer(name, zonePlace(0), prepared);
   for (const [ms, action] of Object.entries(at))
     kernel.scheduleAction(1000 * Number(ms), Number(ms), () => action(simulation));
+  const nemesis = new Nemesis(simulation, faults);
+  if (healMs !== undefined) kernel.scheduleAction(1000 * healMs, 0, () => nemesis.heal());
   return outsidePromiseJob(() =>
     cluster.run(() => {
       simulation.start();
       const isDone = (): boolean =>
         Object.values(output).some((lines) => lines.length > 0 && lines.at(-1) === untilLine);
       while (kernel.nextEventMicros <= 1000 * untilMs && !isDone()) kernel.runUntil(kernel.nextEventMicros);
-      return { simulation, output, digest: kernel.digest.text() };
+      const waits = withWaits ? cluster.describeWaits() : [];
+      return { simulation, output, digest: kernel.digest.text(), waits, wrongPorts: cluster.describeWrongPorts() };
     }),
   );
 }
 
 /**
  * Writes files to a temporary folder and runs them. Each file at its top level is the program of the host with its base
- * name; files in subfolders are only there to be loaded.
+ * name, and has a grace period of two seconds; files in subfolders are only there to be loaded.
  */
 export async function runPrograms(files: Readonly<Record<string, string>>, options?: RunOptions): Promise<ServiceRun> {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'capcheck-service-')));
-  const hosts: Record<string, Pick<PreparedNode, 'boot'>> = {};
+  const hosts: Record<string, PreparedNode> = {};
   for (const [name, text] of Object.entries(files)) {
     const entry = join(cwd, name);
     mkdirSync(dirname(entry), { recursive: true });
     writeFileSync(entry, text);
     const host = /^(\w+)\.[cm]?[jt]s$/.exec(name)?.[1];
-    if (host !== undefined) hosts[host] = { boot: (machine) => void machine.spawn({ entry, cwd }) };
+    if (host !== undefined)
+      hosts[host] = { boot: (machine) => void machine.spawn({ entry, cwd }), graceMicros: 2_000_000 };
   }
   try {
     return await runHosts(hosts, options);
@@ -95,4 +117,9 @@ export function on(
   method: 'crash' | 'restart' | 'losePower' | 'loseDisk' | 'beginPause' | 'endPause',
 ): Fault {
   return (simulation) => simulation[method](simulation.nodeNamed(host));
+}
+
+/** The interval of a planned fault, from times in milliseconds. */
+export function during(fromMs: number, toMs: number, id = 1): Pick<PlannedFault, 'id' | 'atMicros' | 'durationMicros'> {
+  return { id, atMicros: 1000 * fromMs, durationMicros: 1000 * (toMs - fromMs) };
 }

@@ -1,7 +1,17 @@
+import { serviceSystem } from '../../src/service/harness/service-system.ts';
+import { fitTiming } from '../../src/service/harness/timing.ts';
 import { asServiceTest, completeTest } from '../../src/system/load-test.ts';
+import type { System } from '../../src/system/system.ts';
 import type { ServiceTest, TestDefinition } from '../../src/system/test-definition.ts';
 
 /** A definition as it is loaded from the default export of a file. */
 export function serviceTest(definition: TestDefinition, file = 'shop.ts'): ServiceTest {
   return asServiceTest(completeTest(definition, { file, exportName: 'default', overrides: {} }));
+}
+
+/** The system of a test, for drawing plans without starting its services. They are taken to start in the given time. */
+export function unstartedSystem(test: ServiceTest, startMicros = 10_000): System {
+  const start = { listeners: [], micros: startMicros };
+  const survey = { first: start, restart: start, isMigrated: false };
+  return { ...serviceSystem(test), measure: (isColdStart) => fitTiming(test, survey, isColdStart) };
 }

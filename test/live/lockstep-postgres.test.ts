@@ -30,6 +30,19 @@ describe('PostgreSQL in lockstep', () => {
     expect(locked).toBe(9);
   });
 
+  it.each([
+    ['select pg_advisory_lock(-5)', 'select pg_advisory_lock(-5)', 'the advisory lock -5'],
+    ['begin; table accounts', 'drop table accounts', 'the lock AccessExclusiveLock on accounts'],
+  ])('names the lock for which a statement waits after %s', async (held, wanted, lock) => {
+    const client = async (load: Load): Promise<void> => {
+      await (
+        await connectPostgres(load)
+      )(held);
+      void (await connectPostgres(load))(wanted);
+    };
+    expect((await runClient({ db }, client, { withWaits: true })).waits[0]).toContain(`waits for ${lock}. `);
+  });
+
   it('aborts with 40001 instead under SERIALIZABLE', async () => {
     const { result } = await runClient({ db }, (load) => increment(load, 'begin isolation level serializable'));
     const [balance, writes] = result;

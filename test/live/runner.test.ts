@@ -69,12 +69,18 @@ const NETWORK: readonly (readonly [FaultStep, string, Script['until']])[] = [
   [['partition', ['back']], 'chain', fails('relay', /back is silent/)],
   [['partition', ['clients', 'front']], 'chain', fails('started', /timeout/)],
   [['lost-reply', ['back'], ALWAYS], 'chain', fails('relay', /ECONNRESET/)],
+  [['broken-reply', ['back'], ALWAYS], 'chain', fails('relay', /ECONNRESET|HPE_/)],
   [['reset', ['front']], 'waiting', returns('pending', 'broken')],
   [['delay', ['back'], { micros: 400_000 }], 'chain', fails('relay', /back is silent/)],
 ];
 const OTHERS: typeof NETWORK = [
   [['pause', ['back']], 'chain', fails('relay', /back is silent/)],
   [['crash', ['back']], 'chain', fails('relay', /ECONNREFUSED/)],
+  [['shutdown', ['back']], 'chain', ({ f, value }) => f === 'shutdown' && Object(value).code === 143],
+  [['terminated-session', ['db'], ALWAYS], 'sessions', fails('insert', /57P01/)],
+  [['terminated-session', ['cache'], ALWAYS], 'sessions', fails('set', /Connection is closed/)],
+  [['read-only', ['db']], 'sessions', fails('insert', /25006/)],
+  [['read-only', ['cache']], 'sessions', fails('set', /READONLY/)],
   [['full-disk', ['front']], 'chain', fails('sync', /ENOSPC/)],
   [['slow-disk', ['front'], { micros: 1_500_000 }], 'chain', fails('sync', /timeout/)],
   [['sync-error', ['front']], 'chain', fails('sync', /EIO/)],
@@ -92,7 +98,9 @@ describe.for([false, true])('with proxies: %s', (proxies) => {
 
   test('every fault ends, and the final operations succeed', async (context) => {
     const kinds = LIVE_KINDS.filter((kind) => whyNotLive(kind, { nodes: {}, live: { proxies } }) === undefined);
-    const faults = kinds.map((kind): FaultStep => [kind, ['front']]);
+    const faults = kinds
+      .filter((kind) => !['rolling-upgrade', 'terminated-session', 'read-only'].includes(kind))
+      .map((kind): FaultStep => [kind, ['front']]);
     const directory = temporaryFolder();
     const ran = await run(context, 'chain', { faults, proxies, directory });
     expect(ran.ending).toBeUndefined();
@@ -107,6 +115,32 @@ describe.for([false, true])('with proxies: %s', (proxies) => {
     expect(readFileSync(join(directory, 'history.jsonl'), 'utf8').trim().split('\n')).toHaveLength(operations.length);
     expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{6} back starts$/m);
   });
+});
+
+test('stores accept writes again after the faults of their sessions', async (context) => {
+  const faults = (['terminated-session', 'read-only'] as const).map((kind): FaultStep => [kind, ['db', 'cache']]);
+  const ran = await run(context, 'sessions', { faults });
+  expect(ran.ending).toBeUndefined();
+  const { operations } = ran.history;
+  const final = operations.slice(operations.findIndex(({ f }) => f === 'final'));
+  expect(final.filter(({ type }) => type === 'ok')).toHaveLength(4);
+});
+
+test('a rolling upgrade goes host by host, and kills a process that outlasts its grace period', async (context) => {
+  const ran = await run(context, 'deployment', { faults: [['rolling-upgrade', ['api', 'stubborn']]] });
+  expect(ran.ending).toBeUndefined();
+  const events = ran.history.operations
+    .filter(({ f }) => ['shutdown', 'upgrade', 'exit', 'start-crash'].includes(f))
+    .map(({ process, f, value }) => (f === 'shutdown' ? [process, value] : [process, f]));
+  expect(events).toEqual([
+    ['api', { code: 0 }],
+    ['api', 'upgrade'],
+    ['stubborn', { killed: true }],
+    ['nemesis', 'start-crash'],
+    ['stubborn', 'upgrade'],
+  ]);
+  const versions = resultsOf(ran, 'versions').map(({ value }) => String(value));
+  expect([versions[0], versions.at(-1)]).toEqual(['1,1', '2,2']);
 });
 
 test("a host's writes to the folder of the test go to its own disk", async (context) => {

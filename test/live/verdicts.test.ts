@@ -60,6 +60,13 @@ describe.concurrent('live runs', () => {
     expect(read('register-wrong-path/seed-1', /\.html$/)).toContain('returned 404');
   });
 
+  test('setup runs when the hosts are ready, and clients get its result', async ({ expect }) => {
+    const { out } = await live('with-setup', '--json');
+    const { availabilityCost } = (JSON.parse(out) as RunDocument).results[0]!;
+    expect(availabilityCost.answered).toBeGreaterThan(0);
+    expect(read('register-with-setup/seed-1', /history\.jsonl/)).toContain('"clients":4,"initial":null');
+  });
+
   test('constant timeouts do not make a partition without effect count', async ({ expect }) => {
     const { code, out } = await live('overloaded');
     expect(code, out).toBe(2);

@@ -55,8 +55,8 @@ const ANNOTATIONS: Readonly<Record<string, (place: Place) => boolean>> = {
 
 const checks: readonly (readonly [check: string, sample: Sample, options: CheckOptions])[] = [
   ...specNames.map((spec) => [`--spec ${spec}`, SPEC_SAMPLES[spec], { spec }] as const),
-  // A health check has no values.
-  ...CATALOGUE.filter(({ name }) => name !== 'health-check').map(
+  // A health check has no values, and the check of a semaphore reads only effects.
+  ...CATALOGUE.filter(({ name }) => name !== 'health-check' && name !== 'semaphore').map(
     ({ name }) => [`--workload ${name}`, WORKLOAD_SAMPLES[name]!, { workload: name }] as const,
   ),
 ];
@@ -181,7 +181,8 @@ describe.each(checks)('%s', (name, { history, options: own }, selection) => {
     const keyedBefore = await resultOf(check, keyed);
     for (const [at, operation] of history.entries()) {
       if (operation.type === 'fail' || history[at + 1]?.type === 'fail') continue;
-      for (const fields of [{ f: 'other' }, { key: 'b' }])
+      // The key of an `info` completion is that of its invocation.
+      for (const fields of [{ f: 'other' }, ...(operation.type === 'info' ? [] : [{ key: 'b' }])])
         expect(await resultOf(check, history.with(at, { ...operation, ...fields })), `line ${at + 1}`).not.toBe(before);
       const isLagging = ANNOTATIONS['reads before the final ones']!({
         check: name,

@@ -31,6 +31,10 @@ const TOO_HIGH = calls('add 2', 'read final → 3');
 const STALE = calls("write ['x',1]", "write ['x',2]", "read ['x',null] → ['x',1]");
 const LOST_WRITE = calls("txn [['w','x',1]]", "txn [['r','x',null]]");
 
+/** Each letter is a step of that holder, a second after the previous one. */
+const stepsOf = (holders: string): Records =>
+  holders.split('').map((value, i) => ({ process: 'lib', type: 'info', f: 'effect:held', value, time: i * 1e9 }));
+
 /** Histories that violate each workload. */
 const VIOLATED: Readonly<Record<string, readonly Records[]>> = {
   register: [calls('write 1', 'read')],
@@ -68,6 +72,8 @@ const VIOLATED: Readonly<Record<string, readonly Records[]>> = {
       "list-charges final {'account':'a'} → []",
     ),
   ],
+  limit: [calls("take {'key':'k','id':1}", "take {'key':'k','id':2}")],
+  semaphore: [stepsOf('ababababab')],
   'list-append': [calls("txn [['append','x',1]]", "txn [['r','x',null]] → [['r','x',[]]]")],
   'rw-register': [LOST_WRITE],
   'key-value': [calls("txn [['w','x',1]]", "txn [['delete','x']]", "txn [['r','x',null]] → [['r','x',1]]")],
@@ -101,6 +107,7 @@ const VIOLATED: Readonly<Record<string, readonly Records[]>> = {
 /** Histories that hold, where the common sample is missing, needs options, or has operations that no run performs. */
 const HOLDS: Readonly<Record<string, Records>> = {
   convergence: calls('write 1', 'read final → 1', '1: read final → 1'),
+  semaphore: stepsOf('aaaabbbb'),
   queue: calls('enqueue 1', 'enqueue 2', 'dequeue → 1', 'drain final → [2]'),
   'health-check': [...calls("check fails 'down'"), FINAL_PHASE, ...calls('check')],
 };

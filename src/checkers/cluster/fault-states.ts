@@ -31,6 +31,7 @@ const DOWN_KINDS: readonly string[] = [
   'bit-rot',
   'misdirected-write',
   'read-error',
+  'shutdown',
 ];
 
 const SEPARATING_KINDS: readonly string[] = ['partition', 'clog', ...DOWN_KINDS];

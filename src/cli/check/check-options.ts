@@ -31,6 +31,9 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   atLeastOnce: 'atLeastOnce',
   unordered: 'unordered',
   settle: 'settleMicros',
+  max: 'max',
+  permits: 'permits',
+  tolerance: 'toleranceMillis',
 };
 
 /**

@@ -120,7 +120,8 @@ async function prepareJob(
 ): Promise<Job> {
   const inferred = await inferCheck(file, options);
   const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);
-  const dependsOnUnit = /\D/.test(options.maxStaleness ?? '') || (options.maxRecovery ?? options.settle) !== undefined;
+  const dependsOnUnit =
+    /\D/.test(options.maxStaleness ?? '') || (options.maxRecovery ?? options.settle ?? options.tolerance) !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);

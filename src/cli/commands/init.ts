@@ -21,7 +21,9 @@ export const INIT: CommandDefinition<'port' | 'path' | 'seeds'> = {
       terminal,
     } = input;
     if (existsSync(FILE)) throw new UsageError(`${FILE} already exists; run it with: npx capcheck run ${FILE}`);
-    writeFileSync(FILE, composeFirstTest('.', { entry, port, path }));
+    const { text, notes } = composeFirstTest('.', { entry, port, path });
+    writeFileSync(FILE, text);
+    for (const note of notes) terminal.err(`note: ${note}\n`);
     terminal.err(`wrote ${FILE}; running: npx capcheck run ${FILE} --seeds ${seeds.first}..${seeds.last}\n`);
     process.env['CAPCHECK_MODULE'] = FILE;
     return run({ ...input, args: [], flags: { seeds, workers: 1 } });

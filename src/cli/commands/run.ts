@@ -68,7 +68,8 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const { catalog, scenario, compare } = await loadWithScenario(input);
   if (flags.out !== undefined) prepareDirectory(flags.out);
   const results = openResults(input, () => {
-    const settings = settingsThatClaim(catalog, chooseSettings(catalog, args, flags, scenario), flags.guarantee);
+    const chosen = chooseSettings(catalog, args, flags, scenario, seeds.first);
+    const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
     return composeHead(catalog, settings, seeds, flags);
   });
   try {

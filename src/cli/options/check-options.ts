@@ -4,9 +4,10 @@ import { FORMATS } from '../../history/format.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
 import { parseCount, parseDuration, parseJson } from '../arguments.ts';
-import { repeated, type Table, text, toggle, value } from './option.ts';
+import { count, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_STEPS = 1_000_000_000_000;
+const MAX_LIMIT = 1_000_000_000;
 const MAX_MEBIBYTES = 1_048_576;
 
 export interface CheckFlags {
@@ -28,6 +29,9 @@ export interface CheckFlags {
   readonly atLeastOnce: boolean;
   readonly unordered: boolean;
   readonly settle: number;
+  readonly max: number;
+  readonly permits: number;
+  readonly tolerance: number;
   readonly progress: boolean;
   readonly requireSuccess: string;
   readonly maxRecovery: string;
@@ -107,6 +111,13 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   negativeBalances: toggle('--negative-balances', 'with --workload bank: accounts may be overdrawn'),
   atLeastOnce: toggle('--at-least-once', 'with --workload queue or stream: an item may be delivered more than once'),
   unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),
+  max: count('--max <n>', 'with --workload limit: the successes that each key allows (default: 1)', MAX_LIMIT),
+  permits: count('--permits <n>', 'with --workload semaphore: the number of holders at a time (default: 1)', MAX_LIMIT),
+  tolerance: value(
+    '--tolerance <time>',
+    'with --workload semaphore: the running time for which a holder may outlast its permit (default: 300ms)',
+    parseDuration,
+  ),
   settle: value(
     '--settle <time>',
     'with --workload convergence: reads are final from this time (5s) after the last update and fault (default: those marked final?)',

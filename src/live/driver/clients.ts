@@ -2,12 +2,18 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as yieldTurn, setTimeout as sleep } from 'node:timers/promises';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { describeError, isInvalidRequest, isRejection } from '../../system/client-errors.ts';
-import { ClientContract, type Functions, type Outcome, setupFailureOf } from '../../system/client-functions.ts';
+import {
+  ClientContract,
+  type Functions,
+  type Outcome,
+  SETUP_TIMEOUT_MILLIS,
+  setupFailureOf,
+} from '../../system/client-functions.ts';
 import type { Plan } from '../../system/plan.ts';
 import type { ClientContext, ServiceTest } from '../../system/test-definition.ts';
-import type { Completion, DrawnOperation } from '../../workloads/planned-operation.ts';
+import type { Completion, DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
-import type { OperationGenerator } from '../../workloads/workload.ts';
+import type { Inputs, OperationGenerator } from '../../workloads/workload.ts';
 import { within } from '../within.ts';
 import type { Journal } from './journal.ts';
 import { countingSockets } from './socket-counts.ts';
@@ -29,6 +35,8 @@ export class Clients {
   readonly warmUp: WarmUp;
   readonly #clients: readonly Client[];
   readonly #generator: OperationGenerator;
+  readonly #inputs: Inputs | undefined;
+  readonly #setup: unknown;
   readonly #random: Random;
   readonly #paceMillis: number;
   readonly #timeoutMillis: number;
@@ -36,15 +44,19 @@ export class Clients {
   #isStopped = false;
   #lull: Promise<unknown> = Promise.resolve();
 
-  constructor(test: ServiceTest, { seed, topology }: Plan, journal: Journal) {
+  constructor(test: ServiceTest, { seed, topology }: Plan, journal: Journal, setup: unknown) {
     this.#random = new Random(`${test.name}/${seed}/live`);
     this.#generator = test.workload.generator(this.#random.stream('operations'));
     this.#paceMillis = test.live.paceMillis ?? DEFAULT_PACE_MILLIS;
     this.#timeoutMillis = test.timeoutMillis;
     this.warmUp = new WarmUp(test.timeoutMillis);
+    this.#inputs = test.workload.inputs?.();
+    this.#setup = setup;
     const run = {
+      inputs: this.#inputs,
       test,
       journal,
+      setup,
       warmUp: this.warmUp,
       count: topology.clients.length,
       pending: new Set<ReadonlySet<string>>(),
@@ -57,8 +69,10 @@ export class Clients {
     await Promise.all(
       this.#clients.map(async (client, i) => {
         while (!this.#isStopped) {
-          const { hasFailed } = await client.perform(this.#generator.next(this.#nextId++, i), this.#timeoutMillis);
-          const millis = hasFailed ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
+          const operation = this.#resolve(this.#generator.next(this.#nextId, i));
+          const attempt = operation && (await client.perform(operation, this.#timeoutMillis));
+          const millis =
+            attempt?.hasFailed === true ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
           await (millis > 0 ? sleep(millis) : yieldTurn());
           await this.#lull;
         }
@@ -77,13 +91,46 @@ export class Clients {
 
   /** Performs the final operations. */
   async finish(): Promise<void> {
-    await Promise.all(this.#clients.map((client, i) => client.finish(this.#generator.final(i))));
+    await Promise.all(this.#clients.map((client, i) => client.finish(this.#resolveAll(this.#generator.final(i)))));
+  }
+
+  /** Undefined if the operation must be skipped. */
+  #resolve([f, value]: DrawnOperation): Resolved | undefined {
+    const operation = { id: this.#nextId++, f, value };
+    const input = this.#inputs === undefined ? operation : this.#inputs.resolve(operation, this.#setup);
+    return input && { ...operation, ...input };
+  }
+
+  /** Lazy, since each input may depend on the result of the operation before it. */
+  *#resolveAll(drawn: readonly DrawnOperation[]): Iterable<Resolved> {
+    for (const one of drawn) {
+      const operation = this.#resolve(one);
+      if (operation !== undefined) yield operation;
+    }
   }
 }
 
+/**
+ * Calls the test's `setup`, and returns its result.
+ *
+ * @throws ServiceError if it fails
+ */
+export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Promise<unknown> {
+  const random = new Random(`${test.name}/${seed}/setup`);
+  const contract = new ClientContract(test, { connects: 0, writes: 0 });
+  const { pick, hosts } = contract.context(0, undefined, (names) => random.pick(names));
+  const call = async (): Promise<unknown> => test.setup?.({ pick, hosts, clients: topology.clients.length });
+  return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, call()));
+}
+
+type Resolved = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
+
 interface Shared {
+  readonly inputs: Inputs | undefined;
   readonly test: ServiceTest;
   readonly journal: Journal;
+  /** The result of the test's `setup`. */
+  readonly setup: unknown;
   readonly warmUp: WarmUp;
   /** The number of clients. */
   readonly count: number;
@@ -120,17 +167,18 @@ class Client {
   constructor(shared: Shared, index: number, random: Random) {
     this.#shared = shared;
     this.#contract = new ClientContract(shared.test, this.#sockets);
-    this.#context = this.#contract.context(index, (bound) => random.below(bound));
+    this.#context = this.#contract.context(index, shared.setup, (hosts) => random.pick(hosts));
     this.#random = random;
     this.#process = index;
   }
 
   /** @throws ServiceError if the test's client is invalid */
-  async perform([f, value]: DrawnOperation, timeoutMillis: number, isFinal = false): Promise<Attempt> {
-    const { journal, warmUp, count, pending } = this.#shared;
+  async perform({ id, f, value }: Resolved, timeoutMillis: number, isFinal = false): Promise<Attempt> {
+    const { inputs, journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
     const complete = ({ type, value: result, error, extra }: Completion, outcome: Outcome, fields = {}): Attempt => {
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...extra, ...fields });
+      if (type === 'ok') inputs?.succeeded({ id, f }, result);
       if (type === 'info') this.#process += count;
       const reason: unknown = outcome?.status === 'rejected' ? outcome.reason : undefined;
       const hasFailed = type !== 'ok' && !isRejection(reason);
@@ -169,13 +217,13 @@ class Client {
    *
    * @throws ServiceError for an invalid function that the warm-up did not call, since only final operations use it
    */
-  async finish(operations: readonly DrawnOperation[]): Promise<void> {
+  async finish(operations: Iterable<Resolved>): Promise<void> {
     const { test, warmUp } = this.#shared;
     // Its connection may have been lost while it was idle.
     this.#disconnect();
     for (const operation of operations) {
       const deadline = performance.now() + FINAL_MILLIS;
-      const [f] = operation;
+      const { f } = operation;
       this.#picks = [];
       for (let attempt = 1; ; attempt++) {
         const timeoutMillis = Math.max(test.timeoutMillis, deadline - performance.now());

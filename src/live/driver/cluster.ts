@@ -7,7 +7,9 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { describeError, isClientBug } from '../../system/client-errors.ts';
 import type { LiveHost, LiveRole, RoleContext } from '../../system/live-role.ts';
 import type { Plan } from '../../system/plan.ts';
-import { hostsOf, type ServiceTest } from '../../system/test-definition.ts';
+import { aliasesOf, hostsOf, isDependency, type ServiceTest } from '../../system/test-definition.ts';
+import { describeUnresolved } from '../../system/unresolved-names.ts';
+import { tlsFront, trustFor } from '../aliases.ts';
 import { Clocks } from '../clocks.ts';
 import { within } from '../within.ts';
 import { Disks } from './disks.ts';
@@ -49,7 +51,7 @@ export class Cluster {
   /** Only if the plan shifts clocks. */
   readonly clocks: Clocks | undefined;
   readonly #journal: Journal;
-  /** In the order of their start: stores first, otherwise as in the test. */
+  /** In the order of their start: stores and fakes first, otherwise as in the test. */
   readonly #roles: readonly string[];
   readonly #lost = new Set<string>();
   readonly #haveListened = new Set<string>();
@@ -60,7 +62,7 @@ export class Cluster {
     this.test = test;
     this.proxies = proxies;
     this.#journal = journal;
-    const rank = (role: string): number => (test.nodes[role]!.isStore === true ? 0 : 1);
+    const rank = (role: string): number => (isDependency(test.nodes[role]!) ? 0 : 1);
     this.#roles = Object.keys(test.nodes).sort((a, b) => rank(a) - rank(b));
     this.hosts = Object.keys(test.nodes).flatMap((role) =>
       hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.#launchesOf(name, isFirst), journal)),
@@ -71,7 +73,13 @@ export class Cluster {
     this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
     this.network = proxies
       ? new ProxyNetwork(names, this.disks.root, (name) => this.host(name).pids)
-      : new NamespaceNetwork(names, this.disks.root);
+      : new NamespaceNetwork(names, this.disks.root, {
+          aliases: aliasesOf(test),
+          // Stores look up names for their own purposes.
+          ...(Object.values(test.nodes).some(({ isStore }) => isStore !== true) && {
+            onUnknown: (name: string) => journal.keep('nemesis', 'caveats', [describeUnresolved(name)]),
+          }),
+        });
   }
 
   /**
@@ -93,7 +101,7 @@ export class Cluster {
       this.#journal.progress(`starting ${role}`);
       const hosts = this.hosts.filter((host) => host.role === role);
       for (const host of hosts) host.start();
-      await Promise.all(hosts.map((host) => this.#awaitReady(host)));
+      await Promise.all(hosts.map((host) => this.awaitHost(host)));
       await this.#call(role, 'setUp');
     }
     await this.disks.sync();
@@ -103,7 +111,7 @@ export class Cluster {
   async awaitReady(): Promise<void> {
     // One role after the other, since an application may exit until its database is back.
     for (const role of this.#roles)
-      await Promise.all(this.#contextOf(role).hosts.map(({ name }) => this.#awaitReady(this.host(name))));
+      await Promise.all(this.#contextOf(role).hosts.map(({ name }) => this.awaitHost(this.host(name))));
   }
 
   /** @throws UnknownNameError for an unknown host */
@@ -150,7 +158,8 @@ export class Cluster {
     await Promise.all(this.hosts.map((host) => host.kill()));
   }
 
-  async #awaitReady(host: Host): Promise<void> {
+  /** @throws NotReadyError */
+  async awaitHost(host: Host): Promise<void> {
     const { name, role } = host;
     const live = this.#liveOf(role);
     const deadline = performance.now() + READY_MILLIS;
@@ -161,14 +170,14 @@ export class Cluster {
     const whyNotReady = async (): Promise<string | undefined> => {
       if (!host.isRunning) return 'it is not running';
       if (live.ready !== undefined) {
-        const context = { ...this.#contextOf(role), host: this.#describe(name) };
+        const context = { ...this.#contextOf(role), host: this.describe(name) };
         const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
         return isReady === false ? '"ready" returns false' : undefined;
       }
       if (this.network.portsOf(name).length > 0) return void this.#haveListened.add(name);
       const mayBeIdle = live.mayNotListen === true && !this.#haveListened.has(name);
       if (mayBeIdle && host.isIdle && ++idlePolls >= IDLE_POLLS) return undefined;
-      const address = this.proxies ? `$CAPCHECK_BIND (${this.#describe(name).bind})` : '0.0.0.0';
+      const address = this.proxies ? `$CAPCHECK_BIND (${this.describe(name).bind})` : '0.0.0.0';
       return `it listens on no TCP port of ${address}; for a program that never does, set "ready"`;
     };
     for (;;) {
@@ -198,40 +207,40 @@ export class Cluster {
   }
 
   #launchesOf(name: string, isFirstStart: boolean): readonly Launch[] {
-    const { role } = this.host(name);
-    const context = { ...this.#contextOf(role), host: this.#describe(name), isFirstStart };
+    const { role, version } = this.host(name);
+    const context = { ...this.#contextOf(role), host: this.describe(name), isFirstStart, version };
     const { prefix, env: networkEnv } = this.network.launcherOf(name);
-    return this.#liveOf(role)
-      .processes(context)
-      .map(({ argv, env, cwd, refusesRoot = false }) => ({
-        argv: [
-          ...prefix,
-          ...(cwd === 'test' ? this.disks.enterView(name) : []),
-          ...(refusesRoot ? asNobody() : []),
-          ...endWithThisProcess(),
-          ...argv.map(String),
-        ],
-        env: {
-          ...env,
-          ...this.clocks?.environmentOf(name),
-          CAPCHECK_BIND: context.host.bind,
-          NODE_OPTIONS: [env['NODE_OPTIONS'], networkEnv['NODE_OPTIONS']].join(' ').trim() || undefined,
-          // The prefixes need their programs.
-          PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
-        },
-        cwd: cwd === 'test' ? context.directory : context.host.data,
-      }));
+    const front = this.test.nodes[role]!.aliases === undefined ? [] : [tlsFront()];
+    return [...this.#liveOf(role).processes(context), ...front].map(({ argv, env, cwd, refusesRoot = false }) => ({
+      argv: [
+        ...prefix,
+        ...(cwd === 'test' ? this.disks.enterView(name) : []),
+        ...(refusesRoot ? asNobody() : []),
+        ...endWithThisProcess(),
+        ...argv.map(String),
+      ],
+      env: {
+        ...env,
+        ...trustFor(this.test),
+        ...this.clocks?.environmentOf(name),
+        CAPCHECK_BIND: context.host.bind,
+        NODE_OPTIONS: [env['NODE_OPTIONS'], networkEnv['NODE_OPTIONS']].join(' ').trim() || undefined,
+        // The prefixes need their programs.
+        PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
+      },
+      cwd: cwd === 'test' ? context.directory : context.host.data,
+    }));
   }
 
   #contextOf(role: string): RoleContext {
     const remaining = (name: string): readonly LiveHost[] => {
       if (!Object.hasOwn(this.test.nodes, name)) throw new UnknownNameError('role', name, Object.keys(this.test.nodes));
-      return hostsOf(this.test, name).flatMap((host) => (this.#lost.has(host) ? [] : [this.#describe(host)]));
+      return hostsOf(this.test, name).flatMap((host) => (this.#lost.has(host) ? [] : [this.describe(host)]));
     };
     return { hosts: remaining(role), hostsOf: remaining, directory: dirname(this.test.file) };
   }
 
-  #describe(name: string): LiveHost {
+  describe(name: string): LiveHost {
     return { name, ...this.network.addressesOf(name), data: this.disks.dataOf(name) };
   }
 

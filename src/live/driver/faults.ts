@@ -9,6 +9,7 @@ import type { LiveKind } from '../doctor.ts';
 import type { Cluster } from './cluster.ts';
 import type { Host } from './host.ts';
 import type { Link } from './network.ts';
+import { demote, deploy, type Injection, shutDown, terminateSessions } from './service-faults.ts';
 
 /** The actual targets and amounts of a fault, as the history records them. */
 interface Resolved {
@@ -37,7 +38,8 @@ export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Reso
 }
 
 /** Begins a fault. Returns a function that ends it. */
-export async function beginFault(cluster: Cluster, kind: LiveKind, resolved: Resolved): Promise<Heal> {
+export async function beginFault(injection: Injection, kind: LiveKind, resolved: Resolved): Promise<Heal> {
+  const { cluster } = injection;
   const { targets = [], deaf = {}, amount = 0, micros = 0, perMillion = 0 } = resolved;
   const { network, disks, clocks } = cluster;
   const onEach = async (begin: (host: Host) => Promise<Heal> | Heal): Promise<Heal> => {
@@ -49,6 +51,21 @@ export async function beginFault(cluster: Cluster, kind: LiveKind, resolved: Res
       return cluster.disturb({ cuts: linksOf(deaf) });
     case 'lost-reply':
       return cluster.disturb({ targets, lostRepliesPerMillion: perMillion });
+    case 'broken-reply':
+      return cluster.disturb({ targets, brokenRepliesPerMillion: perMillion });
+    case 'shutdown':
+      return onEach((host) => shutDown(injection, host));
+    case 'rolling-upgrade':
+      await deploy(
+        injection,
+        targets.map((name) => cluster.host(name)),
+        micros / 1000,
+      );
+      return () => undefined;
+    case 'terminated-session':
+      return onEach((host) => terminateSessions(cluster, host, perMillion));
+    case 'read-only':
+      return onEach((host) => demote(cluster, host));
     case 'delay':
       return cluster.disturb({ targets, delayMicros: micros });
     case 'reset':

@@ -1,7 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { stripVTControlCharacters } from 'node:util';
+import { errorLineOf } from '../../text/exit.ts';
 import { forEachLine, treeOf, unlessExited } from '../../support/processes.ts';
+import { within } from '../within.ts';
 import type { Journal } from './journal.ts';
 
 /** As in the simulation. */
@@ -20,10 +23,13 @@ export class Host {
   readonly role: string;
   /** The number of times that a process has exited by itself, and the last exit code. */
   exits = { count: 0, code: 0 };
+  /** The version that its next start runs. */
+  version = 1;
   readonly #launches: (isFirstStart: boolean) => readonly Launch[];
   readonly #journal: Journal;
   /** The running processes, by their position in the list of launches. */
   readonly #children = new Map<number, ChildProcess>();
+  readonly #terminated = new WeakSet<ChildProcess>();
   /** The host is down until its first `start`. */
   #outages = 1;
   #pauses = 0;
@@ -70,6 +76,27 @@ export class Host {
     await Promise.all(exits);
   }
 
+  /** Begins an outage with SIGTERM. Returns whether the processes had to be killed after the grace period. */
+  async shutDown(graceMillis: number): Promise<boolean> {
+    this.#outages++;
+    const children = [...this.#children.values()];
+    const exits = children.map((child) => new Promise((resolve) => child.once('exit', resolve)));
+    for (const child of children.filter((one) => !this.#terminated.has(one))) {
+      this.#terminated.add(child);
+      // As in a container, only the first process gets it.
+      child.kill('SIGTERM');
+    }
+    const isKilled = await within(graceMillis, Promise.all(exits)).then(
+      () => false,
+      () => true,
+    );
+    if (!isKilled) return false;
+    this.#journal.observe(this.name, 'shutdown', { killed: true });
+    await this.kill();
+    this.#outages--;
+    return true;
+  }
+
   pause(): void {
     this.#pauses++;
     this.#signal('SIGSTOP');
@@ -97,14 +124,21 @@ export class Host {
   #spawn(position: number, { argv: [program = '', ...args], env, cwd }: Launch): void {
     const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     this.#children.set(position, child);
+    child.stdout.setEncoding('utf8').on('data', this.#journal.effectsOf(this.name));
+    let stderr: string | undefined;
     for (const stream of ['stdout', 'stderr'] as const)
-      forEachLine(child[stream], (text) => this.#journal.output(this.name, stream, text));
+      forEachLine(child[stream], (line) => {
+        const text = stripVTControlCharacters(line);
+        if (stream === 'stderr') stderr = errorLineOf(text) ?? stderr;
+        this.#journal.output(this.name, stream, text);
+      });
     const onExit = (code: number): void => {
       if (this.#children.get(position) !== child) return;
       this.#children.delete(position);
       if (child.pid !== undefined) unlessExited(() => process.kill(-child.pid!, 'SIGKILL'));
+      if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
       this.exits = { count: this.exits.count + 1, code };
-      this.#journal.observe(this.name, 'exit', { code });
+      this.#journal.observe(this.name, 'exit', { code, ...(code !== 0 && stderr !== undefined && { stderr }) });
       setTimeout(() => this.#spawnMissing(), RESTART_MILLIS);
     };
     child.on('exit', (code, signal) => onExit(code ?? 128 + constants.signals[signal!]));

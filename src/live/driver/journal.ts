@@ -1,4 +1,5 @@
 import type { Declarations } from '../../history/declarations.ts';
+import { effectReader } from '../../history/effects.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
 import type { OutputLine } from '../../text/output-lines.ts';
 import { formatLastOutput, MAX_LAST_LINES, monotonicNanos, type Report } from './messages.ts';
@@ -10,6 +11,7 @@ export class Journal {
   /** Set while the history is open. */
   #originNanos: number | undefined;
   #index = 0;
+  readonly #early: (() => void)[] = [];
 
   constructor(send: (report: Report) => void) {
     this.#send = send;
@@ -20,6 +22,7 @@ export class Journal {
     this.#originNanos = monotonicNanos();
     this.#send({ type: 'origin', nanos: this.#originNanos });
     this.record('nemesis', 'info', 'topology', topology, { declarations });
+    for (const record of this.#early.splice(0)) record();
   }
 
   /** Ends the history. Pending operations stay open, since shutting down is not among the recorded faults. */
@@ -36,6 +39,17 @@ export class Journal {
 
   observe(who: string, f: string, value: unknown): void {
     this.record(who, 'info', f, value);
+  }
+
+  /** Like `observe`, but an observation from before the history is recorded at its start. */
+  keep(who: string, f: string, value: unknown): void {
+    if (this.#index === 0) this.#early.push(() => this.observe(who, f, value));
+    else this.observe(who, f, value);
+  }
+
+  /** Returns a function that takes the standard output of one process, and records its effects. */
+  effectsOf(host: string): (text: string) => void {
+    return effectReader((f, value) => this.keep(host, f, value));
   }
 
   progress(message: string): void {

@@ -1,5 +1,6 @@
 // Entry point of the process that runs the hosts, the clients and the faults of one live run. See `runLive`.
 import { inspect } from 'node:util';
+import { CLIENTS } from '../../nemesis/draw-fault.ts';
 import { loadTest } from '../../system/load-test.ts';
 import type { Ending } from '../../system/run.ts';
 import { Cluster } from './cluster.ts';
@@ -42,6 +43,15 @@ async function handle(request: Request): Promise<void> {
 function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+// Client functions run in this process.
+const readEffects = journal.effectsOf(CLIENTS);
+process.stdout.write = new Proxy(process.stdout.write, {
+  apply(write, stream, args: readonly unknown[]) {
+    readEffects(Buffer.from(args[0] as Uint8Array).toString());
+    return Reflect.apply(write, stream, args) as boolean;
+  },
+});
 
 process.on('message', (request: Request) => void handle(request));
 for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());

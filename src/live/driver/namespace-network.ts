@@ -1,15 +1,26 @@
 import { spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENTS } from '../../nemesis/draw-fault.ts';
 import { execute } from '../../support/processes.ts';
+import { startNameServer } from './name-server.ts';
 import { amountFor, type Disturbance, type Network } from './network.ts';
 import { socketsOf } from './sockets.ts';
 
 const SUBNET = '10.77.0';
 const CLIENTS_ADDRESS = `${SUBNET}.254`;
+/** No fault cuts the links to this address. */
+const NAME_SERVER = `${SUBNET}.253`;
+const RESOLVER = '/etc/resolv.conf';
 /** Aborts the connections that match a filter. Their peers receive a reset. */
 const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
+
+interface NameOptions {
+  /** Hosts by their further names. */
+  readonly aliases: ReadonlyMap<string, string>;
+  /** Called once for each name that a process fails to resolve. */
+  readonly onUnknown?: (name: string) => void;
+}
 
 /**
  * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
@@ -18,20 +29,25 @@ const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
 export class NamespaceNetwork implements Network {
   readonly #hosts: readonly string[];
   readonly #folder: string;
+  readonly #names: NameOptions;
   /** For each host, a sleeping process that keeps its namespace alive. */
   readonly #holders = new Map<string, number>();
   readonly #rules = new Map<string, string>();
   readonly #losingReplies = new Set<string>();
   readonly #delays = new Map<string, number>();
 
-  constructor(hosts: readonly string[], folder: string) {
+  constructor(hosts: readonly string[], folder: string, names: NameOptions) {
+    this.#names = names;
     this.#hosts = hosts;
     this.#folder = folder;
   }
 
   async open(): Promise<void> {
     const names = join(this.#folder, 'hosts.txt');
-    const entries = this.#hosts.map((host) => `${this.#addressOf(host)} ${host}\n`);
+    const { aliases, onUnknown } = this.#names;
+    const entries = [...this.#hosts, ...aliases.keys()].map(
+      (name) => `${this.#addressOf(aliases.get(name) ?? name)} ${name}\n`,
+    );
     writeFileSync(names, entries.join('') + readFileSync('/etc/hosts', 'utf8'));
     await execute(['mount', '--bind', names, '/etc/hosts']);
     await this.#ip(CLIENTS, [
@@ -39,7 +55,16 @@ export class NamespaceNetwork implements Network {
       'link add br0 up type bridge',
       `addr add ${CLIENTS_ADDRESS}/24 dev br0`,
     ]);
+    if (onUnknown !== undefined && existsSync(RESOLVER)) await this.#serveNames(onUnknown);
     await Promise.all(this.#hosts.map((host) => this.#join(host)));
+  }
+
+  async #serveNames(onUnknown: (name: string) => void): Promise<void> {
+    const settings = join(this.#folder, 'resolv.conf');
+    writeFileSync(settings, `nameserver ${NAME_SERVER}\nsearch .\n`);
+    await execute(['mount', '--bind', settings, RESOLVER]);
+    await this.#ip(CLIENTS, [`addr add ${NAME_SERVER}/24 dev br0`]);
+    await startNameServer(NAME_SERVER, onUnknown);
   }
 
   addressesOf(host: string): ReturnType<Network['addressesOf']> {

@@ -22,7 +22,7 @@ export async function injectFaults(plan: Plan, cluster: Cluster, clients: Client
     await sleep(fault.atMicros / 1000);
     const resolved = await resolveFault(cluster, fault);
     journal.observe('nemesis', `start-${fault.kind}`, { fault: fault.id, ...resolved });
-    const heal = await beginFault(cluster, fault.kind as LiveKind, resolved);
+    const heal = await beginFault({ cluster, journal, id: fault.id }, fault.kind as LiveKind, resolved);
     const millis = Math.min(fault.durationMicros, healMicros - fault.atMicros) / 1000;
     const lullMillis = fault.kind === 'pause' ? Math.min(LULL_BEFORE_MILLIS, millis / 4) : 0;
     await sleep(millis - lullMillis);

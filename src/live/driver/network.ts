@@ -6,9 +6,11 @@ export type Link = readonly [from: string, to: string];
 /** The effect of one fault on the network. */
 export interface Disturbance {
   readonly cuts?: readonly Link[];
-  /** Hosts whose traffic `lostRepliesPerMillion` and `delayMicros` affect. */
+  /** Hosts whose traffic the amounts below affect. */
   readonly targets?: readonly string[];
   readonly lostRepliesPerMillion?: number;
+  /** Only with proxies. */
+  readonly brokenRepliesPerMillion?: number;
   readonly delayMicros?: number;
 }
 
@@ -30,7 +32,7 @@ export interface Network {
 export function amountFor(
   host: string,
   disturbances: readonly Disturbance[],
-  field: 'lostRepliesPerMillion' | 'delayMicros',
+  field: 'lostRepliesPerMillion' | 'brokenRepliesPerMillion' | 'delayMicros',
 ): number {
   return Math.max(0, ...disturbances.map((one) => (one.targets?.includes(host) === true ? (one[field] ?? 0) : 0)));
 }

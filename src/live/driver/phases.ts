@@ -3,9 +3,11 @@ import { declarationsFor } from '../../claims/declare.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { Plan } from '../../system/plan.ts';
 import type { Ending } from '../../system/run.ts';
+import { ServiceError } from '../../system/service-error.ts';
 import type { ServiceTest } from '../../system/test-definition.ts';
-import { Clients } from './clients.ts';
+import { Clients, runSetup } from './clients.ts';
 import { type Cluster, NotReadyError } from './cluster.ts';
+import { performQueries } from './final-queries.ts';
 import type { Journal } from './journal.ts';
 import { injectFaults, withoutFixedClocks } from './nemesis.ts';
 
@@ -13,7 +15,7 @@ import { injectFaults, withoutFixedClocks } from './nemesis.ts';
 const LOAD_AFTER_HEAL_MILLIS = 500;
 
 /**
- * Runs a plan on a started cluster: warm-up, faults, heal, recovery, final operations.
+ * Runs a plan on a started cluster: setup, warm-up, faults, heal, recovery, final operations.
  *
  * @returns undefined if the run reached its end
  * @throws ServiceError for an invalid client; Error if a fault cannot be injected
@@ -24,9 +26,19 @@ export async function runPhases(
   cluster: Cluster,
   journal: Journal,
 ): Promise<Ending | undefined> {
-  const { plan, caveats } = withoutFixedClocks(planned, cluster);
-  const clients = new Clients(test, plan, journal);
+  const { plan, caveats: skipped } = withoutFixedClocks(planned, cluster);
+  const caveats = [...skipped, ...Object.values(test.nodes).flatMap(({ live }) => live?.caveats ?? [])];
+  const lastOutput = (): string => journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
   journal.open(plan.topology, declarationsFor(test.workload));
+  let setup: unknown;
+  if (test.setup !== undefined) {
+    journal.progress('setup');
+    setup = await runSetup(test, plan).catch((error: Error) => {
+      throw new ServiceError(error.message + lastOutput());
+    });
+    journal.observe('nemesis', 'setup', setup);
+  }
+  const clients = new Clients(test, plan, journal, setup);
   if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
   const load = clients.start();
   // The load ends early only with an error, which must end the run at once.
@@ -34,8 +46,7 @@ export async function runPhases(
 
   const problems = await underLoad(clients.warmUp.problems());
   if (problems.length > 0) {
-    const output = journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
-    const message = `test ${test.name} does not work even without faults: ${problems.join('; ')}.${output}`;
+    const message = `test ${test.name} does not work even without faults: ${problems.join('; ')}.${lastOutput()}`;
     return { type: 'failed', message };
   }
   const seconds = plan.durationMicros! / MICROS_PER_SECOND;
@@ -59,5 +70,6 @@ export async function runPhases(
   journal.progress('final operations');
   journal.observe('nemesis', 'final', null);
   await clients.finish();
+  await performQueries(test, journal);
   return undefined;
 }

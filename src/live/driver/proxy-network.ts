@@ -128,7 +128,15 @@ export class ProxyNetwork implements Network {
       const micros = Math.max(0, ...ends.map((host) => amountFor(host, active, 'delayMicros')));
       if (micros > 0) await sleep(micros / 1000);
       while (isCut()) await sleep(CUT_POLL_MILLIS);
-      await new Promise((written) => sink.write(bytes as Buffer, written));
+      const { length } = bytes as Buffer;
+      const breaks =
+        isReply && length > 1 && Math.random() * 1e6 < amountFor(pipe.to, active, 'brokenRepliesPerMillion');
+      const end = breaks ? 1 + Math.floor(Math.random() * (length - 1)) : length;
+      await new Promise((written) => sink.write((bytes as Buffer).subarray(0, end), written));
+      if (!breaks) continue;
+      // A reset could make the receiver discard the first part, so its side is closed.
+      source.resetAndDestroy();
+      return sink.destroySoon();
     }
     sink.end();
   }

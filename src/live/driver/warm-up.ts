@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describeError, isClientBug } from '../../system/client-errors.ts';
 
+/** Of the last operations, whose number is twice this. */
 const MIN_ANSWERS = 20;
 const MIN_TIMEOUT_MILLIS = 15_000;
 const POLL_MILLIS = 10;
@@ -11,7 +12,8 @@ export class WarmUp {
   /** The last error of each kind of operation that has been invoked, but has had no answer. */
   readonly #unanswered = new Map<string, string>();
   readonly #answered = new Set<string>();
-  #answers = 0;
+  /** The latest outcomes: an error, or undefined for an answer. */
+  #recent: readonly (string | undefined)[] = [];
   #bug: string | undefined;
 
   constructor(operationTimeoutMillis: number) {
@@ -23,7 +25,7 @@ export class WarmUp {
   }
 
   answered(f: string): void {
-    this.#answers++;
+    this.#remember(undefined);
     this.#answered.add(f);
     this.#unanswered.delete(f);
   }
@@ -33,6 +35,7 @@ export class WarmUp {
   }
 
   failed(f: string, text: string, error: unknown): void {
+    this.#remember(text);
     if (isClientBug(error)) this.#bug ??= `${f} threw ${describeError(error)}`;
     if (!this.#answered.has(f)) this.#unanswered.set(f, text);
   }
@@ -40,9 +43,18 @@ export class WarmUp {
   /** Waits until the system works, or the time is up. Returns what does not work. */
   async problems(): Promise<readonly string[]> {
     const deadline = performance.now() + this.#timeoutMillis;
-    const works = (): boolean => this.#answers >= MIN_ANSWERS && this.#unanswered.size === 0;
+    const errors = (): readonly string[] => this.#recent.filter((error) => error !== undefined);
+    const works = (): boolean => this.#recent.length - errors().length >= MIN_ANSWERS && this.#unanswered.size === 0;
     while (!works() && this.#bug === undefined && performance.now() < deadline) await sleep(POLL_MILLIS);
     if (this.#bug !== undefined) return [this.#bug];
+    if (this.#unanswered.size === 0 && 2 * errors().length > this.#recent.length)
+      return [
+        `${errors().length} of the last ${this.#recent.length} operations failed, last with "${errors().at(-1)}"`,
+      ];
     return [...this.#unanswered].map(([f, error]) => `${f} never succeeded, and last ended with "${error}"`);
+  }
+
+  #remember(error: string | undefined): void {
+    this.#recent = [...this.#recent.slice(1 - 2 * MIN_ANSWERS), error];
   }
 }

@@ -22,6 +22,8 @@ import * as midWrite from './mid-write-power-loss.ts';
 import * as partition from './partition.ts';
 import * as process from './process.ts';
 import * as restarts from './restarts.ts';
+import * as sessions from './sessions.ts';
+import * as shutdown from './shutdown.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Effect } from '../targets.ts';
 
@@ -42,6 +44,8 @@ type BuiltInFault = FaultsIn<
   | typeof partition
   | typeof process
   | typeof restarts
+  | typeof sessions
+  | typeof shutdown
 >;
 
 /** A fault in a plan. Plain data. */
@@ -107,6 +111,10 @@ export const FAULTS: readonly AnyDefinition[] = [
   process.BAD_CONFIGURATION,
   liveOnly.SYNC_ERROR,
   liveOnly.FAIL_OVER,
+  messages.BROKEN_REPLY,
+  shutdown.SHUTDOWN,
+  sessions.TERMINATED_SESSION,
+  sessions.READ_ONLY,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
@@ -172,7 +180,9 @@ export function isNetworkFault(kind: FaultKind): boolean {
 
 /** `Runner.supports` of the simulation. */
 export function supportsInSimulation(kind: FaultKind): true | string {
-  return definitionOf(kind).isLiveOnly === true ? 'only `capcheck live` has it' : true;
+  const { isLiveOnly, isForServices } = definitionOf(kind);
+  if (isForServices === true) return 'only tests of services have it';
+  return isLiveOnly === true ? 'only `capcheck live` has it' : true;
 }
 
 /** `Runner.supports` of real code in the simulation. Some kinds only set a value that models read. */
@@ -180,4 +190,9 @@ export function supportsForRealCode(kind: FaultKind): true | string {
   return kind === 'hot-key' || kind === 'clock-uncertainty'
     ? 'only models can react to it'
     : supportsInSimulation(kind);
+}
+
+/** `Runner.supports` of simulated services. */
+export function supportsForServices(kind: FaultKind): true | string {
+  return definitionOf(kind).isForServices === true || supportsForRealCode(kind);
 }

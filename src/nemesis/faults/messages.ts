@@ -26,7 +26,7 @@ type MessageFault<Kind extends string> = FaultDefinition<Kind, typeof MESSAGE_FI
 
 interface Disturbing<Kind extends string> extends Pick<
   MessageFault<Kind>,
-  'kind' | 'nouns' | 'effect' | 'family' | 'frequency' | 'describe'
+  'kind' | 'nouns' | 'effect' | 'family' | 'frequency' | 'isForServices' | 'describe'
 > {
   /** Ranges of the drawn share and time. */
   readonly share: Range;
@@ -192,6 +192,19 @@ export const LOST_REPLY: MessageFault<'lost-reply'> = disturbing({
   micros: [0, 0],
   disturb: (perMillion) => ({ lossPerMillion: perMillion, hitsRepliesOnly: true }),
   describe: (fault) => `${percentText(fault)} of the replies from ${fault.who} are lost after the work was done.`,
+});
+
+export const BROKEN_REPLY: MessageFault<'broken-reply'> = disturbing({
+  kind: 'broken-reply',
+  nouns: ['burst of broken replies', 'bursts of broken replies'],
+  effect:
+    "a fraction of the targets' replies arrives only up to some byte; then the connection is reset or closed (services only)",
+  frequency: 'rare',
+  isForServices: true,
+  share: [100_000, 600_000],
+  micros: [0, 0],
+  disturb: (perMillion) => ({ breakPerMillion: perMillion, hitsRepliesOnly: true }),
+  describe: (fault) => `Connections break inside ${percentText(fault)} of the replies from ${fault.who}.`,
 });
 
 export const SLOW_DEPENDENCY: MessageFault<'slow-dependency'> = disturbing({

@@ -4,6 +4,7 @@ import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { FaultDefinition } from '../fault-definition.ts';
 import { namesOf, nodesOf } from '../targets.ts';
+import { deploy, hasGracePeriod } from './shutdown.ts';
 
 const LOOP = purposeOf('turn of a restart loop');
 const UPGRADE = purposeOf('turn of a rolling upgrade');
@@ -90,8 +91,8 @@ export const ROLLING_UPGRADE: FaultDefinition<'rolling-upgrade', { targets: 'tar
   kind: 'rolling-upgrade',
   nouns: ['rolling upgrade', 'rolling upgrades'],
   effect:
-    'servers restart one at a time with version 2 (`Host.version`); for the reference models, which have one ' +
-    'version, this is a rolling restart',
+    'servers restart one at a time with version 2 (`Host.version`, or the `upgrade` of a service, which shuts down ' +
+    'gracefully); without a second version, this is a rolling restart',
   end: 'no change: all servers are upgraded',
   family: 'process',
   frequency: 'rare',
@@ -103,6 +104,7 @@ export const ROLLING_UPGRADE: FaultDefinition<'rolling-upgrade', { targets: 'tar
   begin(simulation, { id, targets, micros, durationMicros }) {
     const { kernel } = simulation;
     const nodes = nodesOf(simulation, targets);
+    if (nodes.some(hasGracePeriod)) return deploy(simulation, nodes, { id, micros, durationMicros });
     const turns = nodes.map((node) => ({ node, outage: new Outage(simulation, node, id), hasBegun: false }));
     const begin = (turn: (typeof turns)[number]): void => {
       if (turn.hasBegun) return;

@@ -1,12 +1,13 @@
 import type { VNode } from 'preact';
-import type { TracedMessage } from '../../simulation/trace.ts';
+import type { TracedMessage, TracedRun } from '../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { describeExit } from '../../text/exit.ts';
 import { type OutputLine, outputOf } from '../../text/output-lines.ts';
 import { clipped, countOf, durationText, millisText, printable } from '../../text/plain-text.ts';
-import { valueText } from '../../text/values.ts';
 import { ScrollTable } from '../document.tsx';
 import { faultText } from '../faults.ts';
 import type { CaseView } from './case-view.ts';
+import { deploymentEvents, versionedNames } from './deployment.ts';
 
 /** With more messages than this, only those of the cited operations are listed. */
 const MAX_MESSAGES = 300;
@@ -24,7 +25,7 @@ const MAX_LINE_LENGTH = 500;
 interface Row {
   readonly nanos: number;
   readonly where: string;
-  readonly kind: 'message' | 'stdout' | 'stderr' | 'event';
+  readonly kind: 'message' | 'stdout' | 'stderr' | 'file' | 'event';
   readonly text: string;
   readonly note?: string | undefined;
   readonly source?: string | undefined;
@@ -42,12 +43,21 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   const isComplete = all.length <= MAX_MESSAGES;
   const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation)).slice(0, MAX_MESSAGES);
   const output = outputOf(view.trace);
-  if (!all.some(({ text }) => text !== undefined) && output.length === 0) return null;
+  const files = fileRowsOf(view.trace);
+  if (!all.some(({ text }) => text !== undefined) && output.length + files.length === 0) return null;
   const rows = [
     ...eventsOf(view),
+    ...files.filter(({ kind }) => kind === 'event'),
     ...untilViolation(output.map(outputRow), MAX_OUTPUT_LINES, view),
+    ...untilViolation(
+      files.filter(({ kind }) => kind === 'file'),
+      MAX_OUTPUT_LINES,
+      view,
+    ),
     ...messages.map(rowOf),
-  ].sort((a, b) => a.nanos - b.nanos);
+  ]
+    .map(withVersions(view))
+    .sort((a, b) => a.nanos - b.nanos);
   const caption = [
     isComplete
       ? 'All requests and responses'
@@ -55,6 +65,8 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
     output.length > MAX_OUTPUT_LINES
       ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'up to the end'}`
       : 'the output of each process',
+    ...(files.length > MAX_OUTPUT_LINES ? [`${MAX_OUTPUT_LINES} of ${files.length} file operations`] : []),
+    ...(files.length > 0 && files.length <= MAX_OUTPUT_LINES ? ['its file operations'] : []),
   ].join(', and ');
   const table = (shown: readonly Row[], title: string): VNode => (
     <ScrollTable caption={title} class="operations traffic">
@@ -124,7 +136,7 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
     ];
     return [{ nanos: first.time, where, kind: 'message', text, operation: first.index }];
   });
-  const rows = [...eventsOf(view), ...output, ...operations].sort((a, b) => a.nanos - b.nanos);
+  const rows = [...eventsOf(view), ...output, ...operations].map(withVersions(view)).sort((a, b) => a.nanos - b.nanos);
   const cited = rows.flatMap(({ nanos }, i) =>
     view.citations.cited.some(({ first }) => first.time === nanos) ? [i] : [],
   );
@@ -171,8 +183,24 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
   );
 }
 
+function withVersions({ history }: CaseView): (row: Row) => Row {
+  const nameOf = versionedNames(history);
+  return (row) => ({ ...row, where: row.where.replaceAll(/\S+/g, (host) => nameOf(host, row.nanos)) });
+}
+
 function outputRow({ micros, node, stream, text, operation }: OutputLine): Row {
   return { nanos: micros * NANOS_PER_MICRO, where: node, kind: stream, text, operation };
+}
+
+function fileRowsOf({ annotations }: TracedRun): readonly Row[] {
+  return annotations.flatMap(({ name, value, micros, node, operation }): readonly Row[] => {
+    if (name !== 'file') return [];
+    const { text, isLoss = false } = JSON.parse(value) as { text: string; isLoss?: boolean };
+    const row = { nanos: micros * NANOS_PER_MICRO, where: node };
+    return isLoss
+      ? [{ ...row, kind: 'event', text: `Unsynced changes were lost: ${printable(text)}.` }]
+      : [{ ...row, kind: 'file', text, operation }];
+  });
 }
 
 function TrafficRow({ row, letter }: { readonly row: Row; readonly letter: string | undefined }): VNode {
@@ -185,7 +213,7 @@ function TrafficRow({ row, letter }: { readonly row: Row; readonly letter: strin
       </td>
       <th scope="row">{where}</th>
       <td>
-        {(kind === 'stdout' || kind === 'stderr') && <span class="quiet">{kind} </span>}
+        {kind !== 'message' && kind !== 'event' && <span class="quiet">{kind} </span>}
         {kind === 'event' ? text : <code>{printable(text)}</code>}
         {note !== undefined && <b> {note}</b>}
       </td>
@@ -230,11 +258,11 @@ function rowOf({
 
 function eventsOf({ faults, history, topology }: CaseView): readonly Row[] {
   const exits = history.observations('exit').map(({ time, process, value }): Row => {
-    return { nanos: time, where: String(process), kind: 'event', text: `The process exits: ${valueText(value)}` };
+    return { nanos: time, where: String(process), kind: 'event', text: `The process exits${describeExit(value)}` };
   });
   const bounds = faults.flatMap((fault): readonly Row[] => [
     { nanos: fault.fromNanos, where: `fault ${fault.number}`, kind: 'event', text: faultText(fault, topology) },
     { nanos: fault.toNanos, where: `fault ${fault.number}`, kind: 'event', text: 'The fault ends.' },
   ]);
-  return [...bounds, ...exits];
+  return [...bounds, ...exits, ...deploymentEvents(history).map((event): Row => ({ ...event, kind: 'event' }))];
 }

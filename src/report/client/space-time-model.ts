@@ -230,7 +230,7 @@ function beliefOf(mark: TracedAnnotation, columnOf: ReadonlyMap<string, number>)
 function markText({ name, value, cause }: TracedAnnotation): string {
   const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
   const because = cause === '' ? '' : ` (by ${cause})`;
-  if (name === 'log') return String(fields['text']).trim();
+  if (name === 'log' || name === 'file') return String(fields['text']).trim();
   return name === 'state'
     ? `${String(fields['key'])} becomes ${JSON.stringify(fields['value'])}${because}`
     : `${name} ${value}${because}`;
@@ -238,7 +238,7 @@ function markText({ name, value, cause }: TracedAnnotation): string {
 
 function markWords({ name, value }: TracedAnnotation): string {
   const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
-  if (name === 'log') return String(fields['text']).trim();
+  if (name === 'log' || name === 'file') return String(fields['text']).trim();
   return name === 'state' ? `${String(fields['key'])} = ${JSON.stringify(fields['value'])}` : `${name} ${value}`;
 }
 

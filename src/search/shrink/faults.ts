@@ -21,12 +21,13 @@ export const dropFaults: Pass = {
 };
 
 /**
- * The plan with only these faults. If it has a duration of its own, the time before, between and after them becomes at
+ * The plan with only these faults. If it has a duration of its own and no timed operations, the time before, between and after them becomes at
  * most as long as that before its first fault.
  */
 function closeGaps(plan: Plan, kept: readonly Fault[]): Plan {
   const pauseMicros = plan.faults[0]?.atMicros ?? 0;
-  if (plan.durationMicros === undefined || kept.length === 0 || pauseMicros === 0) return { ...plan, faults: kept };
+  if (plan.durationMicros === undefined || plan.operations.length > 0 || kept.length === 0 || pauseMicros === 0)
+    return { ...plan, faults: kept };
   let [busyUntil, removed] = [0, 0];
   const faults = kept.map((fault) => {
     removed += Math.max(0, fault.atMicros - busyUntil - pauseMicros);

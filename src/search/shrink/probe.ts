@@ -2,6 +2,7 @@ import type { Anomaly } from '../../checkers/verdict.ts';
 import { checkClaim } from '../../claims/check-claim.ts';
 import type { ClaimResult } from '../../claims/claim-result.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import type { Plan } from '../../system/plan.ts';
 import type { Run } from '../../system/run.ts';
@@ -33,7 +34,13 @@ export interface Probe {
 export async function probe(system: System, { plan, signature, isControlled }: ProbeTask): Promise<Probe> {
   const run = await execute(system, plan).catch(() => undefined);
   if (run === undefined) return NOTHING;
-  const anomaly = findAnomaly(checkOne(system, run, signature.guarantee), signature);
+  let anomaly: Anomaly | undefined;
+  try {
+    anomaly = findAnomaly(checkOne(system, run, signature.guarantee), signature);
+  } catch (error) {
+    // A user's check may rely on an operation that this plan lacks.
+    if (!(error instanceof InvalidTestError)) throw error;
+  }
   return anomaly !== undefined && (!isControlled || (await passesWithoutBug(system, plan, signature)))
     ? { evidence: evidenceOf(run, anomaly) }
     : NOTHING;

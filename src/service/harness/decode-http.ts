@@ -6,7 +6,7 @@ const NOT_TEXT = /[\u0000-\u0008\u000e-\u001f\ufffd]/;
 
 /**
  * Describes each segment of an HTTP/1 connection: the request or status line and the body, without headers. A message
- * that is written at once is one segment; the rest of a streamed body, and other protocols, appear as text or a size.
+ * that is written at once is one segment here; the rest of a streamed body, and other protocols, appear as text or a size.
  */
 export const decodeHttp: Decoder = () => {
   let isChunked = false;

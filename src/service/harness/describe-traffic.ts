@@ -26,12 +26,12 @@ export function describeTraffic(
   directory: string,
 ): readonly TracedMessage[] {
   const streams = new Map<string, Stream>();
-  return messages.map(({ segment, ...message }) => {
+  return joinSplitWrites(messages).map(({ segment, ...message }) => {
     if (segment === undefined) return message;
     if (segment.kind === 'rst') return { ...message, kind: 'reset' };
     // Pools share their connections, so opening and closing one is background traffic.
     if (segment.kind !== 'data') return { ...message, kind: CONTROL_SEGMENTS[segment.kind], operation: -1 };
-    const { connection, isFromServer, sequence, data, source } = segment;
+    const { connection, isFromServer, sequence, data, source, lostBytes } = segment;
     const key = `${connection} ${isFromServer}`;
     const server = isFromServer ? message.from : message.to;
     if (!streams.has(key)) streams.set(key, { decode: decoderOf(server)(isFromServer), texts: new Map() });
@@ -39,12 +39,25 @@ export function describeTraffic(
     const earlier = texts.get(sequence);
     const text = earlier ?? clipped(decode(Buffer.from(data, 'latin1')).join('; '), MAX_CHARACTERS);
     texts.set(sequence, text);
+    const remark = lostBytes && `(broken off after ${data.length} of ${data.length + lostBytes} bytes)`;
     return {
       ...message,
       kind: earlier !== undefined ? 'retransmission' : isFromServer ? 'response' : 'request',
-      text: text === '' ? `(${data.length} bytes)` : text,
+      text: remark ? `${text} ${remark}`.trim() : text || `(${data.length} bytes)`,
       ...(source !== undefined && { source: lineOf(source, directory) }),
     };
+  });
+}
+
+/** Shows writes that were split as one message, which arrives with the later of its two segments. */
+function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMessage[] {
+  const arrivalOf = ({ arrivals }: TracedMessage): number => arrivals.find(({ isLost }) => !isLost)?.micros ?? Infinity;
+  return messages.flatMap((message, i) => {
+    const [{ segment }, first] = [message, messages[i - 1]];
+    if (segment?.isContinued === true) return [];
+    if (segment === undefined || first?.segment?.isContinued !== true) return [message];
+    const later = arrivalOf(first) > arrivalOf(message) ? first : message;
+    return [{ ...later, segment: { ...segment, data: first.segment.data + segment.data } }];
   });
 }
 

@@ -1,7 +1,9 @@
 import { dirname } from 'node:path';
-import type { Simulation } from '../../simulation/simulation.ts';
+import type { Host } from '../../simulation/host.ts';
+import { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
 import { entryFile, publicEntries } from '../../support/package-files.ts';
+import { buildTestTopology } from '../../system/describe-test.ts';
 import { loadTest } from '../../system/load-test.ts';
 import type { Decoder, PreparedNode } from '../../system/node-definition.ts';
 import type { Plan } from '../../system/plan.ts';
@@ -9,17 +11,27 @@ import { runPhases } from '../../system/run-phases.ts';
 import type { SimulateOptions } from '../../system/run.ts';
 import { ServiceError } from '../../system/service-error.ts';
 import type { System } from '../../system/system.ts';
-import { hostsOf, type ServiceTest, type TestOrigin } from '../../system/test-definition.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { aliasesOf, allHosts, hostsOf, type ServiceTest, type TestOrigin } from '../../system/test-definition.ts';
+import { describeUnresolved } from '../../system/unresolved-names.ts';
+import { addClients, type Client } from '../../workloads/client-program.ts';
 import { Cluster } from '../cluster.ts';
 import { decodeHttp } from './decode-http.ts';
 import { describeTraffic } from './describe-traffic.ts';
+import { finalQueries } from './final-queries.ts';
+import { awaitStart, type Start } from './readiness.ts';
 import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
+import { runTask, SETUP_HOST, SetupPhase } from './setup-phase.ts';
 import type { PlainRun } from './thread-protocol.ts';
+import { coldSetupMicros, servicePhases, type Survey } from './timing.ts';
 
 /** The entries that test files use. Client processes share them, instead of compiling a copy each. */
 const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
+
+/** A shorter first start is repeated in each run. */
+const MIN_MIGRATION_MICROS = 100_000;
+/** Runs begin this long after the migration, so that its timestamps lie in the past and its leases have expired. */
+const MIGRATED_AGE_MICROS = 3_600_000_000;
 
 interface WatchedOptions extends SimulateOptions {
   readonly onEvent: () => void;
@@ -43,12 +55,21 @@ export async function prepareTest(origin: TestOrigin): Promise<PreparedTest> {
   return new PreparedTest(test, nodes, sharedModules);
 }
 
+/** Whether some operation did not succeed after the faults, or in a run without any. */
+function mayHang({ faults }: Plan, { recorder: { operations } }: Simulation): boolean {
+  const final = operations.findIndex(({ process, f }) => process === 'nemesis' && f === 'final');
+  return operations
+    .slice(faults.length === 0 ? 0 : final)
+    .some(({ process, type }) => typeof process === 'number' && (type === 'info' || type === 'fail'));
+}
+
 class PreparedTest {
   readonly #test: ServiceTest;
   readonly #system: System;
   /** By role. */
   readonly #nodes: ReadonlyMap<string, PreparedNode>;
   readonly #sharedModules: Readonly<Record<string, unknown>>;
+  #survey: Survey | undefined;
 
   constructor(
     test: ServiceTest,
@@ -61,12 +82,51 @@ class PreparedTest {
     this.#sharedModules = sharedModules;
   }
 
+  /**
+   * Starts the services without clients, once for this thread, and measures them. If they start much faster a second
+   * time, the first start was spent on migrations, and runs begin with the migrated database.
+   *
+   * @throws ServiceError if a service cannot start
+   */
+  survey(onEvent: () => void): Survey {
+    if (this.#survey !== undefined) return this.#survey;
+    const first = this.#measureStart(false, onEvent);
+    const databases = [...this.#nodes.values()].filter((node) => node.keepMigrated !== undefined);
+    const unprepared = { first, restart: first, isMigrated: false };
+    if (databases.length === 0 || first.micros < MIN_MIGRATION_MICROS) return (this.#survey = unprepared);
+    for (const database of databases) database.keepMigrated!();
+    const restart = this.#measureRestart(onEvent);
+    const isMigrated = restart?.listeners.join() === first.listeners.join() && 2 * restart.micros < first.micros;
+    return (this.#survey = isMigrated ? { first, restart, isMigrated } : unprepared);
+  }
+
   /** @throws SimulationError when the run failed. If the user's code is at fault, its cause is a ServiceError. */
   run(plan: Plan, options: WatchedOptions): PlainRun {
-    const { history, trace, ...run } = runPhases(plan, { ...options, system: this.#system }, (simulation, phases) => {
-      simulation.kernel.watch(options.onEvent);
-      const cluster = this.#build(simulation, plan);
-      cluster.run(phases);
+    const { first, isMigrated } = this.survey(options.onEvent);
+    const test = this.#test;
+    const isColdStart = plan.isColdStart === true;
+    const system = { ...this.#system, phases: { ...servicePhases(test, plan.durationMicros), marksFinal: true } };
+    let waits: readonly string[] = [];
+    const { history, trace, ...run } = runPhases(plan, { ...options, system }, (simulation, phases) => {
+      system.build(simulation, plan);
+      const cluster = new Cluster(simulation, { mayNeverStart: isColdStart, aliases: aliasesOf(test) });
+      this.#addServers(simulation, cluster, plan.seed, isMigrated && !isColdStart, options.onEvent);
+      const sharedModules = this.#sharedModules;
+      const clients = plan.topology.clients.reduce((count, { name }) => Math.max(count, Number(name.slice(1))), 0);
+      const setup = new SetupPhase(simulation, cluster, { test, sharedModules, listeners: first.listeners, clients });
+      cluster.run(() => {
+        if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
+        else setup.run();
+        const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
+        const makeClient = (host: Host): Client => {
+          const machine = cluster.machineOf(host);
+          const client = new ServiceClient(machine, test, sharedModules, setup.result);
+          return Object.assign(client, queries && { finish: () => queries(machine) });
+        };
+        addClients(simulation, plan, system.phases, makeClient, test.workload.inputs?.());
+        phases();
+        if (mayHang(plan, simulation)) waits = cluster.describeWaits();
+      });
       this.#noteWiring(simulation, cluster);
     });
     const engines = [...this.#nodes].flatMap(([role, { engine }]) =>
@@ -76,6 +136,7 @@ class PreparedTest {
       ...run,
       operations: history.operations,
       trace: trace && this.#readable(trace),
+      ...(waits.length > 0 && { waits }),
       ...(engines.length > 0 && { engines: Object.fromEntries(engines) }),
     };
   }
@@ -88,33 +149,53 @@ class PreparedTest {
       .map(
         (host) => `Nothing connected to "${host}". Check the service's env, and that some operation uses this store.`,
       );
-    const caveats = [...cluster.describeWrongPorts(), ...unused];
+    const ofNodes = [...this.#nodes.values()].flatMap((node) => node.caveatsOfRun?.() ?? []);
+    const caveats = [
+      ...cluster.describeWrongPorts(),
+      ...cluster.unresolvedNames().map(describeUnresolved),
+      ...unused,
+      ...ofNodes,
+    ];
     if (caveats.length > 0) recorder.observe('nemesis', 'caveats', caveats);
   }
 
   #readable({ messages, annotations }: TracedRun): TracedRun {
     const decoderOf = (host: string): Decoder =>
       [...this.#nodes].find(([role]) => hostsOf(this.#test, role).includes(host))?.[1].decoder ?? decodeHttp;
-    return { messages: describeTraffic(messages, decoderOf, dirname(this.#test.file)), annotations };
+    const described = describeTraffic(messages, decoderOf, dirname(this.#test.file));
+    return {
+      messages: described.filter(({ sentMicros, from, to }) => sentMicros >= 0 && ![from, to].includes(SETUP_HOST)),
+      annotations,
+    };
   }
 
-  #build(simulation: Simulation, plan: Plan): Cluster {
-    this.#system.build(simulation, plan);
-    const cluster = new Cluster(simulation);
-    for (const [role, node] of this.#nodes) {
-      node.reset?.(plan.seed);
-      const hosts = hostsOf(this.#test, role);
-      for (const server of plan.topology.servers)
-        if (hosts.includes(server.name)) cluster.addServer(server.name, server, node);
+  #measureStart(isMigrated: boolean, onEvent: () => void): Start {
+    const simulation = new Simulation(0);
+    const cluster = new Cluster(simulation, { aliases: aliasesOf(this.#test) });
+    this.#addServers(simulation, cluster, 0, isMigrated, onEvent);
+    return cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, allHosts(this.#test), true)));
+  }
+
+  /** Undefined for a service that cannot start twice on one database. The fault `crash` reports that bug. */
+  #measureRestart(onEvent: () => void): Start | undefined {
+    try {
+      return this.#measureStart(true, onEvent);
+    } catch (error) {
+      if (error instanceof ServiceError) return undefined;
+      throw error;
     }
-    addClients(
-      simulation,
-      plan,
-      this.#system.phases,
-      (host) => new ServiceClient(cluster.machineOf(host), this.#test, this.#sharedModules),
-    );
+  }
+
+  #addServers(simulation: Simulation, cluster: Cluster, seed: number, isMigrated: boolean, onEvent: () => void): void {
+    simulation.kernel.watch(onEvent);
+    if (isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
+    const { servers } = buildTestTopology(this.#test);
+    for (const [role, node] of this.#nodes) {
+      node.reset?.(seed, isMigrated);
+      const hosts = hostsOf(this.#test, role);
+      for (const server of servers) if (hosts.includes(server.name)) cluster.addServer(server.name, server, node);
+    }
     const caveats = [...new Set([...this.#nodes.values()].flatMap((node) => node.caveats ?? []))];
     if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);
-    return cluster;
   }
 }

@@ -1,11 +1,13 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { History } from '../../history/history.ts';
+import type { EventLog } from '../../simulation/digest.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import type { Plan } from '../../system/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../system/run.ts';
 import type { TestOrigin } from '../../system/test-definition.ts';
-import { REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import { type PlainRun, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import type { Survey } from './timing.ts';
 import { waitForReply } from './watchdog.ts';
 
 /** Large enough that most objects of a run die young. */
@@ -40,11 +42,20 @@ export class RunThread {
   /** @throws ModuleError for an invalid test; Error if the run failed or made no progress */
   simulate(plan: Plan, { log, trace, deviable, breakpoint }: SimulateOptions): RunOutput {
     const options = { ...(trace && { trace }), ...(deviable && { deviable }), ...(breakpoint && { breakpoint }) };
-    const reply = this.#exchange({ plan, options, isLogged: log !== undefined });
+    const { operations, ...run } = this.#ask({ plan, options, isLogged: log !== undefined }, log) as PlainRun;
+    return { ...run, history: new History(operations) };
+  }
+
+  /** Measures how the services start. @throws as `simulate` */
+  survey(): Survey {
+    return this.#ask({ options: {}, isLogged: false }) as Survey;
+  }
+
+  #ask(request: RunRequest, log?: EventLog): PlainRun | Survey {
+    const reply = this.#exchange(request);
     for (const entry of reply.log) log?.entries.push(entry);
     if ('error' in reply) throw reply.isInvalidTest ? new ModuleError(reply.error) : new Error(reply.error);
-    const { operations, ...run } = reply.run;
-    return { ...run, history: new History(operations) };
+    return reply.result;
   }
 
   #exchange(request: RunRequest): RunReply {

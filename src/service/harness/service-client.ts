@@ -1,14 +1,13 @@
-import { dirname } from 'node:path';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Task } from '../../simulation/task.ts';
-import { ClientContract, type Functions, setupFailureOf } from '../../system/client-functions.ts';
-import type { DefinedTest } from '../../system/define-test.ts';
+import { type ClientContract, type Functions, setupFailureOf } from '../../system/client-functions.ts';
 import type { Machine, SimulatedProcess } from '../../system/node-definition.ts';
 import { functionNameOf, type ServiceTest } from '../../system/test-definition.ts';
 import type { Client } from '../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
-import { describeError } from '../process/call-stack.ts';
+import { BackOff } from './back-off.ts';
+import { spawnTestProcess, type TestProcess } from './test-process.ts';
 
 /** Performs operations with the functions of a test's `client`, in a simulated process that loads the test file. */
 export class ServiceClient implements Client {
@@ -16,24 +15,33 @@ export class ServiceClient implements Client {
   readonly #test: ServiceTest;
   readonly #contract: ClientContract;
   readonly #process: SimulatedProcess;
+  readonly #loadTest: TestProcess['load'];
+  readonly #setupResult: () => unknown;
+  readonly #backOff = new BackOff();
   #setup: Future<PromiseSettledResult<Functions>> | undefined;
-  /** The draws of `pick` in the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
-  #draws: number[] = [];
-  #drawn = 0;
+  /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  #picks: string[] = [];
+  #picked = 0;
 
-  constructor(machine: Machine, test: ServiceTest, sharedModules: Readonly<Record<string, unknown>>) {
+  /** @param setupResult returns the result of the test's `setup`, or throws if there is none yet */
+  constructor(
+    machine: Machine,
+    test: ServiceTest,
+    sharedModules: Readonly<Record<string, unknown>>,
+    setupResult: () => unknown,
+  ) {
     this.#machine = machine;
     this.#test = test;
-    this.#process = machine.spawn({
-      cwd: dirname(test.file),
-      sharedModules,
-      onExit: ({ code, error }) => {
-        const cause =
-          error === undefined ? `exited with code ${code}` : `had an uncaught error: ${describeError(error)}`;
-        throw this.#contract.invalid(`a client process ${cause}`);
-      },
-    });
-    this.#contract = new ClientContract(test, this.#process.sockets);
+    this.#setupResult = setupResult;
+    ({
+      process: this.#process,
+      contract: this.#contract,
+      load: this.#loadTest,
+    } = spawnTestProcess(machine, test, sharedModules));
+  }
+
+  get backOffMicros(): number {
+    return this.#backOff.pauseMicros;
   }
 
   *perform({ f, value, phase }: PlannedOperation): Task<Completion> {
@@ -60,23 +68,32 @@ export class ServiceClient implements Client {
     return this.#contract.completionOf(f, value, outcome, phase === 'final');
   }
 
-  retryAfter({ f, phase }: PlannedOperation, { type }: Completion, attempt: number): number | undefined {
-    this.#drawn = 0;
+  retryAfter({ f, phase }: PlannedOperation, { type, extra }: Completion, attempt: number): number | undefined {
+    this.#picked = 0;
     if (phase === 'final' && attempt < FINAL_ATTEMPTS && !isAnswer(type, this.#test.workload.operations[f]!))
       return RETRY_MICROS;
-    this.#draws = [];
+    const hasFailed = type === 'info' || extra?.['sent'] === false;
+    if (hasFailed && phase === 'chaos') this.#backOff.failed(this.#picks, this.#machine.monotonicMicros());
+    else this.#backOff.answered();
+    this.#picks = [];
     return undefined;
   }
 
   async #load(): Promise<Functions> {
-    const { file, exportName } = this.#test;
-    const { definition } = (await this.#process.import(file))[exportName] as DefinedTest;
-    const { host } = this.#machine;
+    const setup = this.#setupResult();
+    const definition = await this.#loadTest();
     // Clients are named c1, c2 and so on.
-    const context = this.#contract.context(
-      Number(host.name.slice(1)) - 1,
-      (bound) => (this.#draws[this.#drawn++] ??= host.randomBelow(bound)) % bound,
-    );
-    return this.#contract.accept(await definition.client!(context));
+    const index = Number(this.#machine.host.name.slice(1)) - 1;
+    const context = this.#contract.context(index, setup, (hosts) => this.#pick(hosts));
+    return this.#contract.accept(await (definition.client ?? this.#test.client)(context));
+  }
+
+  #pick(hosts: readonly string[]): string {
+    const position = this.#picked++;
+    if (!hosts.includes(this.#picks[position] ?? '')) {
+      const preferred = this.#backOff.preferred(hosts, this.#machine.monotonicMicros());
+      this.#picks[position] = preferred[this.#machine.host.randomBelow(preferred.length)]!;
+    }
+    return this.#picks[position]!;
   }
 }

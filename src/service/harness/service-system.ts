@@ -1,65 +1,57 @@
-import { RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import type { FaultStyle } from '../../nemesis/fault-names.ts';
-import { supportsForRealCode } from '../../nemesis/faults/catalogue.ts';
+import { supportsForServices } from '../../nemesis/faults/catalogue.ts';
+import { STARTUP } from '../../nemesis/preset.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { defineSystem } from '../../system/define-system.ts';
-import { describeTest, withAllGuarantees } from '../../system/describe-test.ts';
-import type { Plan } from '../../system/plan.ts';
-import type { RunOutput, SimulateOptions } from '../../system/run.ts';
-import type { Runner, System } from '../../system/system.ts';
+import { buildTestTopology, describeTest, withAllGuarantees } from '../../system/describe-test.ts';
+import type { System } from '../../system/system.ts';
 import type { ServiceTest } from '../../system/test-definition.ts';
-import { phasesOf } from '../../workloads/client-program.ts';
-import { fitPauses } from './pace.ts';
+import type { Random } from '../../workloads/random.ts';
 import { RunThread } from './run-thread.ts';
-import { checkTrialRun } from './trial-run.ts';
-
-/** The number of final operations for which each client has time, if all of them take until their timeout. */
-const MAX_FINAL_OPERATIONS = 50;
-
-/** Clients that timeouts have delayed use this time for their remaining operations. */
-const LOAD_AFTER_HEAL_MICROS = 5_000_000;
+import { fitTiming, servicePhases, type Survey } from './timing.ts';
+import { Trial } from './trial-run.ts';
 
 const FAULT_STYLE: FaultStyle = {
   scopes: ['node'],
   shapes: ['random-node', 'random-node', 'halves', 'one-way'],
   isSwarm: true,
-  gapMicros: 1_500_000,
+  hasEpisodes: true,
+  gapMicros: 600_000,
 };
 
-/** The system that simulates a test of services. */
+/** The largest number fills the usual pools of ten connections on two hosts. */
+const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
+const MIN_OPERATIONS_PER_CLIENT = 4;
+
+/** The system that simulates a test of services. Its runs happen in a thread that starts with the first plan. */
 export function serviceSystem(test: ServiceTest): System {
-  const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
-  const phases = phasesOf({
-    ...(test.timeLimitMillis !== undefined && { faultsMicros: test.timeLimitMillis * MICROS_PER_MILLI }),
-    loadAfterHealMicros: LOAD_AFTER_HEAL_MICROS,
-    recoveryMicros,
-    finalOperationsMicros: MAX_FINAL_OPERATIONS * (test.timeoutMillis * MICROS_PER_MILLI + RETRY_MICROS),
-  });
-  const system = defineSystem({
-    ...describeTest(test),
+  const { file, exportName, overrides } = test;
+  const basics = describeTest(test);
+  let current: RunThread | undefined;
+  let survey: Survey | undefined;
+  const thread = (): RunThread =>
+    current?.isAlive === true ? current : (current = new RunThread({ file, exportName, overrides }));
+  const trial = new Trial(test, (plan, options) => thread().simulate(plan, options));
+  const drawClients = (random: Random): number => {
+    const max = Math.max(test.clients, Math.floor(basics.defaults.operations / MIN_OPERATIONS_PER_CLIENT));
+    return test.hasFixedClients ? test.clients : Math.min(max, random.pick(CLIENT_COUNTS));
+  };
+  return defineSystem({
+    ...basics,
     workload: withAllGuarantees(test),
-    claim: { recoveryMicros },
-    phases,
+    claim: { recoveryMicros: test.recoveryMillis * MICROS_PER_MILLI },
+    phases: servicePhases(test),
+    presets: [STARTUP],
     faultStyle: FAULT_STYLE,
     usesKernelNetwork: true,
-    runner: serviceRunner(test),
+    drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
+    measure: (isColdStart) => fitTiming(test, (survey ??= thread().survey()), isColdStart),
+    runner: {
+      name: 'service',
+      replay: 'exact',
+      supports: supportsForServices,
+      run: (plan, options) => trial.run(plan, options),
+      tryOut: (plan, _, drawFirst) => trial.check(plan, drawFirst?.()),
+    },
   });
-  return { ...system, drawOperations: (...args) => fitPauses(system.drawOperations(...args), phases.healMicros) };
-}
-
-/** Runs happen in a thread that starts with the first of them. */
-function serviceRunner(test: ServiceTest): Runner {
-  const { file, exportName, overrides } = test;
-  let thread: RunThread | undefined;
-  const run = (plan: Plan, options: SimulateOptions): RunOutput => {
-    if (thread?.isAlive !== true) thread = new RunThread({ file, exportName, overrides });
-    return thread.simulate(plan, options);
-  };
-  return {
-    name: 'service',
-    replay: 'exact',
-    supports: supportsForRealCode,
-    run,
-    tryOut: (plan) => checkTrialRun(test, run(plan, { trace: true })),
-  };
 }

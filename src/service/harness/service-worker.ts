@@ -2,6 +2,7 @@
 import { workerData } from 'node:worker_threads';
 import { EventLog } from '../../simulation/digest.ts';
 import { installPlatform } from '../platform/install.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
 import { ServiceError } from '../../system/service-error.ts';
 import { prepareTest } from './prepared-test.ts';
 import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
@@ -11,16 +12,20 @@ const [prepared] = await Promise.allSettled([prepareTest(origin)]);
 // For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
 installPlatform();
 
+const isOfTest = (error: unknown): boolean => error instanceof ServiceError || error instanceof InvalidTestError;
+
 function run({ plan, options, isLogged }: RunRequest): RunReply {
   const log = new EventLog();
   try {
     if (prepared.status === 'rejected') throw prepared.reason;
     const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
-    return { run: prepared.value.run(plan, { ...options, ...(isLogged && { log }), onEvent }), log: log.entries };
+    const test = prepared.value;
+    const result = plan ? test.run(plan, { ...options, ...(isLogged && { log }), onEvent }) : test.survey(onEvent);
+    return { result, log: log.entries };
   } catch (thrown) {
     const cause = thrown instanceof Error ? thrown.cause : undefined;
-    const error = cause instanceof ServiceError ? cause : thrown;
-    const isInvalidTest = error instanceof ServiceError || prepared.status === 'rejected';
+    const error = isOfTest(cause) ? cause : thrown;
+    const isInvalidTest = isOfTest(error) || prepared.status === 'rejected';
     return { error: error instanceof Error ? error.message : String(error), isInvalidTest, log: log.entries };
   }
 }

@@ -4,6 +4,7 @@ import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { Plan } from '../../system/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../system/run.ts';
 import type { TestOrigin } from '../../system/test-definition.ts';
+import type { Survey } from './timing.ts';
 
 /** The `workerData` of a thread that runs a test. */
 export interface ThreadData {
@@ -18,8 +19,9 @@ export const REPLIES = 0;
 /** Index of a number that changes whenever the thread makes progress. */
 export const PROGRESS = 1;
 
+/** Asks for a run or, without a plan, for the survey. */
 export interface RunRequest {
-  readonly plan: Plan;
+  readonly plan?: Plan;
   readonly options: Omit<SimulateOptions, 'log'>;
   readonly isLogged: boolean;
 }
@@ -30,7 +32,7 @@ export interface PlainRun extends Omit<RunOutput, 'history'> {
 }
 
 export type RunReply = { readonly log: readonly LoggedEvent[] } & (
-  | { readonly run: PlainRun }
+  | { readonly result: PlainRun | Survey }
   | {
       readonly error: string;
       /** Whether the test file or a service is at fault, as opposed to this package. */

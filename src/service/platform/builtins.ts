@@ -1,5 +1,4 @@
 import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { outside, type ProcessContext } from '../process/context.ts';
 import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
@@ -46,17 +45,6 @@ function createOs(process: ProcessContext, real: object): object {
   });
 }
 
-function createModule(process: ProcessContext, real: object): object {
-  const module = copyModule(real, {
-    ...refusals(process, 'module', ['register', 'registerHooks'], 'TypeScript and ESM load without hooks'),
-    createRequire: (from: string | URL) =>
-      process.requireFrom(String(from).startsWith('file:') ? fileURLToPath(from) : String(from)),
-    // Packages that hook into `require` patch this, without effect.
-    prototype: {},
-  });
-  return Object.assign(module, { Module: module });
-}
-
 function createConsole(process: ProcessContext, { Console }: typeof console): object {
   const { stdout, stderr } = process.builtin<NodeJS.Process>('process');
   return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
@@ -72,7 +60,6 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   'fs/promises': promisesOf('fs'),
   http: createHttp,
   https: createHttps,
-  module: createModule,
   net: createNet,
   os: createOs,
   perf_hooks: createPerfHooks,

@@ -1,11 +1,11 @@
 import type * as Crypto from 'node:crypto';
 import { outside, type ProcessContext } from '../process/context.ts';
-import { type AnyFunction, copyModule, refusals, withCallback, withPromise } from './patch.ts';
+import { type AnyFunction, copyModule, refusals, withCallback } from './patch.ts';
+import { bytesOf, createSubtle, KEY_ADVICE } from './subtle.ts';
 
 /** Deterministic functions that have a form with a callback, and one with the suffix `Sync`. */
 const DERIVATIONS = ['pbkdf2', 'scrypt', 'hkdf'] as const;
 const KEY_GENERATORS = ['generateKey', 'generateKeyPair', 'generatePrime'].flatMap((name) => [name, `${name}Sync`]);
-const KEY_ADVICE = 'OpenSSL has its own random numbers. Pass a fixed key in a file or in the environment';
 
 /** A uniform number in [0, 1) with 53 random bits. */
 export function randomFraction({ machine }: ProcessContext): number {
@@ -44,7 +44,7 @@ export function createCrypto(process: ProcessContext, real: typeof Crypto): obje
       outside(() => work(...args));
   const getRandomValues = (array: ArrayBufferView): ArrayBufferView => fill(array);
   const randomBytes = eitherForm((size: number) => fill(Buffer.alloc(size)));
-  const subtle = createSubtle(process, real);
+  const subtle = createSubtle(process);
   return copyModule(real, {
     ...Object.fromEntries(
       DERIVATIONS.flatMap((name) => [
@@ -65,51 +65,4 @@ export function createCrypto(process: ProcessContext, real: typeof Crypto): obje
     subtle,
     webcrypto: { getRandomValues, randomUUID, subtle },
   });
-}
-
-type Bytes = ArrayBufferView | ArrayBuffer;
-type Named = string | { readonly name: string };
-type Key = Crypto.webcrypto.CryptoKey;
-
-/** The part of Web Crypto that database clients and token libraries use: digests, HMAC and PBKDF2. */
-function createSubtle(process: ProcessContext, real: typeof Crypto): object {
-  const nameOf = (algorithm: Named): string =>
-    (typeof algorithm === 'string' ? algorithm : algorithm.name).toUpperCase();
-  const hashOf = (algorithm: Named): string => nameOf(algorithm).replace('SHA-', 'SHA');
-  const secretOf = (key: Key): Buffer => real.KeyObject.from(key).export();
-  const advice = 'Use the synchronous functions of node:crypto';
-  const requireAlgorithm = (algorithm: Named, supported: string): void => {
-    if (nameOf(algorithm) !== supported)
-      process.abort(`crypto.subtle with ${nameOf(algorithm)} cannot be simulated. ${advice}`);
-  };
-  const hmac = (algorithm: Named, key: Key, data: Bytes): Buffer => {
-    requireAlgorithm(algorithm, 'HMAC');
-    const { hash } = key.algorithm as Crypto.webcrypto.HmacKeyAlgorithm;
-    return real.createHmac(hashOf(hash), secretOf(key)).update(bytesOf(data)).digest();
-  };
-  const copyOf = (bytes: Buffer): ArrayBuffer => new Uint8Array(bytes).buffer;
-  const operations = {
-    digest: (hash: Named, data: Bytes) => copyOf(real.createHash(hashOf(hash)).update(bytesOf(data)).digest()),
-    sign: (algorithm: Named, key: Key, data: Bytes) => copyOf(hmac(algorithm, key, data)),
-    verify: (algorithm: Named, key: Key, signature: Bytes, data: Bytes) =>
-      hmac(algorithm, key, data).equals(bytesOf(signature)),
-    deriveBits(algorithm: Crypto.webcrypto.Pbkdf2Params, key: Key, bits: number) {
-      requireAlgorithm(algorithm, 'PBKDF2');
-      const { salt, iterations, hash } = algorithm;
-      return copyOf(outside(() => real.pbkdf2Sync(secretOf(key), bytesOf(salt), iterations, bits / 8, hashOf(hash))));
-    },
-  };
-  return {
-    ...Object.fromEntries(Object.entries(operations).map(([name, work]) => [name, withPromise(process, work)])),
-    ...refusals(process, 'crypto.subtle', ['encrypt', 'decrypt', 'deriveKey', 'wrapKey', 'unwrapKey'], advice),
-    ...refusals(process, 'crypto.subtle', ['generateKey'], KEY_ADVICE),
-    importKey: real.subtle.importKey.bind(real.subtle),
-    exportKey: real.subtle.exportKey.bind(real.subtle),
-  };
-}
-
-function bytesOf(data: Bytes): Uint8Array {
-  return ArrayBuffer.isView(data)
-    ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
-    : new Uint8Array(data);
 }

@@ -24,17 +24,34 @@ export function createDns(process: ProcessContext, real: typeof Dns): object {
     );
   };
   const resolve4 = (name: string): string[] => [addressOf(name, 'queryA')];
-  const queries = Object.keys(real).filter((name) => /^(resolve|reverse|lookupService|Resolver)/.test(name));
-  const refused = {
-    ...refusals(process, 'dns', queries, ADVICE),
-    setServers: () => undefined,
-    setDefaultResultOrder: () => undefined,
+  const resolve6 = (name: string): never => {
+    addressOf(name, 'queryAaaa');
+    throw Object.assign(new Error(`queryAaaa ENODATA ${name}`), {
+      code: 'ENODATA',
+      syscall: 'queryAaaa',
+      hostname: name,
+    });
   };
-  const promises = { ...refused, lookup: withPromise(process, find), resolve4: withPromise(process, resolve4) };
+  const queries = Object.keys(real).filter((name) => /^(resolve|reverse|lookupService)/.test(name));
+  /** The functions that the module shares with its `Resolver`, and that class. */
+  const queriesWith = (wrap: typeof withCallback | typeof withPromise): object => {
+    const methods = {
+      ...refusals(process, 'dns', queries, ADVICE),
+      resolve4: wrap(process, resolve4),
+      resolve6: wrap(process, resolve6),
+      setServers: () => undefined,
+    };
+    class Resolver {
+      /** Queries are answered too soon to be cancelled. */
+      cancel(): void {}
+    }
+    Object.assign(Resolver.prototype, methods);
+    return { ...methods, Resolver, setDefaultResultOrder: () => undefined };
+  };
+  const promises = { ...queriesWith(withPromise), lookup: withPromise(process, find) };
   return copyModule(real, {
-    ...refused,
+    ...queriesWith(withCallback),
     lookup: Object.assign(lookup, { [promisify.custom]: promises.lookup }),
-    resolve4: withCallback(process, resolve4),
     promises: copyModule(real.promises, promises),
   });
 }

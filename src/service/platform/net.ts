@@ -11,6 +11,7 @@ import { parseAddress, refuseUnixSocket, Socket } from './socket.ts';
 interface ServerInternals extends net.Server {
   _handle: object | null;
   _connections: number;
+  _unref?: boolean;
   allowHalfOpen?: boolean;
   _emitCloseIfDrained(): void;
 }
@@ -91,7 +92,10 @@ function listen(process: ProcessContext, server: ServerInternals, args: readonly
   process.onEnd(close);
   const address = (host && tcp.lookup(host)) ?? '0.0.0.0';
   const getsockname = (result: object): number => (Object.assign(result, { address, family: 'IPv4', port }), 0);
-  server._handle = { close, getsockname, ref: () => undefined, unref: () => undefined };
+  const ref = (): void => void process.handles.add(server);
+  const unref = (): void => void process.handles.delete(server);
+  server._handle = { close: () => (unref(), close()), getsockname, ref, unref };
+  if (server._unref !== true) ref();
   nextTick(() => process.invoke(() => server.listening && server.emit('listening')));
 }
 

@@ -25,6 +25,8 @@ export function createProcessObject(process: ProcessContext): object {
     env: { NODE_ENV: 'production', HOSTNAME: process.machine.host.name, ...env },
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
+    // Frameworks then import their configuration, instead of transpiling it with a native add-on.
+    features: Object.create(realProcess.features, { typescript: { value: 'transform' } }) as object,
     title: 'node',
     pid: process.pid,
     ppid: 1,
@@ -54,7 +56,12 @@ export function createProcessObject(process: ProcessContext): object {
       process.after(0, () => own.emit(signal as NodeJS.Signals, signal as NodeJS.Signals));
       return true;
     },
-    ...refusals(process, 'process', ['dlopen'], 'Use a JavaScript or WebAssembly package'),
+    ...refusals(
+      process,
+      'process',
+      ['dlopen'],
+      'Give node() a JavaScript or WebAssembly module in its option replace; for Prisma, use a driver adapter',
+    ),
   };
   const own = Object.create(realProcess, Object.getOwnPropertyDescriptors(fields)) as NodeJS.Process;
   defineLazily(own, 'stdout', () => createOutput(process, 'stdout', 1));

@@ -54,6 +54,8 @@ export class Socket extends Duplex {
   #endpoint: Endpoint | undefined = undefined;
   #host = '';
   #keepAliveMicros = 0;
+  #hasRef = true;
+  #isReading = false;
   #idleTimer: Cancellable | undefined = undefined;
   #untilConnected: (() => void) | undefined = undefined;
   #unregister: (() => void) | undefined = undefined;
@@ -117,10 +119,14 @@ export class Socket extends Duplex {
   }
 
   ref(): this {
+    this.#hasRef = true;
+    this.#updateHandle();
     return this;
   }
 
   unref(): this {
+    this.#hasRef = false;
+    this.#updateHandle();
     return this;
   }
 
@@ -166,6 +172,7 @@ export class Socket extends Duplex {
     this.#idleTimer?.cancel();
     this.#endpoint?.close();
     this.#endpoint = undefined;
+    this.#updateHandle(false);
     done(error);
     const unregister = this.#unregister;
     this.#process.after(IMMEDIATE_MICROS, () => {
@@ -178,6 +185,7 @@ export class Socket extends Duplex {
     const { tcp, host } = this.#process.machine;
     const isLocal = endpoint.peer === host.name;
     this.#endpoint = endpoint;
+    this.#updateHandle(true);
     this.localAddress = tcp.lookup(isLocal ? 'localhost' : host.name);
     this.localPort = endpoint.localPort;
     this.remoteAddress = tcp.lookup(isLocal ? 'localhost' : endpoint.peer);
@@ -199,6 +207,7 @@ export class Socket extends Duplex {
       onOpen: () =>
         enter(() => {
           this.connecting = false;
+          this.#updateHandle();
           this.#restartIdleTimer();
           this.#untilConnected?.();
           this.#untilConnected = undefined;
@@ -213,6 +222,7 @@ export class Socket extends Duplex {
         }),
       onEnd: () =>
         enter(() => {
+          this.#updateHandle(false);
           this.push(null);
           this.read(0);
         }),
@@ -222,8 +232,16 @@ export class Socket extends Duplex {
 
   #restartIdleTimer(): void {
     this.#idleTimer?.cancel();
-    if (this.timeout && !this.destroyed)
-      this.#idleTimer = this.#process.after(1000 * this.timeout, () => this.emit('timeout'));
+    if (!this.timeout || this.destroyed) return;
+    this.#idleTimer = this.#process.after(1000 * this.timeout, () => this.emit('timeout'));
+    this.#process.handles.delete(this.#idleTimer);
+  }
+
+  /** As in Node, a socket keeps its process alive while it connects and, unless it is unreferenced, while it reads. */
+  #updateHandle(isReading = this.#isReading): void {
+    this.#isReading = isReading;
+    if (isReading && (this.#hasRef || this.connecting)) this.#process.handles.add(this);
+    else this.#process.handles.delete(this);
   }
 
   /** An error with Node's message and fields. */

@@ -1,4 +1,6 @@
 // Work that Node does in other threads, or after a garbage collection, made part of the simulation.
+import realProcess from 'node:process';
+import { setFlagsFromString } from 'node:v8';
 import zlib from 'node:zlib';
 import { type Patch, patchMethod, THREAD_POOL_MICROS } from './patch.ts';
 
@@ -7,6 +9,10 @@ interface Wasm {
   readonly Module: new (bytes: unknown) => object;
   readonly Instance: new (module: object, imports: unknown) => object;
 }
+
+/** Bytes of code that a function executes before V8 optimizes it. */
+const DEFAULT_TIERING_BUDGET = 1_800_000;
+const LATE_TIERING_BUDGET = 2_000_000_000;
 
 const wasm = Reflect.get(globalThis, 'WebAssembly') as Wasm;
 const RealModule = wasm.Module;
@@ -18,8 +24,20 @@ function compileOnce(bytes: ArrayBufferView | ArrayBuffer): object {
     ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : Buffer.from(bytes);
   const key = buffer.toString('latin1');
-  if (!compiled.has(key)) compiled.set(key, new RealModule(bytes));
+  if (!compiled.has(key)) compiled.set(key, compileForShortUse(bytes));
   return compiled.get(key)!;
+}
+
+/** V8 would optimize the HTTP parser after a few requests, which takes longer than all requests of many runs. */
+function compileForShortUse(bytes: unknown): object {
+  // The default cannot be read, and is known only for the V8 of Node 20.
+  if (!realProcess.versions.v8.startsWith('11.')) return new RealModule(bytes);
+  setFlagsFromString(`--wasm-tiering-budget=${LATE_TIERING_BUDGET}`);
+  try {
+    return new RealModule(bytes);
+  } finally {
+    setFlagsFromString(`--wasm-tiering-budget=${DEFAULT_TIERING_BUDGET}`);
+  }
 }
 
 const CachedModule = new Proxy(RealModule, { construct: (_, [bytes]) => compileOnce(bytes as ArrayBuffer) });

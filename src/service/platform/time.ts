@@ -5,7 +5,7 @@ import { copyModule, type Patch, patchMethod } from './patch.ts';
 const RealDate = Date;
 
 function nowMs(process: ProcessContext): number {
-  return Math.floor(process.machine.wallClockMicros() / 1000);
+  return Math.floor(process.wallClockMicros() / 1000);
 }
 
 /** `Date` for all processes. Its instances are real dates. */
@@ -40,7 +40,7 @@ export const TIME_PATCHES: readonly Patch[] = [
     const controller = new AbortController();
     const abort = (): void =>
       controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-    process.after(1000 * Math.max(1, Number(ms)), abort);
+    process.handles.delete(process.after(1000 * Math.max(1, Number(ms)), abort));
     return controller.signal;
   }),
 ];
@@ -53,7 +53,7 @@ export function createPerfHooks(process: ProcessContext, real: typeof PerfHooks)
   const entry = (entryType: string) => (name: string) => ({ name, entryType, startTime: now(), duration: 0 });
   const performance = {
     now,
-    timeOrigin: process.machine.wallClockMicros() / 1000 - now(),
+    timeOrigin: process.wallClockMicros() / 1000 - now(),
     mark: entry('mark'),
     measure: entry('measure'),
     timerify: (timed: unknown) => timed,

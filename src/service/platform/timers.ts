@@ -11,7 +11,7 @@ type Callback = (...args: unknown[]) => void;
 /** The timers of a process that were converted to numbers, by number. */
 type TimerIds = Map<number, Timeout>;
 
-/** The result of `setTimeout`, `setInterval` and `setImmediate`. A process never ends by itself, so `unref` is only a flag. */
+/** The result of `setTimeout`, `setInterval` and `setImmediate`. */
 class Timeout {
   readonly #process: ProcessContext;
   readonly #ids: TimerIds;
@@ -35,6 +35,7 @@ class Timeout {
     this.#ids = ids;
     this.#micros = micros;
     this.#fire = () => {
+      this.#pending = undefined;
       if (repeats) this.refresh();
       callback.apply(this, args);
     };
@@ -44,22 +45,25 @@ class Timeout {
   refresh(): this {
     this.#pending?.cancel();
     if (!this.#isCleared) this.#pending = this.#process.after(this.#micros, this.#fire);
-    return this;
+    return this.#hasRef ? this : this.unref();
   }
 
   close(): this {
     this.#isCleared = true;
     this.#pending?.cancel();
+    this.#pending = undefined;
     return this;
   }
 
   ref(): this {
     this.#hasRef = true;
+    if (this.#pending !== undefined) this.#process.handles.add(this.#pending);
     return this;
   }
 
   unref(): this {
     this.#hasRef = false;
+    if (this.#pending !== undefined) this.#process.handles.delete(this.#pending);
     return this;
   }
 
@@ -111,12 +115,13 @@ export function createTimers(process: ProcessContext): object {
 
 interface Abortable {
   readonly signal?: AbortSignal;
+  readonly ref?: boolean;
 }
 
 function untilFired(
   start: (fire: () => void) => Timeout,
   value: unknown,
-  { signal }: Abortable = {},
+  { signal, ref }: Abortable = {},
 ): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const abort = (): void => {
@@ -128,6 +133,7 @@ function untilFired(
       signal?.removeEventListener('abort', abort);
       resolve(value);
     });
+    if (ref === false) timer.unref();
     if (signal?.aborted === true) abort();
     else signal?.addEventListener('abort', abort, { once: true });
   });

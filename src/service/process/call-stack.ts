@@ -1,6 +1,6 @@
 import { executionAsyncResource } from 'node:async_hooks';
 import { fileURLToPath } from 'node:url';
-import { inspect } from 'node:util';
+import { inspect, stripVTControlCharacters } from 'node:util';
 import { CODE_ROOT } from '../../support/package-files.ts';
 import { isUserFile } from './compile.ts';
 
@@ -41,7 +41,7 @@ export function applicationFrames(): string {
 export function describeError(error: unknown): string {
   const places = [CODE_ROOT.href, fileURLToPath(CODE_ROOT), 'node:internal/', 'node:async_hooks'];
   // The last frame of an error with fields ends with the brace that opens them.
-  return inspect(error).replaceAll(/\n +at (.*?)(?= \{$|$)/gm, (frame, place: string) =>
+  return stripVTControlCharacters(inspect(error)).replaceAll(/\n +at (.*?)(?= \{$|$)/gm, (frame, place: string) =>
     places.some((each) => place.includes(each)) ? '' : frame,
   );
 }

@@ -11,6 +11,8 @@ export interface Hardware extends Machine {
   readonly tcp: TcpStack;
   readonly disk: Disk;
   readonly isTraced: boolean;
+  /** @param leadMicros an additional delay, on which the random decisions of the event do not depend */
+  after(micros: number, action: () => void, leadMicros?: number): Cancellable;
   /** 32 random bits, keyed by the current event. */
   randomBits(): number;
   /** Ends the run with this error after the current event. Code under test cannot catch it. */
@@ -26,7 +28,11 @@ export interface ProcessContext {
   /** The global variables that differ from the real ones. */
   readonly globals: Record<PropertyKey, unknown>;
   readonly sockets: SocketCounts;
+  /** The timers, sockets, servers and pending work that keep its event loop alive. */
+  readonly handles: Set<object>;
   cwd: string;
+  /** The time of the current event, in microseconds since 1970. */
+  wallClockMicros(): number;
   /** Time since the start of the process, on the monotonic clock. */
   uptimeMicros(): number;
   /** The process's own version of a built-in module, by its name without `node:`. */
@@ -35,7 +41,7 @@ export interface ProcessContext {
   requireFrom(file: string): (specifier: string) => unknown;
   /** Runs code as the process, within an event of its machine, and then all ticks and promise jobs. */
   enter(action: () => void): void;
-  /** Calls `action` in the process after a duration, in the caller's asynchronous context. */
+  /** Calls `action` in the process after a duration, in the caller's asynchronous context. Until then, the result is among the `handles`. */
   after(micros: number, action: () => void): Cancellable;
   /** Calls a callback of the running process, unless the process has ended. An error that it throws is uncaught. */
   invoke(callback: (...args: unknown[]) => void, args?: readonly unknown[]): void;

@@ -1,5 +1,6 @@
-import { type AnyNode, type Options, Parser } from 'acorn';
-import { cachedOnDisk } from './disk-cache.ts';
+import { createRequire } from 'node:module';
+import type * as Acorn from 'acorn';
+import type { AnyNode, Options } from 'acorn';
 import { JOB_STEPS, STEP_FUNCTION } from './steps.ts';
 
 /** The function that replaces `import()`. jiti's output uses the same name. */
@@ -8,8 +9,8 @@ export const IMPORT_FUNCTION = 'jitiImport';
 const MAY_NEED_CHANGES = /\b(?:while|for|import|then|catch|finally)\s*\(|\bawait\b/;
 const CHAINING_METHODS = new Set(['then', 'catch', 'finally']);
 const PARSER_OPTIONS: Options = { ecmaVersion: 'latest', allowReturnOutsideFunction: true };
-/** Changes with the rules of this file, which invalidates cached edits. */
-const RULES = [addEdits, countJob, ...CHAINING_METHODS, IMPORT_FUNCTION, STEP_FUNCTION, JOB_STEPS].map(String).join();
+/** The file of this code, for the keys of caches. */
+export const INSTRUMENT_CODE: string = import.meta.url;
 
 /** Replaces `length` characters at `position`. */
 interface Edit {
@@ -25,13 +26,11 @@ interface Edit {
  * @param isAsync whether `await` may occur outside functions
  * @throws SyntaxError with a field `loc`
  */
-export function instrument(source: string, file: string, isAsync: boolean): string {
+export function instrument(source: string, isAsync: boolean): string {
   if (!MAY_NEED_CHANGES.test(source)) return source;
-  // Parsing the packages of a service takes about a second.
-  const edits = cachedOnDisk(file, [RULES, String(isAsync), source], () => editsOf(source, isAsync));
   let result = '';
   let copied = 0;
-  for (const { position, text, length = 0 } of edits) {
+  for (const { position, text, length = 0 } of editsOf(source, isAsync)) {
     result += source.slice(copied, position) + text;
     copied = position + length;
   }
@@ -39,6 +38,8 @@ export function instrument(source: string, file: string, isAsync: boolean): stri
 }
 
 function editsOf(source: string, isAsync: boolean): Edit[] {
+  // Loaded here, since a run whose modules are cached doesn't need it.
+  const { Parser } = createRequire(import.meta.url)('acorn') as typeof Acorn;
   const edits: Edit[] = [];
   const parents: object[] = [Parser.parse(source, { ...PARSER_OPTIONS, allowAwaitOutsideFunction: isAsync })];
   for (let parent; (parent = parents.pop()) !== undefined;) {

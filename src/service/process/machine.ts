@@ -1,3 +1,5 @@
+import { stripVTControlCharacters } from 'node:util';
+import { effectReader } from '../../history/effects.ts';
 import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../simulation/clock.ts';
 import type { Disk } from '../../simulation/disk.ts';
 import { mix } from '../../simulation/hash.ts';
@@ -38,6 +40,7 @@ export class BootedMachine implements Hardware {
   /** Notifications of the TCP stack that wait for a paused or busy program. */
   readonly #inbox: (() => void)[] = [];
   readonly #stopListeners: ((reason: StopReason) => void)[] = [];
+  readonly #readEffects = effectReader((f, value) => this.host.observe(f, value));
   #failure: Error | undefined = undefined;
   #isInEvent = false;
   // Timers and random numbers have separate counts, so that a library's extra timer changes no other decision.
@@ -77,12 +80,12 @@ export class BootedMachine implements Hardware {
     return this.#chassis.node.clock.readMonotonic(this.#chassis.kernel.nowMicros);
   }
 
-  after(micros: number, action: () => void): Cancellable {
+  after(micros: number, action: () => void, leadMicros = 0): Cancellable {
     const { kernel, node } = this.#chassis;
     const earlier = this.#timersByDelay.get(micros) ?? 0;
     this.#timersByDelay.set(micros, earlier + 1);
     const label = this.#isInEvent ? mix(mix(this.#eventLabel, micros), earlier) : kernel.nextLabel();
-    return kernel.scheduleTimer(node, Math.max(0, Math.ceil(micros)), label, () => this.runEvent(action));
+    return kernel.scheduleTimer(node, Math.max(0, Math.ceil(micros)) + leadMicros, label, () => this.runEvent(action));
   }
 
   randomBits(): number {
@@ -104,9 +107,11 @@ export class BootedMachine implements Hardware {
     return this.tcp.connect(host, port, handler);
   }
 
-  log(stream: OutputStream, text: string): void {
+  log(stream: OutputStream, written: string): void {
+    const text = stripVTControlCharacters(written);
     this.host.annotate('log', () => ({ stream, text }));
-    this.#chassis.supervisor.recordOutput(text);
+    if (stream === 'stdout') this.#readEffects(text);
+    this.#chassis.supervisor.recordOutput(stream, text);
     this.#chassis.onOutput?.(this.host.name, stream, text);
   }
 

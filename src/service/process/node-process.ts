@@ -15,6 +15,9 @@ import { exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
 /** Thrown to unwind the stack of a process that has ended. Its `catch` and `finally` blocks have no effect outside. */
 const ENDED = new Error('the simulated process has ended');
 
+/** The exit code of a process that SIGTERM kills. */
+const TERMINATED = 143;
+
 /** One start of a Node program on a machine. */
 export class NodeProcess implements ProcessContext, SimulatedProcess {
   readonly machine: Hardware;
@@ -22,16 +25,20 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   readonly pid: number;
   readonly globals: Record<PropertyKey, unknown>;
   readonly sockets = { connects: 0, writes: 0 };
+  readonly handles: Set<object> = new Set();
   cwd: string;
   isAlive = true;
   readonly #startMicros: number;
-  readonly #modules = new ModuleRegistry(this);
+  readonly #modules: ModuleRegistry;
   readonly #builtins = new Map<string, unknown>();
   readonly #releases = new Set<(hasExited: boolean) => void>();
   /** Keeps the asynchronous context of one process from the next. */
   readonly #scope = new AsyncResource('SimulatedProcess');
   readonly #onExit: (exit: ProcessExit) => void;
   #isExiting = false;
+  #hasGotSignal = false;
+  /** The uptime of the latest event. Each is at least a microsecond after the one before, even if both are due at once. */
+  #eventMicros = -1;
 
   /** @param onExit called in an event of its own, outside the process */
   constructor(machine: Hardware, options: ProcessOptions, pid: number, onExit: (exit: ProcessExit) => void) {
@@ -42,6 +49,8 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     this.#onExit = onExit;
     this.#startMicros = machine.monotonicMicros();
     this.globals = createGlobals(this);
+    this.#modules = new ModuleRegistry(this);
+    this.#builtins.set('module', this.#modules.Module);
     machine.onStop(() => this.#end(false));
     this.after(0, () => void this.#main().catch((error: unknown) => this.uncaught(error, 'uncaughtException')));
   }
@@ -69,7 +78,27 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   uptimeMicros(): number {
-    return this.machine.monotonicMicros() - this.#startMicros;
+    return Math.max(this.#eventMicros, this.machine.monotonicMicros() - this.#startMicros);
+  }
+
+  wallClockMicros(): number {
+    return this.machine.wallClockMicros() + this.#leadMicros();
+  }
+
+  /** How far the events that were due at once have moved the clocks of the process ahead of its machine's. */
+  #leadMicros(): number {
+    return this.#startMicros + this.uptimeMicros() - this.machine.monotonicMicros();
+  }
+
+  /** Delivers SIGTERM, in an event of its own. From then on, the process exits when it has nothing left to do. */
+  terminate(): void {
+    this.after(0, () => {
+      this.#hasGotSignal = true;
+      if (this.builtin<EventEmitter>('process').emit('SIGTERM', 'SIGTERM', 15)) return;
+      // The default action runs no listener of `exit`.
+      this.#isExiting = true;
+      this.#exit({ code: TERMINATED });
+    });
   }
 
   builtin<T>(name: string): T {
@@ -78,21 +107,40 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   requireFrom(file: string): (specifier: string) => unknown {
-    return this.#modules.requireFrom(file);
+    return this.#modules.Module.createRequire(file);
   }
 
   enter(action: () => void): void {
     if (!this.isAlive) return;
     resetSteps();
+    this.#eventMicros = Math.max(this.#eventMicros + 1, this.uptimeMicros());
     runAs(this, () => {
-      this.#scope.runInAsyncScope(this.invoke, this, action);
-      drain();
+      this.#run(action);
+      if (this.#hasGotSignal && this.handles.size === 0) this.#leaveEventLoop();
     });
+  }
+
+  #run(action: () => void): void {
+    this.#scope.runInAsyncScope(this.invoke, this, action);
+    drain();
+  }
+
+  #leaveEventLoop(): void {
+    const own = this.builtin<NodeJS.Process>('process');
+    this.#run(() => own.emit('beforeExit', Number(own.exitCode ?? 0)));
+    if (this.handles.size === 0) this.#run(() => this.#exit({ code: Number(own.exitCode ?? 0) }));
   }
 
   after(micros: number, action: () => void): Cancellable {
     const context = new AsyncResource('SimulatedTimer');
-    return this.machine.after(micros, () => this.enter(() => context.runInAsyncScope(action)));
+    const fire = (): void => {
+      this.handles.delete(handle);
+      this.enter(() => context.runInAsyncScope(action));
+    };
+    const timer = this.machine.after(micros, fire, this.#leadMicros());
+    const handle = { cancel: (): void => (this.handles.delete(handle), timer.cancel()) };
+    this.handles.add(handle);
+    return handle;
   }
 
   invoke(callback: (...args: unknown[]) => void, args: readonly unknown[] = []): void {
@@ -116,7 +164,9 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
 
   uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void {
     if (!this.isAlive) return;
-    if (error instanceof ServiceError) return this.#fail(error.message, error);
+    const advice = this.#modules.adviceOnAddOn(error);
+    if (error instanceof ServiceError) return this.#fail(advice ?? error.message, error);
+    if (advice !== undefined) return this.#fail(`${advice}\n${describeError(error)}`);
     const events = this.builtin<EventEmitter>('process');
     try {
       if (origin === 'unhandledRejection' && events.emit(origin, error)) return;
@@ -133,7 +183,9 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   abort(problem: string): never {
-    if (this.isAlive) this.#fail(`${problem}.${applicationFrames()}`);
+    const advice = this.#modules.adviceOnAddOn();
+    const cause = advice === undefined ? problem : `${advice} Its loader failed: ${problem.split('. ')[0]}`;
+    if (this.isAlive) this.#fail(`${cause}.${applicationFrames()}`);
     throw ENDED;
   }
 
@@ -152,6 +204,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
       // A listener has thrown or called `exit` again, which has completed the exit.
       if (!this.isAlive) return;
     }
+    if (this.#hasGotSignal) outside(() => this.machine.host.observe('shutdown', { code: exit.code }));
     this.#end(true);
     exhaustSteps();
     this.machine.after(0, () => this.#onExit(exit));

@@ -1,5 +1,7 @@
-import type { ProcessExit, ProcessOptions, SimulatedProcess } from '../../system/node-definition.ts';
+import { inspect, stripVTControlCharacters } from 'node:util';
+import type { OutputStream, ProcessExit, ProcessOptions, SimulatedProcess } from '../../system/node-definition.ts';
 import { ServiceError } from '../../system/service-error.ts';
+import { errorLineOf, type Exit, oneLine } from '../../text/exit.ts';
 import { describeError } from './call-stack.ts';
 import type { Hardware } from './context.ts';
 import { NodeProcess } from './node-process.ts';
@@ -11,6 +13,8 @@ const STARTED_MICROS = 1_000_000;
 const MIN_FAILED_STARTS = 3;
 const FIRST_PID = 100;
 const SHOWN_OUTPUT = 2_000;
+/** The frames of a stack after its third, which would push the error itself out of the shown output. */
+const LATER_FRAMES = /((?:\n +at .*){3})(?:\n +at .*)+/g;
 
 /** Starts the processes of one host, restarts those that exit, and notices a program that can never start. */
 export class Supervisor {
@@ -19,18 +23,23 @@ export class Supervisor {
   #failedStarts = 0;
   #lastFailure: ServiceError | undefined = undefined;
   #output = '';
+  #latest: NodeProcess | undefined = undefined;
+  #terminated: NodeProcess | undefined = undefined;
+  #errorLine: string | undefined = undefined;
 
   /** Keeps the end of the host's output, for error messages. */
-  recordOutput(text: string): void {
-    if (!this.#hasEverStarted) this.#output = (this.#output + text).slice(-SHOWN_OUTPUT);
+  recordOutput(stream: OutputStream, text: string): void {
+    if (stream === 'stderr') this.#errorLine = errorLineOf(text) ?? this.#errorLine;
+    if (!this.#hasEverStarted) this.#output = lastLines(this.#output + text.replaceAll(LATER_FRAMES, '$1'));
   }
 
   spawn(machine: Hardware, options: ProcessOptions): SimulatedProcess {
     const isFirst = this.#starts === 0;
     this.#output = '';
+    this.#errorLine = undefined;
     const process = new NodeProcess(machine, options, FIRST_PID + this.#starts++, (exit) => {
       if (options.onExit !== undefined) return options.onExit(exit);
-      machine.host.observe('exit', { code: exit.code });
+      machine.host.observe('exit', { ...this.#summaryOf(exit, options) });
       if (exit.code === 0) this.#hasEverStarted = true;
       else if (!this.#hasEverStarted) {
         this.#failedStarts++;
@@ -40,13 +49,33 @@ export class Supervisor {
       }
       machine.after(RESTART_MICROS, () => this.spawn(machine, options));
     });
+    this.#latest = process;
     if (!this.#hasEverStarted) machine.after(STARTED_MICROS, () => (this.#hasEverStarted ||= process.isAlive));
     return process;
+  }
+
+  /**
+   * Sends SIGTERM to the process, unless it has had one. `onEnded` must end the boot before its next event, which would
+   * report the exit and restart the process.
+   */
+  terminate(onEnded: () => void): void {
+    const process = this.#latest;
+    if (process?.isAlive !== true) return onEnded();
+    process.onEnd(onEnded);
+    if (this.#terminated !== process) process.terminate();
+    this.#terminated = process;
   }
 
   /** @throws ServiceError if every start in the run has failed */
   assertStarted(): void {
     if (this.#lastFailure && !this.#hasEverStarted && this.#failedStarts >= MIN_FAILED_STARTS) throw this.#lastFailure;
+  }
+
+  #summaryOf({ code, error }: ProcessExit, { cwd }: ProcessOptions): Exit {
+    // The history must be equal in another folder.
+    const portable = (text: string): string => oneLine(stripVTControlCharacters(text).replaceAll(cwd, '.'));
+    if (error !== undefined) return { code, error: portable(summarize(error)) };
+    return code === 0 || this.#errorLine === undefined ? { code } : { code, stderr: portable(this.#errorLine) };
   }
 
   #failureOf(
@@ -58,4 +87,16 @@ export class Supervisor {
     const summary = `${host.name}: cannot start ${entry}: it exited with code ${code}.`;
     return new ServiceError(`${summary}\n${details}`.trimEnd(), { cause: error });
   }
+}
+
+/** The end of some output, from the beginning of a line if there is one. */
+function lastLines(output: string): string {
+  return output.length <= SHOWN_OUTPUT ? output : output.slice(-SHOWN_OUTPUT).replace(/^.*\n(?=.)/, '');
+}
+
+/** Without the stack, which differs between versions of Node. */
+function summarize(error: unknown): string {
+  if (!(error instanceof Error)) return inspect(error).replaceAll(/\n +at .*/g, '');
+  // An AggregateError of a failed connection has only a code.
+  return `${error.name}: ${error.message || String(Reflect.get(error, 'code') ?? '')}`;
 }

@@ -9,12 +9,16 @@ const MAX_RETRANSMIT_MICROS = 120_000_000;
 /** Keep-alive probes as Node configures them. */
 const PROBE_INTERVAL_MICROS = 1_000_000;
 const MAX_PROBES = 10;
+/** One in this many writes is split in two. Each split costs an event. */
+const WRITES_PER_SPLIT = 8;
 
 /** The services of a host's TCP stack to one of its endpoints. */
 export interface EndpointOwner {
   send(to: string, segment: Segment): void;
-  /** Whether a fault drops a reply that is sent to this host now. */
-  dropsReply(to: string): boolean;
+  /** Whether a fault drops a reply that is sent to this host now, or breaks it off. */
+  hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean;
+  /** Returns a source of random integers below a bound, keyed by the current event. */
+  random(): (bound: number) => number;
   /** Schedules work of the operating system, in true time. */
   after(micros: number, action: () => void): Timer;
   /** Calls the program, as soon as it can run. */
@@ -42,11 +46,16 @@ export class Endpoint implements Connection {
   received = 0;
   /** Whether this end has forgotten the connection, and answers with `rst`. */
   isAborted = false;
+  /** All that this end has sent, by the event that wrote it. */
+  readonly writes: string[] = [];
+  /** The number of `writes` before the last data from the peer. */
+  answeredWrites = 0;
   readonly #owner: EndpointOwner;
   readonly #early = new Map<number, Segment>();
   #unacknowledged: Segment[] = [];
   #sent = 0;
-  #written: Buffer[] = [];
+  #hasPeerEnded = false;
+  readonly #written: Buffer[] = [];
   #source: string | undefined = undefined;
   #direction: 'open' | 'ending' | 'ended' = 'open';
   #retransmission: Timer | undefined = undefined;
@@ -60,6 +69,11 @@ export class Endpoint implements Connection {
 
   get peer(): string {
     return this.address.peer;
+  }
+
+  /** Whether the program may still get data on it. */
+  get isReceiving(): boolean {
+    return this.handler !== undefined && !this.isAborted && !this.#hasPeerEnded;
   }
 
   get localPort(): number {
@@ -114,16 +128,15 @@ export class Endpoint implements Connection {
     if (idleMicros > 0 && !this.isAborted) this.#probeAfter(idleMicros, 0);
   }
 
-  /** Sends all writes since the last call as one segment, so that a run doesn't depend on how a library splits them. */
+  /** Sends all writes since the last call together, so that a run doesn't depend on how a library splits them. */
   flush(): void {
     if (this.received === 0 || this.isAborted) return;
     if (this.#written.length > 0) {
-      if (this.address.isServer && this.#owner.dropsReply(this.peer)) {
+      if (this.address.isServer && this.#owner.hitsReply(this.peer, 'lossPerMillion')) {
         this.#sendReset();
         return this.abort('ECONNRESET');
       }
-      this.#send('data', Buffer.concat(this.#written).toString('latin1'), this.#source);
-      this.#written = [];
+      this.#sendData(Buffer.concat(this.#written.splice(0)).toString('latin1'));
       this.#source = undefined;
     }
     if (this.#direction !== 'ending') return;
@@ -137,15 +150,11 @@ export class Endpoint implements Connection {
     this.isAborted = true;
     this.#retransmission?.cancel();
     this.#keepAlive?.cancel();
-    if (code === undefined) return;
-    this.#notify((handler) => {
-      this.handler = undefined;
-      handler.onError(code);
-    });
+    if (code !== undefined) this.#fail(code);
   }
 
   receive(segment: Segment): void {
-    if (segment.kind === 'rst') return this.abort(this.received === 0 ? 'ECONNREFUSED' : 'ECONNRESET');
+    if (segment.sequence < 0) return this.abort(this.received === 0 ? 'ECONNREFUSED' : 'ECONNRESET');
     if (this.isAborted) return this.#sendReset();
     if (segment.sequence >= this.received) this.#early.set(segment.sequence, segment);
     if (this.#keepAliveMicros > 0) this.setKeepAlive(this.#keepAliveMicros);
@@ -164,22 +173,54 @@ export class Endpoint implements Connection {
   }
 
   #accept({ kind, data }: Segment): void {
+    this.#hasPeerEnded ||= kind === 'fin';
     if (kind === 'syn-ack') {
       this.#notify((handler) => handler.onOpen?.());
       this.flush();
     } else if (kind === 'fin') this.#notify((handler) => handler.onEnd());
+    else if (kind === 'rst') this.abort('ECONNRESET');
     else if (kind !== 'data') return;
     // A closed socket cannot take data, but one that a paused server has yet to accept can.
     else if (this.handler === undefined && this.#direction !== 'open') this.reset();
-    else this.#notify((handler) => handler.onData(Buffer.from(data, 'latin1')));
+    else {
+      this.answeredWrites = this.writes.length;
+      this.#notify((handler) => handler.onData(Buffer.from(data, 'latin1')));
+    }
+  }
+
+  /** Sends data whole, in two segments, or up to the byte at which a fault breaks the connection. */
+  #sendData(data: string): void {
+    const below = this.#owner.random();
+    const source = this.#source === undefined ? {} : { source: this.#source };
+    const cut = 1 + below(data.length - 1);
+    const head = data.slice(0, cut);
+    if (cut < data.length && this.address.isServer && this.#owner.hitsReply(this.peer, 'breakPerMillion')) {
+      this.writes.push(head);
+      this.#send('data', { data: head, lostBytes: data.length - cut, ...source });
+      this.#direction = 'ended';
+      // A proxy on the way may turn a reset into an ordinary end.
+      this.#send(below(2) === 0 ? 'rst' : 'fin');
+      return this.#fail('ECONNRESET');
+    }
+    this.writes.push(data);
+    const isSplit = cut < data.length && below(WRITES_PER_SPLIT) === 0;
+    if (isSplit) this.#send('data', { data: head, isContinued: true });
+    this.#send('data', { data: isSplit ? data.slice(cut) : data, ...source });
+  }
+
+  #fail(code: ConnectionErrorCode): void {
+    this.#notify((handler) => {
+      this.handler = undefined;
+      handler.onError(code);
+    });
   }
 
   #notify(call: (handler: ConnectionHandler) => void): void {
     this.#owner.notify(() => this.handler && call(this.handler));
   }
 
-  #send(kind: Segment['kind'], data = '', source?: string): void {
-    const segment = { ...this.#header(kind, this.#sent++), data, ...(source !== undefined && { source }) };
+  #send(kind: Segment['kind'], content?: Partial<Segment>): void {
+    const segment = { ...this.#header(kind, this.#sent++), ...content };
     if (this.#unacknowledged.push(segment) === 1) this.#retransmitLater(0);
     this.#owner.send(this.peer, segment);
   }

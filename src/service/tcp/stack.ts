@@ -1,3 +1,4 @@
+import { describeMissingStore, MISSING_STORES } from '../../system/known-packages.ts';
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Node } from '../../simulation/node.ts';
@@ -9,8 +10,11 @@ import { addressOf, findHost, isLoopback, LOOPBACK_ADDRESS } from './addresses.t
 import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.ts';
 
 const FIRST_EPHEMERAL_PORT = 32_768;
+const HTTP_PORT = 80;
+const HTTPS_PORT = 443;
 const LOOKUP_MICROS = 100;
 const TCP_TIMER = purposeOf('TCP timer');
+const SPLIT = purposeOf('split of a segment');
 
 export type Acceptor = (endpoint: Endpoint) => ConnectionHandler;
 
@@ -21,6 +25,8 @@ export type Acceptor = (endpoint: Endpoint) => ConnectionHandler;
  * Acknowledgements and keep-alive probes are not messages. They take effect at once, unless their link is cut.
  */
 export class TcpStack implements EndpointOwner {
+  /** The number of segments that this host has sent. */
+  sent = 0;
   readonly #simulation: Simulation;
   readonly #node: Node;
   readonly #stacks: ReadonlyMap<string, TcpStack>;
@@ -31,14 +37,26 @@ export class TcpStack implements EndpointOwner {
   readonly #everListened = new Set<number>();
   /** The first host that was refused on each port. */
   readonly #refused = new Map<number, string>();
+  readonly #aliases: ReadonlyMap<string, string>;
+  /** The names that this host has failed to resolve. */
+  readonly unresolved: Set<string> = new Set();
   #program: ((action: () => void) => void) | undefined = undefined;
   #nextPort = FIRST_EPHEMERAL_PORT;
   #isPowered = true;
   #isBatching = false;
   #hasAccepted = false;
 
-  /** @param stacks the stacks of all hosts, by name */
-  constructor(simulation: Simulation, node: Node, stacks: ReadonlyMap<string, TcpStack>) {
+  /**
+   * @param stacks the stacks of all hosts, by name
+   * @param aliases the hosts that fake outside services, by their further names
+   */
+  constructor(
+    simulation: Simulation,
+    node: Node,
+    stacks: ReadonlyMap<string, TcpStack>,
+    aliases: ReadonlyMap<string, string>,
+  ) {
+    this.#aliases = aliases;
     this.#simulation = simulation;
     this.#node = node;
     this.#stacks = stacks;
@@ -49,6 +67,17 @@ export class TcpStack implements EndpointOwner {
     return this.#hasAccepted;
   }
 
+  /** The open connections that the program has made, each with the other end unless that is gone. */
+  outgoing(): readonly (readonly [own: Endpoint, server: Endpoint | undefined])[] {
+    return [...this.#endpoints.values()]
+      .filter(({ address, isReceiving }) => !address.isServer && isReceiving)
+      .map((endpoint) => [endpoint, this.#peerOf(endpoint)]);
+  }
+
+  get isListening(): boolean {
+    return this.#listeners.size > 0;
+  }
+
   /** A sentence for each port that a host has connected to, but on which no boot has listened. */
   describeWrongPorts(): readonly string[] {
     const { name } = this.#node;
@@ -56,11 +85,13 @@ export class TcpStack implements EndpointOwner {
     const hint = ports === '' ? `${name} never listens.` : `${name} listens on port ${ports}.`;
     return [...this.#refused]
       .filter(([port]) => !this.#everListened.has(port))
-      .map(([port, peer]) =>
-        peer === name
-          ? `${name} connects to localhost:${port}, where nothing listens. Give it the other node's host name in env.`
-          : `Connections to ${name}:${port} are refused: ${hint}`,
-      );
+      .map(([port, peer]) => {
+        const store = MISSING_STORES.find((each) => each.port === port);
+        const advice = store && `That is the port of ${store.name}. ${describeMissingStore(store)}`;
+        return peer === name
+          ? `${name} connects to localhost:${port}, where nothing listens. ${advice ?? "Give it the other node's host name in env."}`
+          : `Connections to ${name}:${port} are refused: ${hint}${advice === undefined ? '' : ` ${advice}`}`;
+      });
   }
 
   /** Attaches a new boot of the program. `schedule` runs an action as one of its events. */
@@ -91,7 +122,7 @@ export class TcpStack implements EndpointOwner {
 
   /** The address of a host; undefined for an unknown name. */
   lookup(name: string): string | undefined {
-    const host = findHost(this.#simulation.nodes, this.#node, name);
+    const host = this.#resolve(name);
     return isLoopback(name) ? LOOPBACK_ADDRESS : host && addressOf(host);
   }
 
@@ -109,14 +140,22 @@ export class TcpStack implements EndpointOwner {
     return () => void (this.#listeners.get(port) === accept && this.#listeners.delete(port));
   }
 
-  connect(host: string, port: number, handler: ConnectionHandler): Endpoint {
-    const peer = findHost(this.#simulation.nodes, this.#node, host)?.name;
+  connect(host: string, wanted: number, handler: ConnectionHandler): Endpoint {
+    const peer = this.#resolve(host)?.name;
+    // TLS is left out, so a fake's one server gets both kinds of requests.
+    const port = wanted === HTTPS_PORT && [...this.#aliases.values()].includes(peer ?? '') ? HTTP_PORT : wanted;
     const connection = `${this.#node.name}:${this.allocatePort()}`;
     const endpoint = this.#add({ connection, peer: peer ?? host, port, isServer: false });
     endpoint.handler = handler;
     if (peer === undefined) this.after(LOOKUP_MICROS, () => endpoint.abort('ENOTFOUND'));
     else endpoint.open();
     return endpoint;
+  }
+
+  #resolve(name: string): Node | undefined {
+    const host = findHost(this.#simulation.nodes, this.#node, this.#aliases.get(name.toLowerCase()) ?? name);
+    if (host === undefined) this.unresolved.add(name);
+    return host;
   }
 
   /** Runs an event of the program, and sends its writes afterwards. */
@@ -132,19 +171,28 @@ export class TcpStack implements EndpointOwner {
     if (!this.#isPowered) return;
     const { connection, port, isFromServer } = segment;
     const endpoint = this.#endpoints.get(keyOf(connection, !isFromServer));
+    const wasAborted = endpoint?.isAborted === true;
     if (endpoint !== undefined) endpoint.receive(segment);
     else this.#answerSyn({ connection, peer: from, port, isServer: true }, segment);
     const receiver = this.#endpoints.get(keyOf(connection, !isFromServer));
-    if (receiver !== undefined && !receiver.isAborted && !this.#isCut(this.#node.name, from))
+    if (receiver !== undefined && !wasAborted && !this.#isCut(this.#node.name, from))
       this.#peerOf(receiver)?.acknowledge(receiver.received);
   }
 
   send(to: string, segment: Segment): void {
+    this.sent++;
     this.#simulation.kernel.network.send(this.#node, this.#simulation.nodeNamed(to), segment);
   }
 
-  dropsReply(to: string): boolean {
-    return this.#simulation.kernel.network.dropsReply(this.#node, this.#simulation.nodeNamed(to));
+  hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean {
+    return this.#simulation.kernel.network.hitsReply(this.#node, this.#simulation.nodeNamed(to), share);
+  }
+
+  random(): (bound: number) => number {
+    const { kernel } = this.#simulation;
+    const label = kernel.nextLabel();
+    let draws = 0;
+    return (bound) => kernel.random.below(bound, label, SPLIT + draws++);
   }
 
   after(micros: number, action: () => void): Timer {

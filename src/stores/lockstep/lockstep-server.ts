@@ -69,6 +69,12 @@ export class LockstepServer {
         this.#scheduler.waitUntil(link.socket.hangUp());
         this.#step(process);
       },
+      // This is what pg_terminate_backend does. Unlike a disconnect, it interrupts a statement that waits for a lock.
+      terminate: () => {
+        if (!this.#options.forksPerConnection || !this.#links.has(link)) return;
+        this.#scheduler.signal('SIGTERM', process);
+        this.#step(process);
+      },
     };
   }
 

@@ -104,8 +104,9 @@ export class Scheduler {
     }
   }
 
-  signal(name: NodeJS.Signals): void {
-    signal(this.#pid, name);
+  /** Signals the process at an index of the table; by default, the first. */
+  signal(name: NodeJS.Signals, index = 0): void {
+    signal(index === 0 ? this.#pid : this.table.entry(index).pid, name);
   }
 
   /** Ends all processes at once, as a crash does. */

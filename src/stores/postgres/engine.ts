@@ -1,5 +1,6 @@
 import type { Machine } from '../../system/node-definition.ts';
 import type { Peer, Session } from '../simulated/session.ts';
+import type { LockWait } from './lock-waits.ts';
 import type { Rows } from './wire.ts';
 
 export const PORT = 5432;
@@ -14,10 +15,12 @@ export type Query = (sql: string) => Rows;
 export interface PostgresEngine {
   /** With its version. */
   readonly name: string;
-  /** Returns to the initial state. */
-  reset(): void;
+  /** Returns to the initial state, or to that of `keepMigrated`. */
+  reset(isMigrated: boolean): void;
+  /** Keeps the committed data of the last run as a second initial state. */
+  keepMigrated(): void;
   /** Starts a server that lives until the machine stops. It has the data that earlier ones have committed. */
-  start(machine: Machine): PostgresServer;
+  start(machine: Machine): InspectableServer;
   close?(): void;
 }
 
@@ -26,4 +29,9 @@ export interface PostgresServer {
   open(peer: Peer, parameters: Readonly<Record<string, string>>): Session;
   /** Handles a CancelRequest message. */
   cancel(request: Buffer): void;
+}
+
+export interface InspectableServer extends PostgresServer {
+  /** The statements that wait for another session, once for each such session. It may open a session of its own. */
+  lockWaits(): readonly LockWait[];
 }

@@ -13,6 +13,7 @@ import { readSchema } from './schema.ts';
 const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
 /** A standby reconnects quickly, and still finds the log that it has missed. */
 const REPLICATION = { wal_retrieve_retry_interval: '200ms', wal_keep_size: '256MB' };
+const CLIENT_SESSIONS = "backend_type = 'client backend' and pid <> pg_backend_pid()";
 const RECEIVER = 'select status from pg_stat_wal_receiver';
 
 const formatSource = (host: string): string => `host=${host} port=${PORT} user=${POSTGRES} sslmode=disable`;
@@ -25,6 +26,17 @@ async function psql(host: string, ...args: readonly string[]): Promise<string> {
 
 /** Runs a statement, and returns its rows as lines. */
 export const query = (host: string, sql: string): Promise<string> => psql(host, '-c', sql);
+
+/** Like `terminateSessions`, it uses the server's Unix socket, which no network fault affects. */
+const demote = ({ data }: LiveHost, isDemoted: boolean): Promise<string> =>
+  psql(
+    data,
+    '--set=ON_ERROR_STOP=1',
+    '-c',
+    `alter system set default_transaction_read_only = ${isDemoted}`,
+    '-c',
+    'select pg_reload_conf()',
+  );
 
 const isPrimary = async (host: string): Promise<boolean> => (await query(host, 'select pg_is_in_recovery()')) === 'f';
 
@@ -84,6 +96,12 @@ export function livePostgres(schema: readonly string[], { count = 1, settings }:
       const roles = await query(hosts[0]!.address, 'select rolname from pg_roles');
       for (const { data } of hosts) writeFileSync(join(data, 'roles'), roles);
     },
+    terminateSessions: ({ data }, probability) =>
+      query(
+        data,
+        `select pg_terminate_backend(pid) from pg_stat_activity where ${CLIENT_SESSIONS} and random() < ${probability}`,
+      ),
+    ...(count === 1 && { demote }),
     ...(count > 1 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPrimary) }),
   };
 }

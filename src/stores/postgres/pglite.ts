@@ -130,13 +130,14 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
     return query(sql);
   });
   environment.isSealed = true;
-  const restore = takeSnapshot(module);
+  const snapshots = [takeSnapshot(module, 0)];
 
   return {
     name: `PGlite ${PGLITE.version}`,
-    reset() {
+    keepMigrated: () => void snapshots.push(takeSnapshot(module, 1)),
+    reset(isMigrated) {
       environment.hasRefusedLibrary = false;
-      restore();
+      snapshots[Number(isMigrated)]!();
     },
     start(machine) {
       environment.boot(machine);

@@ -2,13 +2,13 @@ import type { NodeDefinition } from '../../system/node-definition.ts';
 import { checkStoreOptions, refuseLiveOptions, type StoreOptions } from '../live-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
 import { decodePostgres } from './decoder.ts';
-import { PORT, type Query } from './engine.ts';
+import type { Query } from './engine.ts';
 import { livePostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
+import { queryPostgres } from './query.ts';
 import { applySchema, readSchema } from './schema.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
-import { Startup } from './startup.ts';
-import { handlerFor } from '../simulated/session.ts';
+import { serve } from './serve.ts';
 
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
@@ -27,6 +27,11 @@ export interface PostgresOptions extends StoreOptions {
    * time and so hides races between them. Default: the variable `CAPCHECK_POSTGRES`, or `server` if it is available.
    */
   readonly engine?: 'server' | 'embedded';
+  /**
+   * Whether simulated runs may begin with the data that a slow first start of the services has left, so that their
+   * migrations run only once. Set it to false if that start also writes elsewhere, such as to Redis. Default: true.
+   */
+  readonly keepMigrated?: boolean;
 }
 
 /**
@@ -39,11 +44,16 @@ export interface PostgresOptions extends StoreOptions {
  * @throws UnknownNameError for an unknown option or engine; TypeError for an invalid value
  */
 export function postgres(options: PostgresOptions = {}): NodeDefinition {
-  checkStoreOptions('postgres', options, { schema: undefined, engine: ENGINES });
+  checkStoreOptions('postgres', options, { schema: undefined, engine: ENGINES, keepMigrated: undefined });
+  const { keepMigrated = true } = options;
+  if (typeof keepMigrated !== 'boolean')
+    throw new TypeError(`postgres(): keepMigrated must be true or false, not ${JSON.stringify(keepMigrated)}`);
   const schema = [options.schema ?? []].flat();
   return {
     count: options.count ?? 1,
     isStore: true,
+    query: queryPostgres,
+    hasSessions: true,
     live: livePostgres(schema, options),
     async prepare({ role, directory }) {
       refuseLiveOptions(role, 'postgres', options);
@@ -59,14 +69,9 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
         engine: engine.name,
         caveats: isReal ? [] : [standInCaveat(engine.name, 'postgres'), NO_RACES],
         decoder: decodePostgres,
-        reset: () => engine.reset(),
-        boot(machine) {
-          const startup = new Startup(engine.start(machine), roles);
-          machine.listen(PORT, (connection) => {
-            if (!isReal) connection.setKeepAlive(PGLITE_KEEP_ALIVE_MICROS);
-            return handlerFor(connection, startup.accept(connection));
-          });
-        },
+        reset: (_seed, isMigrated) => engine.reset(isMigrated && keepMigrated),
+        ...(keepMigrated && { keepMigrated: () => engine.keepMigrated() }),
+        boot: (machine) => serve(machine, engine.start(machine), roles, isReal ? 0 : PGLITE_KEEP_ALIVE_MICROS),
         close: () => engine.close?.(),
       };
     },

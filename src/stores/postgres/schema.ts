@@ -12,15 +12,18 @@ export interface SqlFile {
 /** pg_dump writes these commands for psql. */
 const PSQL_RESTRICTION = /^\\(un)?restrict .*/gm;
 
+/** The part that undoes a migration, in the files of dbmate, goose, sql-migrate and node-pg-migrate. */
+const DOWN_PART = /^-- *(?:migrate:down|\+(?:goose|migrate) down|down migration)\b[^]*/im;
+
 /**
- * Reads SQL files. A folder stands for all `.sql` files below it, ordered by path, except for down migrations.
+ * Reads SQL files, without their down parts. A folder stands for all `.sql` files below it, ordered by path, except for down migrations.
  *
  * @throws ServiceError if a path does not exist, or is a folder without such files
  */
 export function readSchema(paths: readonly string[], directory: string): readonly SqlFile[] {
   return paths
     .flatMap((path) => filesAt(resolve(directory, path)))
-    .map((path) => ({ path, sql: readFileSync(path, 'utf8').replace(PSQL_RESTRICTION, '') }));
+    .map((path) => ({ path, sql: readFileSync(path, 'utf8').replace(PSQL_RESTRICTION, '').replace(DOWN_PART, '') }));
 }
 
 function filesAt(path: string): readonly string[] {

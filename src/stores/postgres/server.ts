@@ -10,6 +10,7 @@ import { LockstepServer } from '../lockstep/lockstep-server.ts';
 import { obstacleTo, type Program, Workspace } from '../lockstep/workspace.ts';
 import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
+import { readLockWaits } from './lock-waits.ts';
 import { messageReader, rowsOf } from './wire.ts';
 
 const SETTINGS = {
@@ -49,30 +50,50 @@ export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
   const version = /\d[\w.]*/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
   const data = workspace.path('data');
   const initial = workspace.path('initial');
+  const migrated = workspace.path('migrated');
   const settings = { ...SETTINGS, ...(Number.parseInt(version) >= 18 && { io_method: 'sync' }) };
   const args = ['-D', data, '-k', workspace.folder, ...formatFlags(settings)];
   const options = { program, args, forksPerConnection: true, socket: workspace.path('.s.PGSQL.5432') };
   const pidFile = join(data, 'postmaster.pid');
   const isReady = (): boolean => existsSync(pidFile) && /^ready/m.test(readFileSync(pidFile, 'utf8'));
 
+  /** Starts the server outside a run, shuts it down cleanly after an action, and returns the action's result. */
+  const withServer = <T>(action: (server: LockstepServer) => T): T => {
+    const server = new LockstepServer(workspace, STOPPED_CLOCKS, { ...options, seed: 0 });
+    try {
+      server.start(isReady);
+      const result = action(server);
+      server.shutDown('SIGINT');
+      return result;
+    } finally {
+      server.kill();
+    }
+  };
+
   initdb(data);
-  const first = new LockstepServer(workspace, STOPPED_CLOCKS, { ...options, seed: 0 });
-  try {
-    first.start(isReady);
-    const query = connect(first);
+  const templates = withServer((server) => {
+    const query = connect(server);
     setUp(query);
-    const templates = query('select oid from pg_database where datistemplate');
-    first.shutDown('SIGINT');
-    // They are two thirds of the files that each run would copy.
-    for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
-  } finally {
-    first.kill();
-  }
+    return query('select oid from pg_database where datistemplate');
+  });
+  // They are two thirds of the files that each run would copy.
+  for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
   renameSync(data, initial);
+  let origin = initial;
 
   return {
     name: `PostgreSQL ${version}`,
-    reset: () => restoreFolder(initial, data),
+    reset(isMigrated) {
+      const wanted = isMigrated ? migrated : initial;
+      if (wanted !== origin) rmSync(data, { recursive: true, force: true });
+      origin = wanted;
+      restoreFolder(origin, data);
+    },
+    keepMigrated() {
+      // A run ends as a crash does. Recovering now saves that work in each later run.
+      withServer(() => undefined);
+      renameSync(data, migrated);
+    },
     start(machine) {
       const server = new LockstepServer(workspace, machine, { ...options, seed: machine.host.randomBelow(2 ** 30) });
       machine.onStop(() => server.kill());
@@ -84,6 +105,7 @@ export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
           return session;
         },
         cancel: (request) => server.open({ write: () => undefined, close: () => undefined }).receive(request),
+        lockWaits: () => readLockWaits(connect(server)),
       };
     },
     close: () => workspace.remove(),

@@ -1,9 +1,20 @@
 import { serialize } from 'pg-protocol';
 import type { Peer, Session } from '../simulated/session.ts';
-import type { PostgresServer, Query } from './engine.ts';
+import type { InspectableServer, Query } from './engine.ts';
+import type { LockWait } from './lock-waits.ts';
 import { SessionState, SettingUses } from './session-state.ts';
 import { needsServer, refuseUnsupported } from './unsupported.ts';
-import { encode, type Message, messageReader, readerOf, rowsOf, sqlOf, stringsOf } from './wire.ts';
+import {
+  encode,
+  endsRequest,
+  fatalError,
+  type Message,
+  messageReader,
+  readerOf,
+  rowsOf,
+  sqlOf,
+  stringsOf,
+} from './wire.ts';
 
 /** The process id of the first connection. */
 const FIRST_PID = 101;
@@ -15,10 +26,12 @@ interface Client {
   readonly state: SessionState;
   /** Messages that wait for the session. */
   readonly inbox: Message[];
+  /** The last statement that it has sent as text. */
+  statement?: string;
 }
 
 /** Lets connections take turns on the only session of PGlite, a whole transaction at a time. */
-export class SharedSession implements PostgresServer {
+export class SharedSession implements InspectableServer {
   readonly #execute: (request: Buffer) => Buffer;
   readonly #greeting: Buffer;
   readonly #settingUses = new SettingUses();
@@ -69,7 +82,18 @@ export class SharedSession implements PostgresServer {
         this.#disconnect(client);
         this.#work();
       },
+      terminate: () => peer.write(fatalError('57P01', 'terminating connection due to administrator command')),
     };
+  }
+
+  lockWaits(): readonly LockWait[] {
+    const owner = this.#owner;
+    if (owner === undefined) return [];
+    const holder = { pid: owner.pid, state: 'idle in transaction', statement: owner.statement ?? '' };
+    return [...this.#waiting].map(({ pid, inbox }) => {
+      const [statement = 'a prepared statement'] = inbox.flatMap((message) => sqlOf(message) ?? []);
+      return { pid, statement, lock: 'the only session of PGlite', holder };
+    });
   }
 
   /** Has no effect: a statement that has begun has also ended. */
@@ -101,6 +125,7 @@ export class SharedSession implements PostgresServer {
     for (const sql of request.flatMap((message) => sqlOf(message) ?? [])) {
       refuseUnsupported(sql, 'client');
       state.onStatement(sql);
+      client.statement = sql;
     }
     const reply = this.#execute(encode(...request.map((message) => withPrefix(message, `${client.pid}:`))));
     const messages = messageReader()(reply);
@@ -153,10 +178,6 @@ export class SharedSession implements PostgresServer {
     this.#execute(Buffer.concat([serialize.parse({ text: 'not a statement' }), serialize.sync()]));
     this.#query('rollback');
   }
-}
-
-function endsRequest({ type }: Message): boolean {
-  return type === 'Q' || type === 'S';
 }
 
 /** Replaces the process id with which a BackendKeyData or NotificationResponse message begins. */

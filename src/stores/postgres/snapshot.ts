@@ -17,18 +17,17 @@ interface FileNode {
   contents?: Uint8Array | Record<string, FileNode> | null;
 }
 
-/** Marks the files that have not been written since the snapshot. */
-const UNCHANGED = 0;
-
 /**
  * Records the state of a module between two calls, and returns a function that restores it. Unlike a dropped schema,
  * this also resets transaction ids, object ids and caches, so that no run depends on an earlier one.
+ *
+ * @param mark a small number that differs between snapshots; the modification time of files that are not written later
  */
-export function takeSnapshot(module: EmscriptenModule): () => void {
+export function takeSnapshot(module: EmscriptenModule, mark: number): () => void {
   const { FS } = module;
   const memory = module.HEAPU8.slice();
   const nodes = nodesBelow(FS.root).map((node) => {
-    node.mtime = UNCHANGED;
+    node.mtime = mark;
     const { contents, ...fields } = node;
     return { node, fields, contents: copyOf(contents) };
   });
@@ -42,7 +41,7 @@ export function takeSnapshot(module: EmscriptenModule): () => void {
   return () => {
     module.HEAPU8.set(memory);
     for (const { node, fields, contents } of nodes) {
-      const isIntact = ArrayBuffer.isView(contents) && node.mtime === UNCHANGED;
+      const isIntact = ArrayBuffer.isView(contents) && node.mtime === mark;
       Object.assign(node, fields, isIntact ? {} : { contents: copyOf(contents) });
     }
     Object.assign(FS, { nextInode, nameTable: [...nameTable], streams: [...streams] });

@@ -43,6 +43,11 @@ export function messageReader({ fromStartup = false }: { fromStartup?: boolean }
   };
 }
 
+/** Whether the server answers this message of a client with ReadyForQuery. */
+export function endsRequest({ type }: Message): boolean {
+  return type === 'Q' || type === 'S';
+}
+
 export function encode(...messages: readonly Message[]): Buffer {
   return Buffer.concat(
     messages.flatMap(({ type, body }) => {

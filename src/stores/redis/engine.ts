@@ -1,12 +1,12 @@
 import type { Machine } from '../../system/node-definition.ts';
-import type { Peer, Session } from '../simulated/session.ts';
+import type { DemotableSession, Peer } from '../simulated/session.ts';
 
 /** An implementation of Redis. Persistence and replication work on its records, which only the engine can read. */
 export interface RedisEngine {
   /** With its version. */
   readonly name: string;
   /** Starts a server that lives until the machine stops. Returns a function that opens a session. */
-  start(machine: Machine, options: StartOptions): (peer: Peer) => Session;
+  start(machine: Machine, options: StartOptions): (peer: Peer) => DemotableSession;
   close?(): void;
 }
 

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { execute } from '../../support/processes.ts';
 import type { LiveHost, LiveRole, ProcessCommand } from '../../system/live-role.ts';
 import { formatLines, type ServerSettings, type StoreOptions } from '../live-store.ts';
 import { PORT, REDIS_SERVER } from './connection.ts';
@@ -14,6 +15,9 @@ replica() { timeout 10 redis-cli -h "$0" "$@"; }
 until replica replicaof no one && replica --rdb dump.rdb && replica replicaof "$1" 6379; do sleep 0.2; done
 shift
 exec "$@"`;
+
+/** In the data folder. Faults use it, since the network may be disturbed. */
+const SOCKET = 'redis.sock';
 
 type LiveOptions = StoreOptions & { password?: string; persistence?: string; replica?: string };
 
@@ -33,9 +37,26 @@ export function liveRedis(options: LiveOptions): LiveRole {
   const { count = 1, password = '', persistence = 'none', replica } = options;
   const secret = JSON.stringify(password);
   const log = persistence !== 'none' && { appendonly: 'yes', appendfsync: persistence };
-  const settings = { requirepass: secret, ...log, ...options.settings };
+  const settings = { requirepass: secret, unixsocket: SOCKET, ...log, ...options.settings };
+  const administer = ({ data }: LiveHost, ...words: readonly string[]): Promise<string> => {
+    const login = password === '' ? [] : ['--no-auth-warning', '-a', password];
+    return execute(['redis-cli', '-e', '-s', resolve(data, settings.unixsocket), ...login, ...words]);
+  };
   return {
     ...(count > 1 ? SENTINEL_HOOKS : { requires: [REDIS_SERVER] }),
+    async terminateSessions(host, probability) {
+      // Neither replication nor sentinels are clients of the test.
+      const clients = (await administer(host, 'client', 'list')).matchAll(
+        /^id=(\d+) (?!.*(?:name=sentinel-|flags=\w*[SMU]))/gm,
+      );
+      for (const [, id] of clients)
+        if (Math.random() < probability) await administer(host, 'client', 'kill', 'id', id!);
+    },
+    ...(count === 1 &&
+      replica === undefined && {
+        // A replica of a master that it never reaches keeps its data.
+        demote: (host, isDemoted) => administer(host, 'replicaof', ...(isDemoted ? [host.bind, '0'] : ['no', 'one'])),
+      }),
     prepare({ hosts, hostsOf }) {
       const replicaof = `${hosts[0]!.address} ${PORT}`;
       for (const [i, host] of hosts.entries()) {

@@ -1,4 +1,4 @@
-import type { Machine, NodeDefinition } from '../../system/node-definition.ts';
+import type { BootedStore, Machine, NodeDefinition } from '../../system/node-definition.ts';
 import { checkStoreOptions, refuseLiveOptions, type StoreOptions } from '../live-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
@@ -9,6 +9,7 @@ import type { RedisEngine } from './engine.ts';
 import { LIVE_REPLICA, liveRedis } from './live.ts';
 import { bootReplica, decodeReplication, ReplicaLink } from './replication.ts';
 import { hasRealRedis, realRedis } from './server.ts';
+import { SessionTable } from '../simulated/session-table.ts';
 import { handlerFor } from '../simulated/session.ts';
 
 export interface RedisOptions extends StoreOptions {
@@ -55,6 +56,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
   return {
     count,
     isStore: true,
+    hasSessions: true,
     live: liveRedis(options),
     async prepare({ role, directory }) {
       refuseLiveOptions(role, 'redis', options);
@@ -81,17 +83,23 @@ export function redisReplica(): NodeDefinition {
   };
 }
 
-function boot(machine: Machine, engine: RedisEngine, { password, persistence = 'none', replica }: RedisOptions): void {
+function boot(
+  machine: Machine,
+  engine: RedisEngine,
+  { password, persistence = 'none', replica }: RedisOptions,
+): BootedStore {
+  const sessions = new SessionTable(machine);
   const file = persistence === 'none' ? undefined : new AppendOnlyFile(machine, persistence);
   const isFailover = replica !== undefined && machine.host.restarts > 0;
   const log = replica === undefined ? file : new ReplicaLink(machine, replica, isFailover ? serve : undefined);
   if (!isFailover) serve(file?.records ?? []);
+  return { sessions, answersEachRequest: true };
 
   function serve(records: readonly string[]): void {
     const open = engine.start(machine, { password, records, onRecord: log && ((record) => log.append(record)) });
     machine.listen(PORT, (connection) => {
       const peer = file?.guard(connection) ?? connection;
-      return handlerFor(peer, open(peer));
+      return handlerFor(peer, sessions.add(peer, open));
     });
   }
 }

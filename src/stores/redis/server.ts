@@ -1,20 +1,22 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { memoized } from '../../support/memoized.ts';
 import { ServiceError } from '../../system/service-error.ts';
 import { LockstepServer } from '../lockstep/lockstep-server.ts';
 import { obstacleTo, Workspace } from '../lockstep/workspace.ts';
 import { REDIS_SERVER } from './connection.ts';
+import { withDemotion } from './demotion.ts';
 import type { RedisEngine } from './engine.ts';
 
 /** The files of persistence have this layout since Redis 7. */
 const MIN_MAJOR_VERSION = 7;
 
 /** The output of `--version`, and the version in it. That is 0 for other software under this name, such as Valkey. */
-function identify(): { readonly banner: string; readonly version: string } {
+const identify = memoized(() => {
   const banner = execFileSync(REDIS_SERVER.program, ['--version'], { encoding: 'utf8' }).trim();
   return { banner, version: /^Redis server v=(\S+)/.exec(banner)?.[1] ?? '0' };
-}
+});
 
 export function hasRealRedis(): boolean {
   return obstacleTo(REDIS_SERVER) === undefined && Number.parseInt(identify().version) >= MIN_MAJOR_VERSION;
@@ -63,7 +65,7 @@ export function realRedis(): RedisEngine {
       });
       // Redis is ready when it is idle for the first time.
       server.start(() => true);
-      return (peer) => server.open(peer);
+      return withDemotion((peer) => server.open(peer), password);
     },
     close: () => workspace.remove(),
   };

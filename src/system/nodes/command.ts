@@ -3,8 +3,10 @@ import { dirname, join } from 'node:path';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Argv, HostContext, RoleHooks, StartContext } from '../live-role.ts';
 import type { NodeDefinition } from '../node-definition.ts';
+import { graceOf } from './grace.ts';
 
 type Texts = Readonly<Record<string, string>>;
+type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
 
 export interface CommandOptions extends RoleHooks {
   /** Number of hosts that run the command. Default: 1. */
@@ -20,11 +22,17 @@ export interface CommandOptions extends RoleHooks {
   readonly cwd?: 'test' | 'data';
   /** Runs the program as `nobody`. Set it for programs that refuse to run as root. */
   readonly refusesRoot?: boolean;
+  /** Makes the node a fake of an outside service with these host names, as for `node()`. */
+  readonly aliases?: readonly string[];
+  /** The time between SIGTERM and the kill, in the faults `shutdown` and `rolling-upgrade`. Default: 5,000. */
+  readonly graceMillis?: number;
+  /** The command of the next version, which the fault `rolling-upgrade` deploys host by host. */
+  readonly upgrade?: Commands;
 }
 
 const OPTIONS = {
   ...{ count: undefined, env: undefined, files: undefined, cwd: ['test', 'data'], refusesRoot: undefined },
-  ...{ requires: undefined, diskMebibytes: undefined },
+  ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
   ...{ prepare: undefined, ready: undefined, setUp: undefined, leader: undefined, promote: undefined },
 };
 
@@ -33,22 +41,33 @@ const OPTIONS = {
  * it exits.
  *
  * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host
- * @throws TypeError if `argv` is neither; RangeError if `count` or `diskMebibytes` is not a positive integer;
- *   UnknownNameError for an unknown option
+ * @throws TypeError if `argv` or `upgrade` is neither; RangeError if `count`, `graceMillis` or `diskMebibytes` is not a
+ *   positive integer; UnknownNameError for an unknown option
  */
-export function command(
-  argv: Argv | ((context: StartContext) => Argv | readonly Argv[]),
-  options: CommandOptions = {},
-): NodeDefinition {
+export function command(argv: Commands, options: CommandOptions = {}): NodeDefinition {
   checkOptions('command', options, OPTIONS);
-  const { count = 1, env = {}, files = {}, cwd = 'test', refusesRoot = false, ...hooks } = options;
-  if (typeof argv !== 'function' && !(Array.isArray(argv) && argv.length > 0))
+  const {
+    count = 1,
+    env = {},
+    files = {},
+    cwd = 'test',
+    refusesRoot = false,
+    graceMillis,
+    upgrade,
+    aliases,
+    ...hooks
+  } = options;
+  const versions = [argv, upgrade ?? argv];
+  if (versions.some((one) => typeof one !== 'function' && !(Array.isArray(one) && one.length > 0)))
     throw new TypeError(`command() takes a program and its arguments as a list, such as ['python3', 'server.py'].`);
   for (const [name, value] of Object.entries({ count, diskMebibytes: hooks.diskMebibytes ?? 1 }))
     if (!Number.isInteger(value) || value < 1)
       throw new RangeError(`command(): ${name} must be a positive integer, not ${value}`);
   return {
     count,
+    ...(aliases && { aliases }),
+    graceMillis: graceOf('command()', graceMillis),
+    ...(upgrade !== undefined && { upgrade: typeof upgrade === 'function' ? 'the second command' : upgrade.join(' ') }),
     live: {
       ...hooks,
       prepare(context) {
@@ -60,7 +79,7 @@ export function command(
         return hooks.prepare?.(context);
       },
       processes(context) {
-        const given = evaluate<Argv | readonly Argv[], StartContext>(argv, context);
+        const given = evaluate<Argv | readonly Argv[], StartContext>(versions[context.version - 1]!, context);
         const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
         // Python buffers output to a pipe, so its lines would get the wrong times.
         const inherited = {

@@ -9,6 +9,7 @@ import { bank, type BankWorkloadOptions, causalReverse, g2, longFork } from './a
 import { convergent, type ConvergentOptions } from './convergent.ts';
 import { withDeclaredOperations } from '../declared-operations.ts';
 import { healthCheck } from './health-check.ts';
+import { limit, type LimitOptions } from './limit.ts';
 import { kafka, KAFKA_OPTIONS, type KafkaOptions, queue, type QueueOptions, stream } from './messaging.ts';
 import { counter, echo, lock, set, type SetOptions, uniqueIds } from './objects.ts';
 import { payments, type PaymentsOptions } from './payments.ts';
@@ -23,13 +24,16 @@ import {
   staleness,
   type StalenessWorkloadOptions,
 } from './registers.ts';
+import { semaphore, type SemaphoreOptions } from './semaphore.ts';
 import { keyValue, listAppend, rwRegister, TRANSACTION_OPTIONS, type TransactionOptions } from './transactions.ts';
 
 /** The options of all workloads in the catalogue. Each workload reads some of them. */
 export type WorkloadOptions = BankWorkloadOptions &
   ConvergentOptions &
   KafkaOptions &
+  LimitOptions &
   PaymentsOptions &
+  SemaphoreOptions &
   QueueOptions &
   RegisterOptions &
   Omit<SetOptions, 'broadcast'> &
@@ -84,7 +88,9 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'queue', aliases: ['total-queue'], ...DELIVERY, create: queue },
   { name: 'stream', aliases: ['watch'], ...DELIVERY, create: stream },
   { name: 'kafka', options: ['fs', ...KAFKA_OPTIONS], create: kafka },
-  { name: 'payments', options: ['fs', 'accounts', 'retryPercent', 'conflictPercent'], create: payments },
+  { name: 'payments', options: ['fs', 'accounts', 'retryPercent', 'conflictPercent', 'provider'], create: payments },
+  { name: 'limit', options: ['fs', 'max'], create: limit },
+  { name: 'semaphore', aliases: ['lease'], options: ['fs', 'permits', 'toleranceMillis'], create: semaphore },
   {
     name: 'list-append',
     aliases: ['append', 'txn-list-append'],

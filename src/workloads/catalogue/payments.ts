@@ -2,6 +2,7 @@ import { found, isFields, phrase, plainValue } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import { type CallRules, validated } from '../../checkers/validated.ts';
+import { effectF } from '../../history/effects.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
@@ -20,6 +21,11 @@ export interface PaymentsOptions {
   readonly retryPercent?: number;
   /** The percentage of retries with a different amount, which must fail with `idempotency key reused`. Default: 0. */
   readonly conflictPercent?: number;
+  /**
+   * Whether the service passes each amount on to `paymentProvider()`. If so, charges are also checked there, by their
+   * amounts, which are then unique. Default: false.
+   */
+  readonly provider?: boolean;
 }
 
 interface PaymentCalls {
@@ -29,6 +35,8 @@ interface PaymentCalls {
 
 const DECLINED = 'card declined';
 const MAX_CENTS = 10_000;
+/** Providers refuse very small amounts. */
+const MIN_PROVIDER_CENTS = 100;
 
 /** Retries repeat one of this many latest charges. */
 const RETRY_WINDOW = 4;
@@ -68,8 +76,13 @@ const RULES: CallRules = {
  * `idempotencyKey` and `amount` of each charge. It may lag, unless it is a final read.
  */
 export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> {
-  checkOptions('payments', options, { accounts: undefined, retryPercent: undefined, conflictPercent: undefined });
-  const { accounts = 3, retryPercent = 40, conflictPercent = 0 } = options;
+  checkOptions('payments', options, {
+    accounts: undefined,
+    retryPercent: undefined,
+    conflictPercent: undefined,
+    provider: undefined,
+  });
+  const { accounts = 3, retryPercent = 40, conflictPercent = 0, provider = false } = options;
   const names = Array.from({ length: accounts }, (_, i) => `account-${i}`);
   const fields = { id: 'idempotencyKey', content: 'amount', scope: 'account' };
   const charging = { f: 'charge', finalErrors: [DECLINED] };
@@ -95,6 +108,15 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
     guarantees: [
       exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } }),
       idempotentReplies({ ...charging, key: fields.id }),
+      ...(provider
+        ? [
+            exactlyOnce({
+              name: 'charged-once',
+              requests: { ...charging, id: 'amount' },
+              deliveries: { f: effectF('charge'), observed: true, id: 'amount' },
+            }),
+          ]
+        : []),
     ].map((guarantee) => validated(guarantee, RULES)),
     generator(random) {
       const charges: Charge[] = [];
@@ -107,7 +129,8 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
           const charge = {
             idempotencyKey: `key-${id}`,
             account: random.pick(names),
-            amount: random.between(1, MAX_CENTS),
+            // The amounts in between are those of conflicting retries.
+            amount: provider ? MIN_PROVIDER_CENTS + 2 * id : random.between(1, MAX_CENTS),
           };
           charges.push(charge);
           return ['charge', charge];

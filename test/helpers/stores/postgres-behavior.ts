@@ -2,7 +2,7 @@ import type * as Pg from 'pg';
 import { expect, it } from 'vitest';
 import type { PreparedNode } from '../../../src/system/node-definition.ts';
 import { postgres } from '../../../src/stores/postgres/postgres.ts';
-import { on } from '../service-run.ts';
+import { during, on } from '../service-run.ts';
 import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';
 
 /** A node with the table `accounts`, whose rows 1 and 2 have the balance 0. */
@@ -88,6 +88,109 @@ export function testPostgres(db: () => PreparedNode): void {
       );
       expect(result).toEqual([2, undefined, undefined]);
     }
+  });
+
+  it('terminates sessions with 57P01, in a transaction and while they wait for one', async () => {
+    const { result } = await runClient(
+      { db: db() },
+      async (load) => {
+        // The waiter comes first, so that it ends before its lock is released.
+        const [waiter, holder] = [await connectPostgres(load), await connectPostgres(load)];
+        const idleError = new Promise((resolve) =>
+          holder.client.once('error', (error) => resolve(Reflect.get(error, 'code'))),
+        );
+        await holder('begin; update accounts set balance = 10 where id = 1');
+        const waited = await waiter('update accounts set balance = 20 where id = 1');
+        await until(2000);
+        return [
+          await idleError,
+          waited,
+          await (await connectPostgres(load))('select balance from accounts where id = 1'),
+        ];
+      },
+      { faults: [{ kind: 'terminated-session', ...during(1000, 1010), targets: ['db'], perMillion: 1e6 }] },
+    );
+    expect(result).toEqual(['57P01', '57P01', 0]);
+  });
+
+  it('terminates sessions at their requests while the fault lasts, so that a failed write has no effect', async () => {
+    const { result } = await runClient(
+      { db: db() },
+      async (load) => {
+        const replies: unknown[] = [];
+        for (let i = 0; i < 8; i++)
+          replies.push(
+            await (
+              await connectPostgres(load)
+            )("update accounts set balance = balance + 1 where id = 1 returning 'ok'"),
+          );
+        await until(2000);
+        return [replies, await (await connectPostgres(load))('select balance from accounts where id = 1')] as const;
+      },
+      { faults: [{ kind: 'terminated-session', ...during(0, 1000), targets: ['db'], perMillion: 1e6 }] },
+    );
+    expect(new Set(result[0])).toEqual(new Set(['ok', '57P01']));
+    expect(result[1]).toBe(result[0].filter((reply) => reply === 'ok').length);
+  });
+
+  it('refuses writes on old connections with 25006 during a failover, and then closes them', async () => {
+    const write = { text: 'update accounts set balance = $1 where id = 1 returning balance', values: [5] };
+    const { result } = await runClient(
+      { db: db() },
+      async (load) => {
+        const old = await connectPostgres(load);
+        await until(1500);
+        const replies = [await old(write), await (await connectPostgres(load))(write), await old('reset all')];
+        replies.push(await old(write), await old('select balance from accounts where id = 1'));
+        await until(3000);
+        return [...replies, await old('select 1')];
+      },
+      { faults: [{ kind: 'read-only', ...during(1000, 2000), targets: ['db'] }] },
+    );
+    expect(result).toEqual(['25006', 5, undefined, '25006', 5, expect.stringContaining('not queryable')]);
+  });
+
+  it('does not let the end of a failover disturb a server that has restarted meanwhile', async () => {
+    const { result } = await runClient(
+      { db: db() },
+      async (load) => {
+        await (
+          await connectPostgres(load)
+        )('begin');
+        await until(2500);
+        const sql = await connectPostgres(load);
+        await sql('begin; update accounts set balance = 10 where id = 1');
+        await until(3500);
+        return sql('commit; select balance from accounts where id = 1');
+      },
+      {
+        faults: [{ kind: 'read-only', ...during(1000, 3000), targets: ['db'] }],
+        at: { 1500: on('db', 'crash'), 2000: on('db', 'restart') },
+      },
+    );
+    expect(result).toBe(10);
+  });
+
+  it('names a blocked statement and the session that blocks it, without a change of the run', async () => {
+    const run = (withWaits: boolean) =>
+      runClient(
+        { db: db() },
+        async (load) => {
+          const [holder, waiter] = [await connectPostgres(load), await connectPostgres(load)];
+          await holder('begin');
+          await holder('delete from accounts');
+          void waiter({ text: 'update accounts set balance = $1', values: [7] });
+        },
+        { withWaits },
+      );
+    const { waits, digest } = await run(true);
+    const lock = db().engine!.startsWith('PGlite') ? 'the only session of PGlite' : 'a row lock in accounts';
+    expect(waits).toEqual([
+      `In db, "update accounts set balance = $1" of app waits for ${lock}. It is blocked by a session of app, ` +
+        'which is idle in transaction; its last statement is "delete from accounts".',
+      `app waits for db: "update accounts set balance = $1 -- $1 = '7'".`,
+    ]);
+    expect(digest).toBe((await run(false)).digest);
   });
 
   it('keeps committed transactions over a crash, and aborts open ones', async () => {

@@ -4,7 +4,7 @@ import { afterAll, expect, it } from 'vitest';
 import type { PreparedNode } from '../../../src/system/node-definition.ts';
 import { redis, type RedisOptions, redisReplica } from '../../../src/stores/redis/redis.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
-import { on } from '../service-run.ts';
+import { during, on } from '../service-run.ts';
 import { type Load, prepare, runClient, START_MILLIS, timed, until } from './run-client.ts';
 
 export async function connectRedis(load: Load, url = 'redis://cache'): Promise<Ioredis.Redis> {
@@ -32,6 +32,64 @@ export function testRedis(engine: 'embedded' | 'server'): void {
       return [blocked, before, await client.get('key'), Number((await client.time())[0])];
     });
     expect(result).toEqual([[null, 2000], 'value', null, START_MILLIS / 1000 + 4]);
+  });
+
+  it('terminates sessions, also blocked ones, and discards their transactions', async () => {
+    const faults = [
+      { kind: 'terminated-session', ...during(1000, 1010), targets: ['cache'], perMillion: 1e6 },
+    ] as const;
+    const { result } = await runClient(
+      { cache: await cacheWith() },
+      async (load) => {
+        const { Redis } = await load<typeof Ioredis>('ioredis');
+        const [blocked, writer] = [1, 2].map(() => new Redis('redis://cache', { retryStrategy: () => null }));
+        await writer!.multi({ pipeline: false });
+        await writer!.set('key', 'value');
+        const popped = await timed(500, () => blocked!.blpop('jobs', 0).catch(String));
+        await until(2000);
+        const client = await connectRedis(load);
+        await client.rpush('jobs', 'job');
+        return [popped, writer!.status, await client.get('key'), await client.llen('jobs')];
+      },
+      { faults },
+    );
+    expect(result).toEqual([['Error: Connection is closed.', 500], 'end', null, 1]);
+  });
+
+  it('refuses writes on old connections during a failover, and then closes them', async () => {
+    const { result } = await runClient(
+      { cache: await cacheWith({ password: 'secret' }) },
+      async (load) => {
+        const old = await connectRedis(load, 'redis://:secret@cache');
+        const codeOf = (reply: Promise<unknown>) => reply.catch((error: Error) => error.message.split(' ')[0]);
+        await until(1500);
+        await (await connectRedis(load, 'redis://:secret@cache')).set('key', 'new');
+        const replies = [
+          await old.set('key', 'old').catch(String),
+          await codeOf(old.multi().set('key', 'old').exec()),
+          await codeOf(old.eval("return redis.call('set', 'key', 'old')", 0)),
+          await old.eval("return redis.call('get', 'key')", 0),
+        ];
+        await until(3000);
+        return [...replies, await old.getset('key', 'reconnected')];
+      },
+      { faults: [{ kind: 'read-only', ...during(1000, 2000), targets: ['cache'] }] },
+    );
+    const refusal = "ReplyError: READONLY You can't write against a read only replica.";
+    expect(result).toEqual([refusal, 'EXECABORT', 'READONLY', 'new', 'new']);
+  });
+
+  it('names the command for which a client waits, also at the end of a pipeline', async () => {
+    const { waits } = await runClient(
+      { cache: await cacheWith() },
+      async (load) => {
+        const [idle, blocked] = [await connectRedis(load), await connectRedis(load)];
+        await idle.subscribe('news');
+        void blocked.pipeline().get('key').blpop('jobs', 0).get('other').exec();
+      },
+      { withWaits: true },
+    );
+    expect(waits).toEqual(['app waits for cache: "BLPOP jobs 0".']);
   });
 
   it('wakes blocked clients and subscribers, also for expired keys', async () => {

@@ -20,7 +20,7 @@ export async function runClient<T>(
   stores: Readonly<Record<string, PreparedNode>>,
   client: (load: Load) => Promise<T>,
   options: RunOptions = {},
-): Promise<{ readonly result: T; readonly digest: string }> {
+): Promise<{ readonly result: T; readonly digest: string; readonly waits: readonly string[] }> {
   let outcome: PromiseSettledResult<T> | undefined;
   const boot = (machine: Machine): void =>
     void machine.spawn({
@@ -29,11 +29,11 @@ export async function runClient<T>(
         [outcome] = await Promise.allSettled([client(((name) => process.import(name)) as Load)]);
       },
     });
-  for (const store of Object.values(stores)) store.reset?.(options.seed ?? 1);
-  const { digest, output } = await runHosts({ ...stores, app: { boot } }, options);
+  for (const store of Object.values(stores)) store.reset?.(options.seed ?? 1, false);
+  const { digest, output, waits } = await runHosts({ ...stores, app: { boot } }, options);
   if (outcome === undefined) throw new Error(`the client did not finish:\n${output['app']?.join('\n')}`);
   if (outcome.status === 'rejected') throw outcome.reason;
-  return { result: outcome.value, digest };
+  return { result: outcome.value, digest, waits };
 }
 
 /** Waits in a simulated process until the given time of the run. */

@@ -7,7 +7,6 @@ import type { Engine } from '../../../src/program/engines/engine.ts';
 import { type DrawOptions, drawPlan } from '../../../src/search/draw-plan.ts';
 import { simulatePlan } from '../../../src/search/run-plan.ts';
 import { NO_FAULT, withSkippedFaults } from '../../../src/search/skipped-faults.ts';
-import { serviceSystem } from '../../../src/service/harness/service-system.ts';
 import { defineSystem } from '../../../src/system/define-system.ts';
 import { asServiceTest, completeTest } from '../../../src/system/load-test.ts';
 import { runnerOf } from '../../../src/system/look-up.ts';
@@ -18,6 +17,7 @@ import type { TestDefinition } from '../../../src/system/test-definition.ts';
 import { counter } from '../../../src/workloads/catalogue/objects.ts';
 import { REGISTER } from '../../helpers/register-system.ts';
 import { fakeProgram } from '../program/fake-program.ts';
+import { unstartedSystem } from '../../helpers/service-test.ts';
 
 const KINDS = FAULTS.map(({ kind }) => kind);
 
@@ -58,7 +58,7 @@ function service(
   const nodes = { api: { ...node('none.js', { count }), ...(isStore && { isStore }) } };
   const origin = { file: 'shop.ts', exportName: 'default', overrides: {} };
   const test = completeTest({ nodes, workload: counter(), faults, client: () => ({}) }, origin);
-  const system = serviceSystem(asServiceTest(test));
+  const system = unstartedSystem(asServiceTest(test));
   const holds = { ...counter().guarantees[0]!, check: () => ({ verdict: 'holds', exercised: {} }) as const };
   const build: System['build'] = (simulation, { topology }) => {
     for (const server of topology.servers)

@@ -104,7 +104,7 @@ describe('the life of a simulated process', () => {
     });
     expect(results).toEqual([
       { status: 'rejected', reason: expect.any(SyntaxError) },
-      { status: 'fulfilled', value: 70 },
+      { status: 'fulfilled', value: expect.closeTo(70) },
     ]);
   });
 
@@ -146,7 +146,7 @@ describe('code that cannot be simulated', () => {
     const run = (program: string) => runPrograms({ 'app.cjs': program, 'lib/fast.node': '' });
     expect((await run(`try { ${load} } catch { console.log('fallback') }`)).output['app']).toEqual(['fallback']);
     await expect(run(`setTimeout(() => ${load}, 2000)`)).rejects.toThrow(
-      /native add-on cannot be simulated: .*fast\.node/,
+      /fast\.node is a native add-on, which cannot be simulated.*replace/,
     );
   });
 });

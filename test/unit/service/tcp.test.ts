@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { decodeHttp } from '../../../src/service/harness/decode-http.ts';
+import { describeTraffic } from '../../../src/service/harness/describe-traffic.ts';
 import type { Disturbance } from '../../../src/simulation/disturbance.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
-import { on, runPrograms, type RunOptions } from '../../helpers/service-run.ts';
+import { during, on, runPrograms, type RunOptions } from '../../helpers/service-run.ts';
 
 const ECHO = `require('net').createServer((socket) => {
   socket.on('data', (data) => console.log('got ' + data)).on('error', (error) => console.log(error.code)).pipe(socket);
@@ -43,6 +45,41 @@ describe('simulated TCP', () => {
     }
   });
 
+  it('splits some writes at any byte, and the trace shows them whole', async () => {
+    const program = `const socket = require('net').connect(7, 'sink');
+      for (let i = 1; i <= 200; i++) setTimeout(() => socket.write('abcd'), 20 * i);`;
+    const sink = `require('net').createServer((socket) => socket.on('data', (data) => console.log(String(data)))).listen(7)`;
+    const { output, simulation } = await runPrograms({ 'sink.cjs': sink, 'app.cjs': program }, { trace: true });
+    expect(output['sink']!.join('')).toBe('abcd'.repeat(200));
+    expect(new Set(output['sink'])).toEqual(new Set(['abcd', 'a', 'bcd', 'ab', 'cd', 'abc', 'd']));
+    expect(output['sink']!.length).toBeLessThan(250);
+    const shown = describeTraffic(simulation.kernel.trace!.messages, () => decodeHttp, '/');
+    expect(shown.flatMap(({ text }) => text ?? [])).toEqual(Array(200).fill('abcd'));
+  });
+
+  it('breaks a connection inside a reply: a prefix arrives, then a reset or the end', async () => {
+    const server = `require('net').createServer((socket) => socket.on('error', (error) => console.log(error.code)).write('abcd')).listen(7)`;
+    const program = `for (let i = 0; i < 60; i++) {
+      let text = '';
+      require('net').connect(7, 'echo').on('data', (data) => (text += data))
+        .on('end', () => console.log(text + ' end')).on('error', (error) => console.log(text + ' ' + error.code));
+    }`;
+    const faults = [
+      { kind: 'broken-reply', ...during(0, 900), targets: ['echo'], perMillion: 1e6, micros: 0 },
+    ] as const;
+    const { output, simulation } = await runPrograms(
+      { 'echo.cjs': server, 'app.cjs': program },
+      { faults, trace: true },
+    );
+    expect(new Set(output['app'])).toEqual(
+      new Set(['a', 'ab', 'abc'].flatMap((text) => [`${text} end`, `${text} ECONNRESET`])),
+    );
+    expect(output['echo']).toEqual(Array(60).fill('ECONNRESET'));
+    const shown = describeTraffic(simulation.kernel.trace!.messages, () => decodeHttp, '/');
+    expect(shown.map(({ text }) => text)).toContain('ab (broken off after 2 of 4 bytes)');
+    expect(shown.map(({ kind }) => kind)).not.toContain('retransmission');
+  });
+
   it('closes the connections of a crashed process', async () => {
     expect((await echo('', { 1000: on('echo', 'crash') }))['app']).toEqual(['connect at 0', 'end at 1']);
   });
@@ -68,11 +105,11 @@ describe('simulated TCP', () => {
   });
 
   it('accepts a request for a paused process, which handles it after the client has given up', async () => {
-    const program = `setTimeout(() => require('net').connect(7, 'echo', function () { console.log('connect'); this.write('late'); this.destroy(); }), 1000)`;
+    const program = `setTimeout(() => require('net').connect(7, 'echo', function () { console.log('connect'); this.write('x'); this.destroy(); }), 1000)`;
     const at = { 500: on('echo', 'beginPause'), 3000: on('echo', 'endPause') };
     const run = (untilMs: number) => runPrograms({ 'echo.cjs': ECHO, 'app.cjs': program }, { at, untilMs });
     expect((await run(2999)).output).toEqual({ app: ['connect'], echo: [] });
-    expect((await run(3001)).output['echo']![0]).toBe('got late');
+    expect((await run(3001)).output['echo']![0]).toBe('got x');
   });
 
   it('breaks both ends at a reset', async () => {
@@ -81,10 +118,10 @@ describe('simulated TCP', () => {
   });
 
   it('loses a reply after the work was done', async () => {
-    const output = await echo(`writeAt(1000, 'work')`, {
+    const output = await echo(`writeAt(1000, 'x')`, {
       500: disturb({ hitsRepliesOnly: true, lossPerMillion: 1_000_000 }),
     });
-    expect(output).toEqual({ app: ['connect at 0', 'ECONNRESET at 1'], echo: ['got work', 'ECONNRESET'] });
+    expect(output).toEqual({ app: ['connect at 0', 'ECONNRESET at 1'], echo: ['got x', 'ECONNRESET'] });
   });
 
   it('reports a writer that waits for back-pressure as an endless loop, before memory runs out', async () => {
@@ -104,5 +141,14 @@ describe('simulated TCP', () => {
         }`,
     });
     expect(output['app']).toEqual(['EADDRINUSE', '127.0.0.1', '10.0.0.1', 'ENOTFOUND', 'ENOTFOUND']);
+  });
+
+  it('answers the queries of a Resolver, with IPv4 addresses only', async () => {
+    const { output } = await runPrograms({
+      'app.mjs': `import dns from 'node:dns';
+        console.log(...(await new dns.promises.Resolver().resolve4('app')));
+        new dns.Resolver({ timeout: 1 }).resolve6('app', (error) => console.log(error.code));`,
+    });
+    expect(output['app']).toEqual(['10.0.0.1', 'ENODATA']);
   });
 });

@@ -8,6 +8,7 @@ import { readSchema } from '../../../src/stores/postgres/schema.ts';
 import { redis } from '../../../src/stores/redis/redis.ts';
 import { prepare } from '../../helpers/stores/run-client.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
+import { writeProject } from '../../helpers/project.ts';
 
 it('names a missing package with its install command', () => {
   const missing = { name: 'not-installed', version: '1.0.0', help: 'npm install not-installed' };
@@ -29,6 +30,14 @@ it('orders migrations by number, without down migrations', () => {
   const files = readSchema(['migrations'], 'test/fixtures/services');
   expect(files.map(({ path }) => basename(path))).toEqual(['9_accounts.sql', '10_rows.sql']);
 });
+
+it.each(['-- migrate:down', '-- +goose Down', '-- +migrate Down', '-- Down Migration'])(
+  'leaves out the part of a migration after "%s"',
+  (marker) => {
+    const folder = writeProject({ '1.sql': `CREATE TABLE t ();\n${marker}\nDROP TABLE t;\n` });
+    expect(readSchema(['1.sql'], folder)).toMatchObject([{ sql: 'CREATE TABLE t ();\n' }]);
+  },
+);
 
 it('rejects a missing schema, and an unknown engine', async () => {
   await expect(prepare(postgres({ schema: 'missing.sql' }))).rejects.toThrow(/does not exist: .*missing\.sql/);

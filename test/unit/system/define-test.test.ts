@@ -1,13 +1,12 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { serviceSystem } from '../../../src/service/harness/service-system.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import { defineTest } from '../../../src/system/define-test.ts';
 import type { NodeDefinition } from '../../../src/system/node-definition.ts';
 import { program } from '../../../src/system/nodes/program.ts';
 import type { TestDefinition } from '../../../src/system/test-definition.ts';
 import { type Charge, payments } from '../../../src/workloads/catalogue/payments.ts';
-import { serviceTest } from '../../helpers/service-test.ts';
+import { serviceTest, unstartedSystem } from '../../helpers/service-test.ts';
 
 const server = (count: number): NodeDefinition => ({ count, prepare: () => Promise.reject(new Error('not run')) });
 
@@ -18,7 +17,7 @@ const VALID: TestDefinition = {
 };
 
 function crashedNodes(definition: TestDefinition): readonly string[] {
-  const system = serviceSystem(serviceTest({ ...definition, faults: ['crash'] }));
+  const system = unstartedSystem(serviceTest({ ...definition, faults: ['crash'] }));
   const faults = [1, 2, 3, 4, 5].flatMap((seed) => drawPlan(system, { ...system.defaults, seed }).faults);
   return [...new Set(faults.flatMap((fault) => (fault.kind === 'crash' ? fault.targets : [])))].sort();
 }
@@ -28,6 +27,7 @@ test.each([
   [{ clients: 0 }, '"clients" must be an integer of at least 1, not 0.'],
   [{ workload: payments }, '"workload" must be a workload, such as payments()'],
   [{ client: {} }, '"client" must be a function'],
+  [{ setup: {} }, '"setup" must be a function'],
   [{ faults: ['crsh'] }, 'unknown fault "crsh". Did you mean "crash"?'],
   [{ maelstrom: { rate: 5 } }, '"maelstrom" applies only to tests of program() nodes'],
   [{ nodes: { n: program('node.py') } }, '"client" does not apply to tests of program() nodes'],
@@ -44,7 +44,7 @@ test.each([
 });
 
 test('the system is named after its file, and its hosts after their roles', () => {
-  const system = serviceSystem(serviceTest(VALID, 'tests/My Shop.check.ts'));
+  const system = unstartedSystem(serviceTest(VALID, 'tests/My Shop.check.ts'));
   expect(system.name).toBe('my-shop-check');
   expect(drawPlan(system, { seed: 1 }).topology.servers.map(({ name }) => name)).toEqual(['db', 'api1', 'api2']);
 });
@@ -55,8 +55,8 @@ test('stores crash only if they are targets', () => {
 });
 
 test('a plan for other nodes is rejected', () => {
-  const plan = drawPlan(serviceSystem(serviceTest(VALID)), { seed: 1 });
-  const system = serviceSystem(serviceTest({ ...VALID, nodes: { api: server(1) } }));
+  const plan = drawPlan(unstartedSystem(serviceTest(VALID)), { seed: 1 });
+  const system = unstartedSystem(serviceTest({ ...VALID, nodes: { api: server(1) } }));
   expect(() => system.build(new Simulation(1), plan)).toThrow(
     'the plan has the nodes db, api1, api2, but the test has api',
   );
@@ -72,4 +72,15 @@ test('client functions and roles are typed', () => {
     },
   });
   expect(Object.keys(definition.nodes)).toEqual(['api']);
+});
+
+test('clients get the type of the result of setup', () => {
+  const { definition } = defineTest({
+    nodes: { api: server(1) },
+    workload: payments(),
+    setup: async ({ pick }) => ({ token: pick('api') }),
+    client: ({ setup }) => ({ charge: () => setup.token, listCharges: () => [] }),
+  });
+  expectTypeOf<Parameters<NonNullable<typeof definition.client>>[0]['setup']>().toEqualTypeOf<{ token: string }>();
+  expect(definition.setup).toBeTypeOf('function');
 });

@@ -1,9 +1,11 @@
 import { AsyncResource } from 'node:async_hooks';
 import realFs, { type PathLike } from 'node:fs';
 import { File, type Volume } from '../../../simulation/volume.ts';
+import { countOf } from '../../../text/plain-text.ts';
 import type { ProcessContext } from '../../process/context.ts';
 import { stepForWrite } from '../../process/steps.ts';
 import { fileError } from './errors.ts';
+import { noteFileEvent } from './file-events.ts';
 import { volumeOf } from './overlay-volume.ts';
 import { type PathOperations, statsOf } from './paths.ts';
 
@@ -75,7 +77,7 @@ export class FileOperations {
 
   constructor(process: ProcessContext, paths: PathOperations) {
     this.#process = process;
-    this.#volume = volumeOf(process.machine);
+    this.#volume = volumeOf(process);
     this.#paths = paths;
   }
 
@@ -89,7 +91,8 @@ export class FileOperations {
     if (flags & (O_WRONLY | O_RDWR | O_CREAT)) {
       if (entry === 'directory') throw fileError('EISDIR', 'open', String(given));
       content = this.#volume.writable(path);
-      if (flags & O_TRUNC && content.size > 0) content.truncate(0);
+      if (entry === undefined) noteFileEvent(this.#process, (name) => `create ${name(path)}`);
+      if (flags & O_TRUNC && content.size > 0) this.#truncate(path, content, 0);
     } else if (entry === 'real-file') content = realFs.readFileSync(path);
     this.#open.set(this.#nextDescriptor, { path, flags, content, position: 0 });
     return this.#nextDescriptor++;
@@ -121,6 +124,7 @@ export class FileOperations {
     const [file, content] = this.#writable(fd, 'write');
     const start = file.flags & O_APPEND ? content.size : (position ?? file.position);
     content.write(start, bytes);
+    noteFileEvent(this.#process, (name) => `write ${name(file.path)}: ${countOf(bytes.length, 'byte')} at ${start}`);
     if (position === undefined) file.position = start + bytes.length;
     if (file.flags & O_SYNC) this.fsync(fd);
     return bytes.length;
@@ -137,18 +141,25 @@ export class FileOperations {
   }
 
   ftruncate(fd: number, size = 0): void {
-    this.#writable(fd, 'ftruncate')[1].truncate(size);
+    const [{ path }, content] = this.#writable(fd, 'ftruncate');
+    this.#truncate(path, content, size);
   }
 
   fsync(fd: number): void {
     this.#process.machine.disk.syncNow(...this.#logsToSync(fd));
+    this.#noteSync(fd, '');
   }
 
   /** Like `fsync`, but takes the disk's time. */
   startSync(fd: number, done: () => void): void {
     const process = this.#process;
-    const later = AsyncResource.bind(() => void (process.isAlive && process.after(0, done)));
+    const later = AsyncResource.bind(() => {
+      process.handles.delete(later);
+      if (process.isAlive) process.after(0, done);
+    });
+    process.handles.add(later);
     process.machine.disk.sync(...this.#logsToSync(fd)).onResolved(later);
+    this.#noteSync(fd, ' begins');
   }
 
   readFile(source: PathLike | number, options?: Options): Buffer | string {
@@ -180,6 +191,15 @@ export class FileOperations {
 
   truncate(path: PathLike, size = 0): void {
     this.#using(path, 'r+', (fd) => this.ftruncate(fd, size));
+  }
+
+  #truncate(path: string, content: File, size: number): void {
+    content.truncate(size);
+    noteFileEvent(this.#process, (name) => `truncate ${name(path)} to ${countOf(size, 'byte')}`);
+  }
+
+  #noteSync(fd: number, suffix: string): void {
+    if (!isOutput(fd)) noteFileEvent(this.#process, (name) => `sync ${name(this.#open.get(fd)!.path)}${suffix}`);
   }
 
   #using<T>(file: PathLike | number, flag: string, action: (fd: number) => T): T {

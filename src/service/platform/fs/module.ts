@@ -24,7 +24,7 @@ const FILE_OPERATIONS = ['readFile', 'writeFile', 'appendFile', 'copyFile', 'tru
 const DESCRIPTOR_OPERATIONS = ['close', 'read', 'write', 'writev', 'fstat', 'ftruncate', 'fsync'] as const;
 /** Owners, permissions and given times are not simulated. */
 const IGNORED = ['chmod', 'chown', 'utimes', 'fchmod', 'fchown', 'futimes'];
-const ADVICE = 'Links, watchers and the like are not simulated: see docs/reference/service-platform.md';
+const ADVICE = 'Turn the feature off, or name a substitute for its module in the option replace of node()';
 
 type Operations = Record<string, (...args: unknown[]) => unknown>;
 type StreamOptions = string | object | undefined;

@@ -1,7 +1,8 @@
 import realFs from 'node:fs';
 import { sep } from 'node:path';
 import { Volume } from '../../../simulation/volume.ts';
-import type { Hardware } from '../../process/context.ts';
+import type { Hardware, ProcessContext } from '../../process/context.ts';
+import { type Contents, contentsOf, noteLosses } from './file-events.ts';
 
 /** Linux writes dirty pages back after 30 seconds. */
 const WRITE_BACK_MICROS = 30_000_000;
@@ -9,11 +10,18 @@ const WRITE_BACK_MICROS = 30_000_000;
 const HIDDEN = /^\/(proc|sys|dev)(\/|$)/;
 
 const volumes = new WeakMap<Hardware, Volume>();
+const lastSeen = new WeakMap<Hardware['disk'], Contents>();
 
 /** The file system of a machine's current boot: its simulated disk, laid over a read-only view of the real one. */
-export function volumeOf(machine: Hardware): Volume {
-  if (!volumes.has(machine)) volumes.set(machine, mount(machine));
-  return volumes.get(machine)!;
+export function volumeOf({ machine, options }: ProcessContext): Volume {
+  const known = volumes.get(machine);
+  if (known !== undefined) return known;
+  const volume = mount(machine);
+  volumes.set(machine, volume);
+  // Also without a trace: reading a damaged log changes it, and a trace must not change the run.
+  noteLosses(machine, lastSeen.get(machine.disk) ?? new Map(), volume, options.cwd);
+  machine.onStop((reason) => reason !== 'end-of-run' && lastSeen.set(machine.disk, contentsOf(volume)));
+  return volume;
 }
 
 /** The status of a real file or directory, unless the simulated disk hides it. */

@@ -5,6 +5,7 @@ import { type Entry, File, type Volume } from '../../../simulation/volume.ts';
 import type { ProcessContext } from '../../process/context.ts';
 import { variable } from '../patch.ts';
 import { fileError } from './errors.ts';
+import { noteFileEvent } from './file-events.ts';
 import { realStats, volumeOf } from './overlay-volume.ts';
 
 const { S_IFDIR, S_IFREG } = realFs.constants;
@@ -32,7 +33,7 @@ export class PathOperations {
 
   constructor(process: ProcessContext) {
     this.#process = process;
-    this.#volume = volumeOf(process.machine);
+    this.#volume = volumeOf(process);
   }
 
   absolute(path: PathLike): string {
@@ -115,19 +116,19 @@ export class PathOperations {
 
   unlink(path: PathLike): void {
     if (this.existing(path, 'unlink') === 'directory') throw fileError('EISDIR', 'unlink', String(path));
-    this.#volume.remove(this.absolute(path));
+    this.#remove(path);
   }
 
   rmdir(path: PathLike): void {
     if (this.existing(path, 'rmdir') !== 'directory') throw fileError('ENOTDIR', 'rmdir', String(path));
     if (this.readdir(path).length > 0) throw fileError('ENOTEMPTY', 'rmdir', String(path));
-    this.#volume.remove(this.absolute(path));
+    this.#remove(path);
   }
 
   rm(path: PathLike, { force = false, recursive = false }: RmOptions = {}): void {
     if (force && !this.exists(path)) return;
     if (this.existing(path, 'rm') === 'directory' && !recursive) throw fileError('EISDIR', 'rm', String(path));
-    this.#volume.remove(this.absolute(path));
+    this.#remove(path);
   }
 
   rename(from: PathLike, to: PathLike): void {
@@ -141,5 +142,11 @@ export class PathOperations {
       throw fileError(isDirectory ? 'ENOTDIR' : 'EISDIR', 'rename', String(from));
     if (replaced === 'directory' && this.readdir(to).length > 0) throw fileError('ENOTEMPTY', 'rename', String(from));
     this.#volume.rename(source, target);
+    noteFileEvent(this.#process, (name) => `rename ${name(source)} to ${name(target)}`);
+  }
+
+  #remove(path: PathLike): void {
+    this.#volume.remove(this.absolute(path));
+    noteFileEvent(this.#process, (name) => `remove ${name(this.absolute(path))}`);
   }
 }

@@ -2,7 +2,8 @@ import type * as Library from 'js-redis-server/core';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import type { Machine } from '../../../system/node-definition.ts';
 import { ServiceError } from '../../../system/service-error.ts';
-import type { Peer, Session } from '../../simulated/session.ts';
+import type { DemotableSession, Peer } from '../../simulated/session.ts';
+import { READ_ONLY_TEXT } from '../demotion.ts';
 import type { StartOptions } from '../engine.ts';
 import { BlockedClients } from './blocked-clients.ts';
 import type { Policy } from './call.ts';
@@ -11,6 +12,8 @@ import { correctedExecutor } from './executor.ts';
 
 const DATABASES = 16;
 const SWEEP_MICROS = 100 * MICROS_PER_MILLI;
+/** A replica runs these until they write. */
+const SCRIPTS = new Set(['eval', 'evalsha', 'fcall']);
 
 interface Client {
   readonly peer: Peer;
@@ -55,6 +58,7 @@ export class EventLoop {
   readonly #executor: Library.CommandExecutor;
   readonly #changes: ChangedKeys | undefined;
   readonly #blocked = new BlockedClients<Client>();
+  readonly #demoted = new WeakSet<object>();
   /** Output waits for the end of the turn, so that it follows the record of whole scripts and transactions. */
   readonly #outbox: (() => void)[] = [];
   /** Turns consist of promise jobs, so each ends within the machine's event. */
@@ -79,8 +83,15 @@ export class EventLoop {
         return result;
       },
     };
+    const readOnly: Policy = {
+      name: 'read-only',
+      beforeExecute: ({ definition: { name }, flags }, { session }) =>
+        this.#demoted.has(session) && flags.includes('write') && !SCRIPTS.has(name)
+          ? library.RedisResult.error(READ_ONLY_TEXT, 'READONLY')
+          : undefined,
+    };
     this.#executor = correctedExecutor(library, {
-      policies: [destroyedGroups, ...(this.#changes === undefined ? [] : [this.#changes.policy])],
+      policies: [readOnly, destroyedGroups, ...(this.#changes === undefined ? [] : [this.#changes.policy])],
       now: () => nowMillis(machine),
       refuse(feature) {
         refuseFeature(machine, feature);
@@ -89,7 +100,7 @@ export class EventLoop {
     });
   }
 
-  open(peer: Peer): Session {
+  open(peer: Peer): DemotableSession {
     const decoder = new this.#library.Resp2CommandDecoder();
     const closeConnection = (): void => this.#turn(() => this.#close(client));
     const session = new this.#library.ClientSession({ server: this.#state, executor: this.#executor, closeConnection });
@@ -102,6 +113,7 @@ export class EventLoop {
         this.#turn(() => this.#drain(client));
       },
       close: closeConnection,
+      demote: () => void this.#demoted.add(session),
     };
   }
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { readFaultStates } from '../../../../src/checkers/cluster/fault-states.ts';
 import { History } from '../../../../src/history/history.ts';
 import { drawFault, type FaultField } from '../../../../src/nemesis/draw-fault.ts';
-import { type Fault, type FaultKind, FAULTS } from '../../../../src/nemesis/faults/catalogue.ts';
+import { type Fault, type FaultKind, FAULTS, supportsInSimulation } from '../../../../src/nemesis/faults/catalogue.ts';
 import type { Configurable } from '../../../../src/nemesis/faults/process.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { fieldUnder, stateOf } from '../../../helpers/nemesis.ts';
@@ -75,7 +75,7 @@ const LASTING: readonly FaultKind[] = ['clock-jump', 'clock-drift', 'clock-rates
 
 const untouched = run([]);
 
-describe.each(FAULTS.filter(({ isLiveOnly }) => isLiveOnly !== true).map(({ kind }) => kind))('%s', (kind) => {
+describe.each(FAULTS.map(({ kind }) => kind).filter((kind) => supportsInSimulation(kind) === true))('%s', (kind) => {
   const hurt = run([draw(kind)]);
 
   test('begins and ends when it should, as recorded in the history', () => {

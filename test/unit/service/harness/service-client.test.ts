@@ -1,6 +1,7 @@
 import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { BackOff } from '../../../../src/service/harness/back-off.ts';
 import { ServiceClient } from '../../../../src/service/harness/service-client.ts';
 import type { Machine } from '../../../../src/system/node-definition.ts';
 import { node } from '../../../../src/system/nodes/node.ts';
@@ -23,7 +24,7 @@ async function perform(body: string, ...operations: readonly string[]): Promise<
   const definition = { nodes: { api: node('none.js', { count: 2 }) }, workload: WORKLOAD, client: () => ({}) };
   const completions: Completion[] = [];
   function* performAll(machine: Machine) {
-    const client = new ServiceClient(machine, serviceTest(definition, file), {});
+    const client = new ServiceClient(machine, serviceTest(definition, file), {}, () => undefined);
     for (const [id, f] of operations.entries())
       completions.push(yield* client.perform({ id, client: 'c1', phase: 'chaos', thinkMicros: 0, f, value: 7 }));
   }
@@ -70,4 +71,18 @@ test('a failed setup is repeated, and a successful one is not', async () => {
 test('pick chooses among all hosts of a role', async () => {
   const picked = await perform("return { read: () => pick('api') };", ...Array<string>(20).fill('read'));
   expect(new Set(picked.map(({ value }) => value))).toEqual(new Set(['api1', 'api2']));
+});
+
+test('a client avoids a host that has failed it for a second, and pauses longer after each error in a row', () => {
+  const backOff = new BackOff();
+  const hosts = ['api1', 'api2'];
+  backOff.failed(['api1'], 0);
+  const firstPause = backOff.pauseMicros;
+  expect([999_999, 1_000_000].map((now) => backOff.preferred(hosts, now))).toEqual([['api2'], hosts]);
+  backOff.failed(['api2'], 0);
+  expect(backOff.preferred(hosts, 0)).toEqual(hosts);
+  expect(firstPause).toBeGreaterThan(0);
+  expect(backOff.pauseMicros).toBe(2 * firstPause);
+  backOff.answered();
+  expect(backOff.pauseMicros).toBe(0);
 });

@@ -1,0 +1,35 @@
+// Any process records an effect by printing a line: `capcheck:effect NAME JSON`.
+
+/** Text before it is ignored: earlier output may lack its line break, and loggers add prefixes. */
+export const EFFECT_MARK = 'capcheck:effect';
+
+const LINE = new RegExp(`${EFFECT_MARK} +(\\S+)(.*)$`, 's');
+
+/** The `f` of the observations that record the effects with this name. */
+export function effectF(name: string): string {
+  return `effect:${name}`;
+}
+
+/**
+ * Returns a function that takes the standard output of one process in pieces, and calls `observe` for each effect. A
+ * value that is not JSON is a string, and a missing one is `null`.
+ */
+export function effectReader(observe: (f: string, value: unknown) => void): (text: string) => void {
+  let rest = '';
+  return (text) => {
+    const lines = (rest + text).split('\n');
+    rest = lines.pop()!;
+    for (const line of lines) {
+      const [, name, value = ''] = LINE.exec(line) ?? [];
+      if (name !== undefined) observe(effectF(name), parse(value.trim() || 'null'));
+    }
+  };
+}
+
+function parse(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

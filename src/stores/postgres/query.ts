@@ -1,0 +1,69 @@
+import { DatabaseError, serialize } from 'pg-protocol';
+import type { BackendMessage, DataRowMessage, Field, RowDescriptionMessage } from 'pg-protocol/dist/messages.js';
+import { Parser } from 'pg-protocol/dist/parser.js';
+import type { Querier, QueryResult } from '../../system/node-definition.ts';
+import { PORT, POSTGRES } from './engine.ts';
+
+/** The classes of SQLSTATE that concern the server or other sessions, not the query. */
+const TRANSIENT = /^(08|40|53|55|57|58|XX)/;
+
+const BOOLEAN = 16;
+/** `bigint`, `smallint`, `integer`, `real`, `double precision` and `numeric`. */
+const NUMBERS = [20, 21, 23, 700, 701, 1700];
+const JSON_TYPES = [114, 3802];
+
+/** Runs a query as the superuser, on a connection of its own. */
+export const queryPostgres: Querier = (connect, sql, done) => {
+  const parser = new Parser();
+  let columns: readonly Field[] | undefined;
+  const rows: Record<string, unknown>[] = [];
+  let hasAsked = false;
+  let result: QueryResult | undefined;
+  const finish = (outcome: QueryResult): void => {
+    if (result !== undefined) return;
+    connection.close();
+    done((result = outcome));
+  };
+  const receive = (message: BackendMessage): void => {
+    if (result !== undefined) return;
+    if (message instanceof DatabaseError)
+      finish(
+        hasAsked && !TRANSIENT.test(message.code ?? '') ? { invalid: message.message } : { failure: message.message },
+      );
+    else if (message.name === 'rowDescription' && columns !== undefined)
+      finish({ invalid: 'several of its statements return rows; use UNION ALL, or one invariant for each' });
+    else if (message.name === 'rowDescription') columns = (message as RowDescriptionMessage).fields;
+    else if (message.name === 'dataRow') rows.push(rowOf(columns!, (message as DataRowMessage).fields));
+    else if (message.name === 'readyForQuery' && hasAsked) finish(resultOf(columns, rows));
+    else if (message.name === 'readyForQuery') {
+      hasAsked = true;
+      connection.write(serialize.query(sql));
+    }
+  };
+  const connection = connect(PORT, {
+    onData: (bytes) => parser.parse(bytes, receive),
+    onEnd: () => finish({ failure: 'the server closed the connection' }),
+    onError: (code) => finish({ failure: code }),
+  });
+  connection.write(serialize.startup({ user: POSTGRES, database: POSTGRES }));
+};
+
+function resultOf(columns: readonly Field[] | undefined, rows: readonly Record<string, unknown>[]): QueryResult {
+  if (columns === undefined) return { invalid: 'it is not a statement that returns rows' };
+  const repeated = columns.find(({ name }, i) => columns.findIndex((other) => other.name === name) < i);
+  return repeated === undefined
+    ? { rows }
+    : { invalid: `two columns are named "${repeated.name}"; rename one with AS` };
+}
+
+function rowOf(columns: readonly Field[], texts: readonly (string | null)[]): Record<string, unknown> {
+  return Object.fromEntries(columns.map(({ name, dataTypeID }, i) => [name, valueOf(dataTypeID, texts[i] ?? null)]));
+}
+
+/** A number beyond the safe integers stays a text, so that different ones stay different. */
+function valueOf(type: number, text: string | null): unknown {
+  if (text === null) return null;
+  if (type === BOOLEAN) return text === 't';
+  if (JSON_TYPES.includes(type)) return JSON.parse(text);
+  return NUMBERS.includes(type) && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER ? Number(text) : text;
+}

@@ -1,0 +1,53 @@
+import { DatabaseError } from 'pg-protocol';
+import type { BootedStore, Machine } from '../../system/node-definition.ts';
+import { ServiceError } from '../../system/service-error.ts';
+import { SessionTable } from '../simulated/session-table.ts';
+import { handlerFor, type Peer } from '../simulated/session.ts';
+import { openDemotable } from './demotion.ts';
+import { type InspectableServer, PORT, type PostgresServer } from './engine.ts';
+import { describeLockWaits } from './lock-waits.ts';
+import { Startup } from './startup.ts';
+
+/**
+ * Accepts simulated connections to a server.
+ *
+ * @param roles the users that the schema has created
+ * @param keepAliveMicros see `Connection.setKeepAlive`
+ */
+export function serve(
+  machine: Machine,
+  server: InspectableServer,
+  roles: ReadonlySet<string>,
+  keepAliveMicros: number,
+): BootedStore {
+  const sessions = new SessionTable(machine);
+  const hostsByPeer = new WeakMap<Peer, string>();
+  const hostsByPid = new Map<number, string>();
+  const open: PostgresServer['open'] = (peer, parameters) =>
+    sessions.add(peer, (client) =>
+      openDemotable(
+        client,
+        (filter) => server.open(filter, parameters),
+        (pid) => hostsByPid.set(pid, hostsByPeer.get(peer)!),
+      ),
+    );
+  const startup = new Startup({ open, cancel: (request) => server.cancel(request) }, roles);
+  machine.listen(PORT, (connection) => {
+    connection.setKeepAlive(keepAliveMicros);
+    hostsByPeer.set(connection, connection.peer);
+    return handlerFor(connection, startup.accept(connection));
+  });
+  return {
+    sessions,
+    describeLocks() {
+      try {
+        return describeLockWaits(server.lockWaits(), hostsByPid);
+      } catch (error) {
+        // A service may hang because it has used up all connections, or locked a catalog. That must not cost the verdict.
+        if (error instanceof DatabaseError) return [`the locks cannot be listed: ${error.message}.`];
+        if (error instanceof ServiceError) return ['the locks cannot be listed: the server does not answer.'];
+        throw error;
+      }
+    },
+  };
+}

@@ -1,0 +1,42 @@
+// Redis has no read-only connections. But a server that lacks replicas refuses the same commands as a replica, also in
+// scripts and transactions, and that can be switched on for one request.
+import type { DemotableSession, Peer, Session } from '../simulated/session.ts';
+
+/** The reply of a replica to a write, without its code. */
+export const READ_ONLY_TEXT = "You can't write against a read only replica.";
+
+const NO_REPLICAS = /(?<=(?:^|\r\n)-(?:EXECABORT [^\r]*)?)NOREPLICAS Not enough good replicas to write\./g;
+
+/** Makes the sessions of a real server demotable. `open` must answer each request before it returns. */
+export function withDemotion(open: (peer: Peer) => Session, password: string): (peer: Peer) => DemotableSession {
+  const requireReplicas = (admin: Session, count: number): void =>
+    admin.receive(encodeCommand('CONFIG', 'SET', 'min-replicas-to-write', String(count)));
+  return (peer) => {
+    let isDemoted = false;
+    const asReplica = (bytes: Uint8Array): Buffer =>
+      Buffer.from(Buffer.from(bytes).toString('latin1').replace(NO_REPLICAS, `READONLY ${READ_ONLY_TEXT}`), 'latin1');
+    const session = open({
+      write: (bytes) => peer.write(isDemoted ? asReplica(bytes) : bytes),
+      close: () => peer.close(),
+    });
+    return {
+      close: () => session.close(),
+      demote: () => void (isDemoted = true),
+      receive(bytes) {
+        if (!isDemoted) return session.receive(bytes);
+        const admin = open({ write: () => undefined, close: () => undefined });
+        if (password !== '') admin.receive(encodeCommand('AUTH', password));
+        requireReplicas(admin, 1);
+        session.receive(bytes);
+        requireReplicas(admin, 0);
+        admin.close();
+      },
+    };
+  };
+}
+
+function encodeCommand(...words: readonly string[]): Buffer {
+  return Buffer.from(
+    `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`,
+  );
+}

@@ -1,0 +1,81 @@
+import { SESSION_DEMOTED, SESSION_TERMINATED, type StoreSessions } from '../../simulation/operating-system.ts';
+import type { Machine } from '../../system/node-definition.ts';
+import type { DemotableSession, Peer, Session } from './session.ts';
+
+const MILLION = 1_000_000;
+
+/** The open sessions of one boot of a store, under the faults from the store's side. */
+export class SessionTable implements StoreSessions {
+  readonly #machine: Machine;
+  readonly #open = new Map<Peer, DemotableSession>();
+  /** The active faults that terminate sessions. */
+  readonly #terminations = new Set<{ readonly perMillion: number }>();
+
+  constructor(machine: Machine) {
+    this.#machine = machine;
+    // A fault can outlast this boot, and must then leave the next one alone.
+    machine.onStop(() => this.#open.clear());
+  }
+
+  /** Opens a session for a client. */
+  add(peer: Peer, open: (peer: Peer) => DemotableSession): Session {
+    let isClosed = false;
+    const session = open({
+      write: (bytes) => peer.write(bytes),
+      close: () => {
+        isClosed = true;
+        this.#open.delete(peer);
+        peer.close();
+      },
+    });
+    if (!isClosed) this.#open.set(peer, session);
+    return {
+      receive: (bytes) => {
+        if (!this.#open.has(peer)) return;
+        const isHit = [...this.#terminations].some(({ perMillion }) => this.#chance(perMillion));
+        // Clients handle the end of a session in one place during a request, and in another between two.
+        if (isHit && this.#chance(MILLION / 2)) return this.#terminate(peer);
+        session.receive(bytes);
+        if (isHit) this.#machine.after(0, () => this.#terminate(peer));
+      },
+      close: () => {
+        this.#open.delete(peer);
+        session.close();
+      },
+    };
+  }
+
+  terminate(perMillion: number): () => void {
+    const fault = { perMillion };
+    this.#terminations.add(fault);
+    this.#machine.after(0, () => {
+      for (const peer of this.#open.keys()) if (this.#chance(perMillion)) this.#terminate(peer);
+    });
+    return () => void this.#terminations.delete(fault);
+  }
+
+  demote(): () => void {
+    const old = [...this.#open];
+    for (const [, session] of old) session.demote();
+    if (old.length > 0) this.#machine.host.reachable(SESSION_DEMOTED);
+    return () => void this.#machine.after(0, () => old.forEach(([peer]) => this.#end(peer)));
+  }
+
+  #terminate(peer: Peer): void {
+    if (this.#open.has(peer)) this.#machine.host.reachable(SESSION_TERMINATED);
+    this.#end(peer);
+  }
+
+  #end(peer: Peer): void {
+    const session = this.#open.get(peer);
+    if (session === undefined) return;
+    this.#open.delete(peer);
+    session.terminate?.();
+    session.close();
+    peer.close();
+  }
+
+  #chance(perMillion: number): boolean {
+    return this.#machine.host.randomBelow(MILLION) < perMillion;
+  }
+}

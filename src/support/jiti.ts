@@ -1,0 +1,7 @@
+import { createRequire } from 'node:module';
+import type * as Jiti from 'jiti';
+
+/** Loads jiti at its first use. An `import` would take three times as long, since Node would scan it for its exports. */
+export function createJiti(id: string, options?: Jiti.JitiOptions): Jiti.Jiti {
+  return (createRequire(import.meta.url)('jiti') as typeof Jiti).createJiti(id, options);
+}

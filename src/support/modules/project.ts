@@ -1,0 +1,56 @@
+// Reads the package.json and tsconfig.json that apply to a file.
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import type * as GetTsconfig from 'get-tsconfig';
+import { memoized } from '../memoized.ts';
+import { nearestFile } from '../nearest-file.ts';
+
+export interface Tsconfig {
+  /** With those of the files that it extends. */
+  readonly compilerOptions: GetTsconfig.TsConfigJson.CompilerOptions;
+  /** The absolute paths that `paths` and `baseUrl` give for a specifier. */
+  readonly pathsOf: (specifier: string) => readonly string[];
+}
+
+export function isTypeScript(file: string): boolean {
+  return file.endsWith('ts') && /\.[cm]?ts$/.test(file);
+}
+
+export function isInstalled(file: string): boolean {
+  return /[\\/]node_modules[\\/]/.test(file);
+}
+
+/** Whether Node runs the file as an ES module, by its extension and its package. */
+export const isModuleFile: (file: string) => boolean = memoized((file: string) => {
+  if (!/\.[jt]s$/.test(file)) return /\.m[jt]s$/.test(file);
+  const manifest = nearestFile(dirname(file), 'package.json');
+  return manifest !== undefined && isModulePackage(manifest);
+});
+
+const isModulePackage = memoized(
+  (manifest: string) => (JSON.parse(readFileSync(manifest, 'utf8')) as { type?: string }).type === 'module',
+);
+
+/**
+ * The nearest tsconfig.json of a TypeScript file that belongs to no installed package.
+ *
+ * @throws Error if it is invalid
+ */
+export function tsconfigOf(file: string): Tsconfig | undefined {
+  const path = isTypeScript(file) && !isInstalled(file) ? nearestFile(dirname(file), 'tsconfig.json') : undefined;
+  return path === undefined ? undefined : readTsconfig(path);
+}
+
+const readTsconfig = memoized((path: string): Tsconfig => {
+  const { parseTsconfig, createPathsMatcher } = createRequire(import.meta.url)('get-tsconfig') as typeof GetTsconfig;
+  try {
+    const config = parseTsconfig(path);
+    return {
+      compilerOptions: config.compilerOptions ?? {},
+      pathsOf: createPathsMatcher({ path, config }) ?? (() => []),
+    };
+  } catch (cause) {
+    throw new Error(`cannot read ${path}: ${(cause as Error).message}`, { cause });
+  }
+});

@@ -1,0 +1,112 @@
+// A model cannot predict generated ids, so it takes them from the real output. An operation of unknown outcome has none,
+// and gets placeholders instead. The first output that shows the real value in the place of one replaces it.
+import { canonicalText, compareCanonically, isPlainObject, sameValue } from '../../history/canonical.ts';
+import { hashText } from '../../simulation/hash.ts';
+
+/** The real value of each placeholder. */
+export type Bindings = ReadonlyMap<string, unknown>;
+
+const PREFIX = '<unknown ';
+const WHOLE = Symbol('the placeholder of a whole output');
+
+/** The output of a call of unknown outcome. Each field is a placeholder that the state does not have yet. */
+export function unknownOutput(call: unknown, state: unknown): unknown {
+  const used = canonicalText(state);
+  let origin = hashText(canonicalText(call)) >>> 0;
+  while (used.includes(` ${origin}>`)) origin++;
+  return new Proxy({}, { get: (_, field) => `${PREFIX}${typeof field === 'string' ? field : 'output'} ${origin}>` });
+}
+
+function isPlaceholder(value: unknown): value is string {
+  return typeof value === 'string' && value.startsWith(PREFIX);
+}
+
+/**
+ * Each way in which an output is what the model expects. Objects may have further fields, and a `Set` stands for a list in
+ * any order.
+ */
+export function* matches(expected: unknown, actual: unknown, bindings: Bindings): Iterable<Bindings> {
+  if (isPlaceholder(expected)) {
+    if (actual === undefined) return;
+    if (!bindings.has(expected)) yield new Map(bindings).set(expected, actual);
+    else if (sameValue(bindings.get(expected), actual)) yield bindings;
+  } else if (expected instanceof Set) {
+    if (Array.isArray(actual) && actual.length === expected.size)
+      yield* matchUnordered([...expected], actual, bindings);
+  } else if (Array.isArray(expected)) {
+    if (Array.isArray(actual) && actual.length === expected.length)
+      yield* matchPairs(
+        expected.map((item, i) => [item, actual[i]]),
+        bindings,
+      );
+  } else if (isPlainObject(expected)) {
+    if (isPlainObject(actual))
+      yield* matchPairs(
+        Object.entries(expected).map(([field, value]) => [value, actual[field]]),
+        bindings,
+      );
+  } else if (expected === actual) yield bindings;
+}
+
+function matchPairs(pairs: readonly (readonly [unknown, unknown])[], bindings: Bindings): readonly Bindings[] {
+  return pairs.reduce<readonly Bindings[]>(
+    (ways, [expected, actual]) => ways.flatMap((way) => [...matches(expected, actual, way)]),
+    [bindings],
+  );
+}
+
+/** Tries each partner for the few items with placeholders. The others need only some perfect matching. */
+function* matchUnordered(
+  expected: readonly unknown[],
+  actual: readonly unknown[],
+  bindings: Bindings,
+): Iterable<Bindings> {
+  const open = expected.filter((item) => canonicalText(item).includes(PREFIX));
+  const known = expected.filter((item) => !open.includes(item));
+  const partners = known.map((item) =>
+    actual.flatMap((other, i) => ([...matches(item, other, bindings)].length > 0 ? [i] : [])),
+  );
+  function* assign(next: number, taken: readonly number[], way: Bindings): Iterable<Bindings> {
+    if (!canPair(partners, taken)) return;
+    if (next === open.length) return yield way;
+    for (const [i, other] of actual.entries())
+      if (!taken.includes(i))
+        for (const extended of matches(open[next], other, way)) yield* assign(next + 1, [...taken, i], extended);
+  }
+  yield* assign(0, [], bindings);
+}
+
+/** Whether each item can have a partner of its own (Kuhn's algorithm). */
+function canPair(partners: readonly (readonly number[])[], taken: readonly number[]): boolean {
+  const owners = new Map<number, number>();
+  const place = (item: number, visited: Set<number>): boolean =>
+    partners[item]!.some((partner) => {
+      if (visited.has(partner)) return false;
+      visited.add(partner);
+      const owner = owners.get(partner);
+      if (owner !== undefined && !place(owner, visited)) return false;
+      owners.set(partner, item);
+      return true;
+    });
+  return partners.every((_, item) => place(item, new Set(taken)));
+}
+
+/**
+ * A state with real values in the place of its placeholders, also in keys. Its collections, except lists, are sorted: the
+ * checker merges states that differ only in their order of insertion, so a model must not see that order.
+ */
+export function normalize(state: unknown, bindings: Bindings): unknown {
+  const inner = (value: unknown): unknown => normalize(value, bindings);
+  const sorted = (entries: Iterable<readonly [unknown, unknown]>) =>
+    [...entries]
+      .map(([key, value]) => [inner(key), inner(value)] as const)
+      .sort(([a], [b]) => compareCanonically(a, b));
+  if (isPlaceholder(state)) return bindings.has(state) ? bindings.get(state) : state;
+  if (Array.isArray(state)) return state.map(inner);
+  if (state instanceof Set) return new Set([...state].map(inner).sort(compareCanonically));
+  if (state instanceof Map) return new Map(sorted(state));
+  if (typeof state !== 'object' || state === null) return state;
+  if (!isPlainObject(state))
+    throw new Error(`the state has a ${state.constructor.name}; use plain data, maps and sets`);
+  return (Reflect.get(state, WHOLE) as unknown) ?? Object.fromEntries(sorted(Object.entries(state)));
+}

@@ -1,0 +1,81 @@
+import type { PlannedOperation } from './planned-operation.ts';
+import type { Random } from './random.ts';
+
+/** A period in which something is wrong, in microseconds. */
+interface Outage {
+  readonly atMicros: number;
+  readonly durationMicros: number;
+}
+
+/** The mean number of operations in a burst. */
+const BURST_SIZE = 4;
+/** The time after the heal of the last burst, which shows whether the service works again under load. */
+const LAST_BURST_MICROS = 500_000;
+/** Share of the bursts that are aimed at a fault. */
+const AIMED_PERCENT = 60;
+/** A fault follows its burst by 1 to 256 ms, since operations and the work that they leave behind take such times. */
+const LEAD_DOUBLINGS = 8;
+/** Share of the bursts in which every client takes part, which fills pools. */
+const FULL_PERCENT = 15;
+
+/**
+ * Gives times to the operations before the final ones, in bursts. An operation takes milliseconds and a run takes
+ * seconds, so at random times a fault would rarely interrupt one. Many bursts therefore begin just before a fault
+ * begins or ends, or within it; the others fall between faults.
+ *
+ * @param operations in the order of their times, with the clients in turn
+ * @param span the first and the last time for all bursts but the last one, in microseconds
+ */
+export function scheduleBursts(
+  random: Random,
+  operations: readonly PlannedOperation[],
+  outages: readonly Outage[],
+  span: readonly [from: number, until: number],
+): readonly PlannedOperation[] {
+  const planned = operations.filter(({ phase }) => phase === 'chaos');
+  const sizes = drawSizes(random, planned.length, new Set(planned.map(({ client }) => client)).size);
+  const aims = drawAims(random, outages).slice(0, Math.floor((sizes.length * AIMED_PERCENT) / 100));
+  const times = sizes
+    .map((_, i) =>
+      i > 0 && i === sizes.length - 1 ? span[1] + LAST_BURST_MICROS : (aims[i] ?? drawCalmTime(random, outages, span)),
+    )
+    .map((micros) => Math.max(span[0], micros))
+    .sort((a, b) => a - b);
+  const starts = sizes.flatMap((size, i) => Array<number>(size).fill(times[i]!));
+  const timed = planned.map((operation, i) => ({
+    ...operation,
+    thinkMicros: random.below(1_000),
+    earliestMicros: starts[i]! + random.below(1_000),
+  }));
+  return [...timed, ...operations.filter(({ phase }) => phase === 'final')];
+}
+
+/** Splits the operations into bursts. */
+function drawSizes(random: Random, count: number, clients: number): readonly number[] {
+  const sizes: number[] = [];
+  for (let left = count; left > 0; left -= sizes.at(-1)!) {
+    const size = random.percent(FULL_PERCENT) ? Math.max(clients, BURST_SIZE) : random.between(1, 2 * BURST_SIZE - 1);
+    sizes.push(Math.min(left, size));
+  }
+  return sizes;
+}
+
+/** Four times for each outage, in random order: two before its beginning, one within it, and one before its end. */
+function drawAims(random: Random, outages: readonly Outage[]): readonly number[] {
+  const lead = (): number => random.between(1_000, 2_000) << random.below(LEAD_DOUBLINGS);
+  const aims = outages.flatMap(({ atMicros, durationMicros }) => [
+    atMicros - lead(),
+    atMicros - lead(),
+    atMicros + random.below(durationMicros + 1),
+    atMicros + durationMicros - lead(),
+  ]);
+  return random.shuffle(aims);
+}
+
+/** A time outside all outages, if one is found in a few attempts. */
+function drawCalmTime(random: Random, outages: readonly Outage[], [from, until]: readonly [number, number]): number {
+  const isCalm = (micros: number): boolean =>
+    outages.every(({ atMicros, durationMicros }) => micros < atMicros || micros > atMicros + durationMicros);
+  const candidates = Array.from({ length: 8 }, () => from + random.below(until - from + 1));
+  return candidates.find(isCalm) ?? candidates[0]!;
+}

@@ -1,0 +1,101 @@
+import { Findings } from '../../checkers/findings.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { validated } from '../../checkers/validated.ts';
+import { verdictOf } from '../../checkers/verdict.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import type { Invocation } from '../../history/history.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { isFields, phrase } from '../../text/values.ts';
+import type { Workload } from '../workload.ts';
+
+export interface LimitOptions {
+  /** The number of successes that each key allows. Default: 1. */
+  readonly max?: number;
+}
+
+/** The value of a `take`. */
+export interface Take {
+  /** The coupon, event or user whose uses are limited. Each is used for a short while, so most are new to the service. */
+  readonly key: string;
+  /** Names the request. The same id is counted once. */
+  readonly id: string;
+}
+
+const takeOf = ({ invoke }: Invocation): Take => invoke.value as Take;
+
+/**
+ * A limit of "at most N", such as the uses of a coupon, seats, or a quota: `take` of a {@link Take} succeeds at most `max`
+ * times for each key, and otherwise fails with `limit reached`.
+ *
+ * @throws RangeError if `max` is not a positive integer
+ */
+export function limit(options: LimitOptions = {}): Workload<{ take(request: Take): unknown }> {
+  checkOptions('limit', options, { max: undefined });
+  const { max = 1 } = options;
+  if (!Number.isSafeInteger(max) || max < 1)
+    throw new RangeError(`limit(): max must be a positive integer, not ${max}`);
+  const argument = {
+    expected: '{"key": any value, "id": any value}, without other fields',
+    fits: (value: unknown) => isFields(value) && 'key' in value && 'id' in value && Object.keys(value).length === 2,
+  };
+  // Enough for the requests of several clients to meet at the limit, although some are lost.
+  const takesPerKey = 2 * max + 4;
+  return {
+    name: 'limit',
+    operations: {
+      take: {
+        access: 'write',
+        rejections: ['limit reached'],
+        keyFields: ['key'],
+        describe: ({ key, id }: Take) => phrase`take ${id} of ${key}`,
+      },
+    },
+    guarantees: [
+      validated(atMost(max), {
+        insteadOfKey: 'a take names its key in the value',
+        shapes: { take: { argument } },
+        returnsNothing: ['take'],
+      }),
+    ],
+    generator: () => ({
+      next: (id) => ['take', { key: `key-${Math.floor(id / takesPerKey)}`, id: `take-${id}` }],
+      final: (client) => [['take', { key: 'key-0', id: `final-${client}` }]],
+    }),
+  };
+}
+
+function atMost(max: number): Guarantee {
+  const distinct = (takes: readonly Invocation[]): readonly Invocation[] =>
+    [...groupBy(takes, (take) => canonicalText(takeOf(take).id)).values()].map(([first]) => first!);
+  return {
+    name: 'within-limit',
+    promise: `At most ${max} of the requests for one key succeed.`,
+    evidence: 'black-box',
+    parameters: { max },
+    fields: ['final?'],
+    isPrefixClosed: true,
+    anomalies: { 'limit-exceeded': 'More requests succeeded than the limit allows.' },
+    check(history) {
+      const findings = new Findings();
+      let keysAtLimit = 0;
+      const byKey = groupBy(history.of('take'), (take) => canonicalText(takeOf(take).key));
+      for (const takes of byKey.values()) {
+        const granted = distinct(takes.filter(({ outcome }) => outcome === 'ok'));
+        if (granted.length >= max && distinct(takes).length > max) keysAtLimit++;
+        if (granted.length > max)
+          findings.add(
+            'limit-exceeded',
+            () =>
+              sentence`${cite.count(granted.length, 'request')} for ${cite.key(takeOf(takes[0]!).key)} succeeded, but the limit is ${max}: ${cite.list(granted)}.`,
+          );
+      }
+      return verdictOf(
+        findings.all(),
+        { keys: byKey.size, keysAtLimit },
+        keysAtLimit > 0 ? undefined : 'no request went beyond the limit of a key',
+      );
+    },
+  };
+}

@@ -1,0 +1,117 @@
+import { Findings } from '../../checkers/findings.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { validated } from '../../checkers/validated.ts';
+import { verdictOf } from '../../checkers/verdict.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import { effectF } from '../../history/effects.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { phrase } from '../../text/values.ts';
+import type { Workload } from '../workload.ts';
+
+export interface SemaphoreOptions {
+  /** The number of simultaneous holders. Default: 1, a lock or lease. */
+  readonly permits?: number;
+  /** The running time for which a holder may continue after it has lost its permit. Pauses do not count. Default: 300. */
+  readonly toleranceMillis?: number;
+}
+
+/** The value of a `hold`. */
+export interface Hold {
+  readonly holder: string;
+  readonly steps: number;
+  readonly stepMillis: number;
+}
+
+const STEP_MILLIS = 100;
+/** The most steps of a holder beyond the tolerance. */
+const MAX_STEPS = 9;
+
+/**
+ * A semaphore, lock or lease, as its holders see it. `hold` of a {@link Hold} acquires a permit, or fails with `busy`. Up to
+ * `steps` times, while it believes that it has the permit, it calls `recordEffect('held', holder)` and waits for
+ * `stepMillis`. Then it releases the permit. See docs/reference/workloads.md.
+ *
+ * @throws RangeError if an option is not a positive integer
+ */
+export function semaphore(options: SemaphoreOptions = {}): Workload<{ hold(request: Hold): unknown }> {
+  checkOptions('semaphore', options, { permits: undefined, toleranceMillis: undefined });
+  const { permits = 1, toleranceMillis = 300 } = options;
+  for (const [name, value] of Object.entries({ permits, toleranceMillis }))
+    if (!Number.isSafeInteger(value) || value < 1)
+      throw new RangeError(`semaphore(): ${name} must be a positive integer, not ${value}`);
+  const toleratedSteps = Math.ceil(toleranceMillis / STEP_MILLIS);
+  const hold = (holder: string, steps: number) =>
+    ['hold', { holder, steps: toleratedSteps + steps, stepMillis: STEP_MILLIS }] as const;
+  return {
+    name: 'semaphore',
+    operations: {
+      hold: { access: 'write', rejections: ['busy'], describe: ({ holder }: Hold) => phrase`hold by ${holder}` },
+    },
+    guarantees: [
+      validated(boundedHolders(permits, toleranceMillis, toleratedSteps), {
+        insteadOfKey: 'there is only one semaphore',
+      }),
+    ],
+    generator: (random) => ({
+      next: (id) => hold(`holder-${id}`, random.between(1, MAX_STEPS)),
+      // Without a step, since the attempts at a final operation share their holder.
+      final: (client) => [hold(`final-${client}`, -toleratedSteps)],
+    }),
+  };
+}
+
+/** The steps between which a holder had its permit, unless it exceeded the tolerance. */
+interface Tenure {
+  readonly first: Operation;
+  readonly confirmed: Operation;
+  readonly last: Operation;
+}
+
+function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps: number): Guarantee {
+  /**
+   * A step is confirmed if the holder went on for the tolerance. Steps measure that without pauses. Time does too, since a
+   * live run may receive several steps at once.
+   */
+  const tenureOf = (steps: readonly Operation[]): readonly Tenure[] => {
+    const last = steps.at(-1)!;
+    const latest = last.time - toleranceMillis * MICROS_PER_MILLI * NANOS_PER_MICRO;
+    const confirmed = steps.slice(0, -toleratedSteps).findLast(({ time }) => time <= latest);
+    return confirmed === undefined ? [] : [{ first: steps[0]!, confirmed, last }];
+  };
+  const describe = ({ first, confirmed, last }: Tenure) =>
+    sentence`${cite.value(first.value)} on ${cite.node(first.process)} from ${cite.time(first.time)} to ${cite.time(last.time)}${cite.entries(...new Set([first, confirmed, last]))}`;
+  return {
+    name: 'bounded-holders',
+    promise: `At most ${permits} hold a permit at a time, and a holder that loses it stops within ${toleranceMillis} ms of running time.`,
+    evidence: 'white-box',
+    parameters: { permits, toleranceMicros: toleranceMillis * MICROS_PER_MILLI },
+    fields: ['final?'],
+    isPrefixClosed: true,
+    anomalies: { 'too-many-holders': 'More holders worked at the same time than there are permits.' },
+    check(history) {
+      const steps = history.observations(effectF('held'));
+      const tenures = [...groupBy(steps, ({ process, value }) => canonicalText([process, value])).values()].flatMap(
+        tenureOf,
+      );
+      const findings = new Findings();
+      let active: readonly Tenure[] = [];
+      for (const tenure of tenures) {
+        const holders = [...active.filter(({ confirmed }) => confirmed.index > tenure.first.index), tenure];
+        active = holders;
+        if (holders.length > permits)
+          findings.add(
+            'too-many-holders',
+            () =>
+              sentence`At ${cite.time(tenure.first.time)}, ${holders.length} holders shared ${cite.count(permits, 'permit')}, and each went on for at least ${cite.duration(toleranceMillis * MICROS_PER_MILLI)}: ${cite.list(holders.map(describe))}.`,
+          );
+      }
+      const untested =
+        steps.length === 0 ? 'no process recorded the effect held' : 'too few holders outlasted the tolerance';
+      return verdictOf(findings.all(), { holders: tenures.length }, tenures.length > permits ? undefined : untested);
+    },
+  };
+}

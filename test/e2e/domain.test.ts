@@ -1,0 +1,65 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+
+/** Runs code in a process, which ends the threads. `check(name, seed)` simulates a test of the fixture. */
+async function evaluate(fixture: string, body: string): Promise<unknown> {
+  const program = `
+    import { drawPlan, loadCatalog, shrinkPlan, signatureOf, simulatePlan } from 'capcheck/unstable/search';
+    const { systems } = await loadCatalog(['test/fixtures/services/domain/${fixture}.ts']);
+    const check = (name, seed) => {
+      const system = systems.find((one) => one.name === name);
+      const { run, result: { claimResult } } = simulatePlan(system, drawPlan(system, { ...system.defaults, seed }));
+      const verdicts = Object.fromEntries(claimResult.guarantees.map(({ name, verdict }) => [name, verdict.verdict]));
+      return { system, run, claimResult, verdicts };
+    };
+    console.log(JSON.stringify(await (async () => { ${body} })()));`;
+  return JSON.parse((await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program])).stdout);
+}
+
+test('a lost update in a library shrinks to a create, two updates of its result and a read', async () => {
+  const body = `
+    const correct = [1, 1].map((seed) => check('tallies/correct', seed));
+    const { system, run, claimResult, verdicts } = check('tallies/racy', 1);
+    const { plan } = await shrinkPlan(system, run.plan, { signature: signatureOf(claimResult, system, null) });
+    return {
+      correct: [...new Set(correct.flatMap((one) => Object.values(one.verdicts)))],
+      isRepeated: correct[0].run.digest === correct[1].run.digest,
+      racy: verdicts,
+      shrunk: plan.operations.map(({ f }) => f).sort(),
+    };`;
+  expect(await evaluate('tallies', body)).toEqual({
+    correct: ['holds'],
+    isRepeated: true,
+    racy: {
+      'no-increment-is-lost': 'violated',
+      'linearizable-model': 'violated',
+      'each-tally-was-requested': 'holds',
+      recovery: 'holds',
+    },
+    shrunk: ['create', 'increment', 'increment', 'listTallies'],
+  });
+});
+
+test('a double charge shows only at the provider, and an unknown host is noted', async () => {
+  const body = `
+    const [careful, forgetful] = ['careful', 'forgetful'].map((name) => check('shop/' + name, 1));
+    return [careful.verdicts, forgetful.verdicts, careful.claimResult.caveats];`;
+  expect(await evaluate('shop', body)).toMatchObject([
+    { 'exactly-once': 'holds', 'charged-once': 'holds' },
+    { 'exactly-once': 'holds', 'charged-once': 'violated' },
+    [expect.stringContaining('"telemetry.example.com" could not be resolved')],
+  ]);
+});
+
+test('a final query returns typed rows after the operations of all clients', async () => {
+  expect(await evaluate('rows', `return check('rows', 1).verdicts;`)).toMatchObject({
+    'the-query-sees-all-operations': 'holds',
+  });
+});
+
+test.each(['index', 'library-server', 'payment-provider'])('runtime/%s imports only modules of Node', (name) => {
+  const code = readFileSync(new URL(`../../dist/runtime/${name}.js`, import.meta.url), 'utf8');
+  expect(code).not.toMatch(/(from|import) ?"(?!node:)/);
+});

@@ -1,0 +1,49 @@
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from 'vitest';
+import { DECORATED, TYPESCRIPT, writeProject } from '../helpers/project.ts';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+
+const NUMERIC_ROLE = { 'lib/types.ts': DECORATED['lib/types.ts']!.replace(`'admin'`, '1') };
+
+test('the cache of compiled modules notices a change to an imported type', async () => {
+  const cwd = writeProject({
+    ...DECORATED,
+    ...TYPESCRIPT,
+    'app.ts': `${DECORATED['app.ts']} process.exit(1);`,
+    'test.mjs': `import { defineTest, healthCheck, node } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.ts') }, workload: healthCheck(), client: () => ({}) });`,
+  });
+  const output = async (): Promise<string> => (await runBuiltCli(['run', './test.mjs', '--seeds', '1'], { cwd })).err;
+  expect(await output()).toContain('Number,String,Object,Team,Date role 13');
+  expect(readdirSync(join(cwd, 'node_modules/.cache/capcheck'))).not.toHaveLength(0);
+  writeProject(NUMERIC_ROLE, cwd);
+  expect(await output()).toContain('Number,Number,Object,Team,Date role 13');
+});
+
+test.each(['commonjs', 'module'])('a real process transpiles as a simulated one does: %s', (type) => {
+  const cwd = writeProject({ ...DECORATED, ...TYPESCRIPT, 'package.json': JSON.stringify({ type }) });
+  const args = ['--import', resolve('dist/live/typescript/register.js'), 'app.ts'];
+  expect(execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })).toBe(
+    'Number,String,Object,Team,Date role 13\n',
+  );
+});
+
+test('the page of a case shows file operations, and the changes that a power loss has discarded', async () => {
+  const cwd = writeProject({
+    'app.cjs': `const fs = require('fs');
+      const read = () => (fs.existsSync('data') ? fs.readFileSync('data', 'utf8').split(',').slice(1).map(Number) : []);
+      require('http').createServer(({ url }, response) => {
+        if (url !== '/') fs.appendFileSync('data', ',' + url.slice(1));
+        response.setHeader('content-type', 'application/json').end(JSON.stringify(read()));
+      }).listen(80);`,
+    'test.mjs': `import { defineTest, get, node, set } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.cjs') }, workload: set(), faults: ['power-loss'], operations: 30, clients: 1,
+        client: () => ({ add: async (n) => void (await get('http://api/' + n)), read: () => get('http://api/') }) });`,
+  });
+  const { out } = await runBuiltCli(['run', './test.mjs', '--seeds', '1..3', '--workers', '1'], { cwd });
+  const page = readFileSync(join(cwd, /^page: (.*)/m.exec(out)![1]!), 'utf8');
+  expect(page).toMatch(/<code>write data: \d bytes at 0<\/code>/);
+  expect(page).toContain('Unsynced changes were lost: data ');
+});

@@ -1,0 +1,32 @@
+import { fileURLToPath } from 'node:url';
+import { describe, expect, type TestContext, test } from 'vitest';
+import { missingFor, usesProxies } from '../../src/live/doctor.ts';
+import { loadTests } from '../../src/system/load-test.ts';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+async function live({ skip }: TestContext, fixture: string, ...flags: readonly string[]) {
+  const file = fileURLToPath(new URL(`../fixtures/services/domain/${fixture}.ts`, import.meta.url));
+  const [first] = (await loadTests(file)).values();
+  const missing = [...missingFor(first!), ...(usesProxies(first!) ? ['network namespaces'] : [])];
+  skip(missing.length > 0, `requires ${missing.join(', ')}`);
+  return runBuiltCli(['live', file, ...flags], { cwd: temporaryFolder() });
+}
+
+describe('live runs', () => {
+  test('a library reaches a fake over https, whose effects show a double charge', async (context) => {
+    const { code, out, err } = await live(context, 'shop', '--variant', 'forgetful', '--faults', 'none');
+    expect(code, err).toBe(1);
+    expect(out).toMatch(/charged-once violated.*"telemetry.example.com" could not be resolved.*duplicate/s);
+  });
+
+  test('inputs use earlier results', async (context) => {
+    const { out } = await live(context, 'tallies', '--variant', 'correct', '--faults', 'none', '--time-limit', '1');
+    expect(out).toMatch(/no-increment-is-lost +holds.*linearizable-model +holds/s);
+  });
+
+  test('invariants get the rows of a query and the effects of clients', async (context) => {
+    const { out } = await live(context, 'rows', '--verbose');
+    expect(out).toMatch(/the-query-sees-all-operations +holds/);
+  });
+});
