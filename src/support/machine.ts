@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from './jiti.ts';
@@ -7,10 +7,11 @@ import { createJiti } from './jiti.ts';
 /** On Debian, only root has `ip`, `nft` and similar programs on the PATH. */
 export const SEARCH_PATH: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
 
-/** Whether there is a program with this name or path. */
+/** Whether there is a program with this name, or a file at this path. A path may name a library, which is not executable. */
 export function hasProgram(name: string): boolean {
-  const paths = name.includes('/') ? [name] : SEARCH_PATH.split(delimiter).map((folder) => join(folder, name));
-  return paths.some((path) => {
+  if (name.includes('/')) return existsSync(name);
+  return SEARCH_PATH.split(delimiter).some((folder) => {
+    const path = join(folder, name);
     try {
       accessSync(path, constants.X_OK);
       return statSync(path).isFile();
