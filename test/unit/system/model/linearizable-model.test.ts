@@ -32,7 +32,7 @@ const list = (...notes: (readonly [number, string])[]) =>
 const lost = (title: string) => timedOut('create', title);
 
 test.each<[string, string, Steps]>([
-  ['holds', 'a list has any order', [create(1, 'a'), create(2, 'b'), list([2, 'b'], [1, 'a'])]],
+  ['holds', 'the order of a list differs', [create(1, 'a'), create(2, 'b'), list([2, 'b'], [1, 'a'])]],
   ['vacuous', 'it expects nothing', [create(1, 'a'), create(2, 'b')]],
   ['violated', 'a note is missing', [create(1, 'a'), create(2, 'b'), list([1, 'a'])]],
   ['violated', 'one note takes the place of another', [create(1, 'a'), create(2, 'b'), list([1, 'a'], [1, 'a'])]],
