@@ -65,6 +65,8 @@ export interface SimulateOptions {
   readonly trace?: boolean;
   /** Receives a text for every event, to compare two runs. */
   readonly log?: EventLog;
+  /** Interrupts supervised processes at random real times, to test that this changes nothing. */
+  readonly interrupt?: boolean;
   /** Time window for `Run.choices`; default: until the heal. */
   readonly deviable?: TimeWindow;
   /** Stops the run in a debugger. */

@@ -232,3 +232,8 @@ export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
 export function hasPrograms({ nodes }: Pick<Test, 'nodes'>): boolean {
   return Object.values(nodes).some(({ program }) => program !== undefined);
 }
+
+/** Whether the simulation runs a node's real processes under the supervisor, since it has no simulated form of its own. */
+export function isSupervised(node: NodeDefinition): boolean {
+  return node.prepare === undefined && node.live !== undefined;
+}

@@ -4,7 +4,7 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 export const LOOPBACK_ADDRESS = '127.0.0.1';
 
 /** The IPv4 address of a host: 10.0.0.1 for the first. */
-export function addressOf({ id }: Node): string {
+export function addressOf({ id }: Pick<Node, 'id'>): string {
   return `10.0.${(id + 1) >> 8}.${(id + 1) & 255}`;
 }
 
