@@ -1,6 +1,7 @@
 // Finds a double charge in Python services: the shop repeats a charge whose reply was lost.
+//   npx capcheck run examples/python/charges.ts
+//   npx capcheck run examples/python/charges.ts --variant fixed
 //   npx capcheck live examples/python/charges.ts
-//   npx capcheck live examples/python/charges.ts --variant fixed
 import { command, defineTest, get, payments, post } from 'capcheck';
 
 const bank = command(['python3', 'bank.py']);

@@ -80,7 +80,7 @@ export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>):
 
 function describeMissing(requirement: Requirement, directory?: string): string | undefined {
   if ('program' in requirement)
-    return hasProgram(requirement.program) ? undefined : `${requirement.program} (${requirement.install})`;
+    return hasProgram(requirement.program, directory) ? undefined : `${requirement.program} (${requirement.install})`;
   const isFound = [directory, process.cwd()].some((place) => findPackage(requirement.package, place) !== undefined);
   return isFound ? undefined : `package ${requirement.package} (${requirement.install})`;
 }

@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from './jiti.ts';
 
 /** On Debian, only root has `ip`, `nft` and similar programs on the PATH. */
 export const SEARCH_PATH: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
 
-/** Whether there is a program with this name, or a file at this path. A path may name a library, which is not executable. */
-export function hasProgram(name: string): boolean {
-  if (name.includes('/')) return existsSync(name);
+/** Whether there is a program with this name, or a file at this path from `directory`. A path may name a library, which is not executable. */
+export function hasProgram(name: string, directory = '.'): boolean {
+  if (name.includes('/')) return existsSync(resolve(directory, name));
   return SEARCH_PATH.split(delimiter).some((folder) => {
     const path = join(folder, name);
     try {

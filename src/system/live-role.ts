@@ -33,7 +33,7 @@ export interface StartContext extends HostContext {
   readonly version: number;
 }
 
-/** A required program, by name or path, or a required npm package. */
+/** A required program, by name or by its path from the test file, or a required npm package. */
 export type Requirement = ({ readonly program: string } | { readonly package: string }) & {
   /** Command that installs it. */
   readonly install: string;

@@ -1,0 +1,15 @@
+// A gateway that gives each request an id, and retries it once.
+import { randomUUID } from 'node:crypto';
+import { createServer } from 'node:http';
+
+createServer(async ({ method, url }, response) => {
+  const headers = { 'x-request-id': randomUUID() };
+  const forward = () => fetch(`http://api:8000${url}`, { method, headers, signal: AbortSignal.timeout(500) });
+  try {
+    const reply = await forward().catch(forward);
+    const body = await reply.text();
+    response.writeHead(reply.status, { 'content-type': 'application/json' }).end(body);
+  } catch {
+    response.writeHead(502).end();
+  }
+}).listen(3000);

@@ -1,0 +1,23 @@
+// Finds points that are counted twice: a Node gateway retries a request that a FastAPI service has already applied to Redis.
+//   pip install -r examples/fastapi/requirements.txt
+//   npx capcheck run examples/fastapi/points.ts
+//   npx capcheck run examples/fastapi/points.ts --variant fixed
+import { command, counter, defineTest, get, node, post, redis } from 'capcheck';
+
+const uvicorn = ['uvicorn', '--host', '0.0.0.0', 'points:app'];
+
+export const buggy = defineTest({
+  nodes: { redis: redis(), api: command(uvicorn), gateway: node('./gateway.js') },
+  workload: counter(),
+  operations: 40,
+  client: () => ({
+    add: (amount) => post(`http://gateway:3000/points?amount=${amount}`),
+    read: () => get('http://gateway:3000/points'),
+  }),
+});
+export default buggy;
+
+export const fixed = defineTest({
+  ...buggy.definition,
+  nodes: { ...buggy.definition.nodes, api: command(uvicorn, { env: { DEDUPLICATE: '1' } }) },
+});

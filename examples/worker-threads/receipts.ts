@@ -1,0 +1,18 @@
+// Finds two receipts with one number: a second request reads the counter while the first waits for a worker thread.
+// node() refuses worker threads, native add-ons and child processes. command() runs the real Node, which has them all.
+//   npx capcheck run examples/worker-threads/receipts.ts
+//   npx capcheck run examples/worker-threads/receipts.ts --variant fixed
+import { command, defineTest, post, uniqueIds } from 'capcheck';
+
+export const buggy = defineTest({
+  nodes: { api: command(['node', 'server.js']) },
+  workload: uniqueIds(),
+  operations: 40,
+  client: () => ({ generate: async () => (await post<{ id: string }>('http://api:8000/receipts')).id }),
+});
+export default buggy;
+
+export const fixed = defineTest({
+  ...buggy.definition,
+  nodes: { api: command(['node', 'server.js', '--reserve']) },
+});
