@@ -18,7 +18,7 @@ export type { ClientContext, OperationMessages, TestDefinition } from './system/
 export { etcd } from './stores/etcd/etcd.ts';
 export { galera } from './stores/galera/galera.ts';
 export { kafkaCluster } from './stores/kafka/kafka.ts';
-export type { StoreOptions } from './stores/live-store.ts';
+export type { StoreOptions } from './stores/command-store.ts';
 export { mariadb } from './stores/mariadb/mariadb.ts';
 export { mongodb } from './stores/mongodb/mongodb.ts';
 export { nats } from './stores/nats/nats.ts';

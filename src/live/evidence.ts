@@ -6,8 +6,9 @@ import type { Operation } from '../history/operation.generated.ts';
 import { NANOS_PER_MICRO } from '../support/units.ts';
 import { writeAtomically, writingTo } from '../support/write-atomically.ts';
 import type { Ending, RunOutput } from '../system/run.ts';
+import { formatLastOutput } from '../text/last-output.ts';
 import { formatLogLine, type OutputLine } from '../text/output-lines.ts';
-import { formatLastOutput, monotonicNanos, type StampedLine } from './driver/messages.ts';
+import { monotonicNanos, type StampedLine } from './driver/messages.ts';
 
 /** The history and the logs of a run, in memory and in files that grow with it. After a failed write, only in memory. */
 export class Evidence {

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { CLIENTS } from '../nemesis/draw-fault.ts';
+import { CLIENTS } from '../nemesis/partition-shapes.ts';
 import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
 import { entryFile, PROGRAMS } from '../support/package-files.ts';
 import { endWithThisProcess, forEachLine, nodeArgv } from '../support/processes.ts';

@@ -8,9 +8,6 @@ import { drawSwizzle } from './faults/partition.ts';
 import type { Preset } from './preset.ts';
 import { drawTargets, type Targets } from './targets.ts';
 
-/** In a partition of a live run, this name stands for all clients. */
-export const CLIENTS = 'clients';
-
 /** The settings of a system whose faults occur one at a time. */
 export interface Turns {
   /** Duration of a fault, in microseconds. */
@@ -19,6 +16,8 @@ export interface Turns {
   readonly mayExtendRun: boolean;
   /** The servers among which the runner can find a leader. */
   readonly leaders: readonly string[];
+  /** Set if a run is one of many short ones. Its first fault then begins at this time, and chance decides which hit the leader. */
+  readonly firstMicros?: number;
 }
 
 /** The cluster and the fault model for which faults are drawn. */
@@ -33,6 +32,10 @@ export interface FaultField {
   readonly turns?: Turns | undefined;
   /** Names that a script may use for groups of servers. If `CLIENTS` is among them, clients have links of their own. */
   readonly roles?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The servers among which `primaries` are found, if faults may not be able to hit all of them. */
+  readonly primaries?: readonly string[] | undefined;
+  /** Why faults of a kind cannot act on a server, even if a script names it; undefined if they can. */
+  readonly whyImmune?: ((kind: FaultKind, server: string) => string | undefined) | undefined;
   /** See `Runner.supports`. Default: all kinds. */
   supports?(kind: FaultKind): true | string;
   /** The servers that faults of this kind may hit. */
@@ -70,7 +73,11 @@ export function drawFault(
 ): Fault {
   const { contract, topology } = field;
   const eligible = field.targetsOf(kind);
-  const targets = (): Targets => drawTargets(random, scopes, topology, eligible);
+  const targets = (): Targets => {
+    const drawn = drawTargets(random, scopes, topology, eligible);
+    const isSpared = drawn === 'primaries' && field.primaries?.some((name) => !eligible.includes(name)) === true;
+    return isSpared ? [random.pick(eligible)] : drawn;
+  };
   const names = (): readonly string[] => {
     const drawn = targets();
     return drawn === 'primaries' ? [random.pick(eligible)] : drawn;

@@ -1,13 +1,15 @@
-// The schedule for runs in real time. They are too slow for many seeds, so one run must cover all kinds and targets.
+// The schedule for clusters, which need time to react to each fault, and for runs in real time. Those are too slow for
+// many seeds, so one run must cover all kinds and targets.
 import { MICROS_PER_SECOND } from '../support/units.ts';
 import type { Random } from '../workloads/random.ts';
-import { drawFault, expandSwizzle, type FaultField, type Turns } from './draw-fault.ts';
+import { drawFault, expandSwizzle, type FaultField, maxFaults, type Turns } from './draw-fault.ts';
 import type { Interval } from './fault-definition.ts';
 import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
 import { drawGrudge } from './faults/partition.ts';
 import type { Grudge, PartitionShape } from './partition-shapes.ts';
 import type { Preset } from './preset.ts';
 
+const LEADER_PERCENT = 70;
 const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
@@ -19,9 +21,9 @@ const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600]
 export function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
   const gapMicros = turns.faultMicros / 2;
   const draws = new Map(preset.kinds.map((kind) => [kind, createDrawer(random.stream(kind), kind, preset, field)]));
-  const repeated = preset.kinds.filter((kind) => definitionOf(kind).isOnce !== true);
+  const repeated = preset.kinds.filter((kind) => maxFaults(kind, field) > 1);
   const faults: Fault[] = [];
-  let atMicros = gapMicros;
+  let atMicros = turns.firstMicros ?? gapMicros;
   for (let round = preset.kinds; round.length > 0; round = repeated)
     for (const kind of random.shuffle(round)) {
       // A reset is instantaneous, and the damage of a power loss doesn't depend on the time until the restart.
@@ -35,7 +37,7 @@ export function drawInTurn(random: Random, preset: Preset, field: FaultField, tu
   return faults;
 }
 
-/** Returns a function that draws the next fault of one kind. If there is a leader, the first and every second one hit it. */
+/** Returns a function that draws the next fault of one kind. If there is a leader, at least half of them hit it. */
 function createDrawer(
   random: Random,
   kind: FaultKind,
@@ -48,7 +50,8 @@ function createDrawer(
   const nextCut = inTurn<PartitionShape | Grudge>(random, [...preset.shapes, ...(preset.cuts ?? [])]);
   let count = 0;
   return (interval) => {
-    const isAtLeader = hasLeader && count++ % 2 === 0;
+    const isAtLeader =
+      hasLeader && (field.turns?.firstMicros === undefined ? count++ % 2 === 0 : random.percent(LEADER_PERCENT));
     if (kind === 'partition') {
       const cut = isAtLeader && preset.shapes.includes('random-node') ? 'primaries' : nextCut();
       if (typeof cut !== 'string') return { kind, ...interval, shape: 'link', deaf: cut };

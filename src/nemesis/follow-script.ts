@@ -1,9 +1,10 @@
 import type { Topology } from '../simulation/topology.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Random } from '../workloads/random.ts';
-import { CLIENTS, drawFault, type FaultField } from './draw-fault.ts';
+import { drawFault, type FaultField } from './draw-fault.ts';
 import { type Fault, FAULTS, isDiskDamage } from './faults/catalogue.ts';
 import { separate } from './faults/partition.ts';
+import { CLIENTS } from './partition-shapes.ts';
 import type { Step } from './scenario.generated.ts';
 import { drawTargets, type Scope, type Targets } from './targets.ts';
 
@@ -33,6 +34,7 @@ export function followScript(random: Random, steps: readonly Step[], field: Faul
         durationMicros,
       };
       const fault = drawStep(random.stream(`${i}/${time}`), step, interval, field, inStep);
+      checkTargets(fault, field, inStep);
       return withAmounts(fault, step.with ?? {}, inStep);
     });
   });
@@ -80,7 +82,9 @@ function drawStep(
     const cutOff = named ?? drawTargets(random, [scope], field.topology, field.targetsOf(kind));
     return partitionOff(interval, cutOff, field.topology);
   }
-  const drawn = drawFault(random, kind, interval, { scopes: [scope], shapes: [shape ?? 'halves'] }, field);
+  // A script may aim at primaries that random faults spare.
+  const open = { ...field, primaries: undefined };
+  const drawn = drawFault(random, kind, interval, { scopes: [scope], shapes: [shape ?? 'halves'] }, open);
   if (drawn.kind === 'partition') return drawn;
   if (named !== undefined) return { ...drawn, targets: named };
   // Random disk damage affects one server; in a script, the target determines how many.
@@ -89,6 +93,14 @@ function drawStep(
   if (scope === 'primaries' && drawn.targets !== 'primaries')
     throw inStep('target', `${kind} cannot be aimed at the primaries; name servers, or use a scope such as node.`);
   return drawn;
+}
+
+function checkTargets(fault: Fault, { primaries = [], whyImmune }: FaultField, inStep: InStep): void {
+  if (fault.kind === 'partition') return;
+  for (const server of fault.targets === 'primaries' ? primaries : fault.targets) {
+    const reason = whyImmune?.(fault.kind, server);
+    if (reason !== undefined) throw inStep('target', `cannot inject ${fault.kind} into ${server}: ${reason}.`);
+  }
 }
 
 function hasClients(target: NonNullable<Step['target']>, { roles = {} }: FaultField): boolean {

@@ -7,8 +7,12 @@ import type { CustomFaultDefinition } from './faults/custom.ts';
 import { whyDisksUnaffected } from './idle-disks.ts';
 import { type Effect, isPrimary } from './targets.ts';
 
+const AIM = purposeOf('aim fault');
 const BEGIN = purposeOf('begin fault');
 const END = purposeOf('end fault');
+const AIMS_AT_LEADER: readonly unknown[] = ['primaries', 'swizzle', 'replicas'];
+
+const aimOf = (fault: Fault): unknown => (fault.kind === 'partition' ? fault.shape : fault.targets);
 
 /** A fault that began, but did not do what its kind says. */
 export interface Miss {
@@ -31,10 +35,15 @@ export class Nemesis {
   constructor(simulation: Simulation, faults: readonly Fault[], custom: readonly CustomFaultDefinition[] = []) {
     this.#custom = custom;
     this.#simulation = simulation;
+    const { kernel, operator } = simulation;
     for (const fault of faults) {
       const { id, atMicros, durationMicros } = fault;
-      simulation.kernel.scheduleAction(atMicros, mix(BEGIN, id), () => this.#beginUnlessOver(fault));
-      simulation.kernel.scheduleAction(atMicros + durationMicros, mix(END, id), () => this.#finish(fault));
+      const schedule = (delayMicros: number): void => {
+        kernel.scheduleAction(delayMicros, mix(BEGIN, id), () => this.#beginUnlessOver(fault));
+        kernel.scheduleAction(delayMicros + durationMicros, mix(END, id), () => this.#finish(fault));
+      };
+      if (operator === undefined || !AIMS_AT_LEADER.includes(aimOf(fault))) schedule(atMicros);
+      else kernel.scheduleAction(atMicros, mix(AIM, id), () => operator.findLeader(() => schedule(0)));
     }
   }
 
@@ -69,8 +78,7 @@ export class Nemesis {
   }
 
   #begin(fault: Fault): void {
-    const aim = fault.kind === 'partition' ? fault.shape : fault.targets;
-    const lackedPrimary = aim === 'primaries' && !this.#simulation.nodes.some(isPrimary);
+    const lackedPrimary = aimOf(fault) === 'primaries' && !this.#simulation.nodes.some(isPrimary);
     const effect = behaviorOf(fault.kind, this.#custom).begin(this.#simulation, fault);
     this.#active.set(fault, effect);
     this.#begun.push({ fault, effect, lackedPrimary });

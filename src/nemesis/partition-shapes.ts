@@ -20,3 +20,6 @@ export type PartitionShape = (typeof PARTITION_SHAPES)[number];
 
 /** For each server, the servers from which it receives nothing (Jepsen's grudge). */
 export type Grudge = Readonly<Record<string, readonly string[]>>;
+
+/** In a grudge, this name stands for all clients, if they have links of their own. */
+export const CLIENTS = 'clients';

@@ -77,6 +77,7 @@ export function isPrimary({ role, program }: Node): boolean {
 export function primariesOf(simulation: Simulation): readonly string[] {
   const servers = simulation.nodes.filter((node) => node.role === 'server');
   const primaries = servers.filter(isPrimary);
+  if (primaries.length === 0 && simulation.operator !== undefined) return [simulation.operator.standIn];
   return (primaries.length > 0 ? primaries : servers.slice(0, 1)).map((node) => node.name);
 }
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import type { VerdictKind } from '../checkers/verdict.ts';
 import { show } from '../history/history-error.ts';
-import { CLIENTS } from '../nemesis/draw-fault.ts';
+import { CLIENTS } from '../nemesis/partition-shapes.ts';
 import { behaviorOf, FAULTS } from '../nemesis/faults/catalogue.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';

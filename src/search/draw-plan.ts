@@ -83,10 +83,16 @@ function fitOperations(
   random: Random,
   operations: readonly PlannedOperation[],
   faults: readonly Fault[],
-  { healMicros, startMicros }: Timing,
+  { healMicros, startMicros, turns }: Timing,
   isColdStart = false,
 ): readonly PlannedOperation[] {
   if (isColdStart) return scheduleBursts(random, operations, [], [healMicros, healMicros + AFTER_COLD_START_MICROS]);
+  if (turns !== undefined) {
+    // A cluster keeps working during a fault, so operations must not avoid that time.
+    const edges = faults.flatMap(({ atMicros, durationMicros }) => [atMicros, atMicros + durationMicros]);
+    const instants = edges.map((micros) => ({ atMicros: Math.min(micros, healMicros), durationMicros: 0 }));
+    return scheduleBursts(random, operations, instants, [0, healMicros]);
+  }
   const outages = faults.map(({ kind, atMicros, durationMicros }) => ({
     atMicros,
     durationMicros:

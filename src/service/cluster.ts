@@ -21,6 +21,8 @@ export interface ClusterOptions {
 
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
 export class Cluster {
+  /** The server that the hook `leader` has named last. */
+  leader: string | undefined = undefined;
   readonly #simulation: Simulation;
   readonly #options: ClusterOptions;
   readonly #stacks = new Map<string, TcpStack>();
@@ -50,7 +52,7 @@ export class Cluster {
         const store = prepared.boot(machine);
         if (store !== undefined) this.#stores.set(node, store);
       };
-      return { start: () => machine.runEvent(boot), receive: () => undefined };
+      return { start: () => machine.runEvent(boot), receive: () => undefined, isPrimary: () => this.leader === name };
     });
     // The host refuses connections even if a fault keeps it from booting.
     this.#chassisOf(node, prepared.graceMicros);
@@ -72,9 +74,9 @@ export class Cluster {
     return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
   }
 
-  /** The number of segments that all hosts have sent. */
-  get traffic(): number {
-    return [...this.#stacks.values()].reduce((sum, { sent }) => sum + sent, 0);
+  /** The number of segments that some hosts have sent; by default, all. */
+  traffic(hosts: readonly string[] = [...this.#stacks.keys()]): number {
+    return hosts.reduce((sum, name) => sum + this.#stacks.get(name)!.sent, 0);
   }
 
   /** Sentences about connections to ports on which nothing has listened so far. */

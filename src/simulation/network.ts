@@ -111,6 +111,8 @@ export class Network {
   /** Called at each `reset`, for connections that are kept outside the network. Returns whether it broke any. */
   onReset: ((isOnLink: (from: string, to: string) => boolean) => boolean) | undefined = undefined;
   model: NetworkModel | undefined = undefined;
+  /** A node whose links no fault hits. Set it before the node's first message. */
+  spared: string | undefined = undefined;
   readonly #kernel: NetworkKernel;
   readonly #disturbances: Set<Disturbance> = new Set();
   readonly #links: Map<string, LinkState> = new Map();
@@ -265,7 +267,8 @@ export class Network {
   }
 
   /** Resets the connections on some links: messages in flight are lost, later ones arrive. Returns whether it hit any. */
-  reset(isOnLink: (from: string, to: string) => boolean): boolean {
+  reset(isAimedAt: (from: string, to: string) => boolean): boolean {
+    const isOnLink = (from: string, to: string): boolean => !this.#isSpared(from, to) && isAimedAt(from, to);
     let isHit = false;
     for (const event of this.#kernel.scheduledEvents()) {
       const { from, node: to } = event;
@@ -323,7 +326,12 @@ export class Network {
     link.disturbances = [...this.#disturbances].filter((disturbance) => hits(disturbance, link));
   }
 
+  #isSpared(from: string, to: string): boolean {
+    return from === this.spared || to === this.spared;
+  }
+
   #link(from: string, to: string): LinkState {
+    if (this.#isSpared(from, to)) return healthyLink(from, to);
     const name = `${from}>${to}`;
     let link = this.#links.get(name);
     if (link === undefined) {

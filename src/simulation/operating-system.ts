@@ -44,3 +44,16 @@ export interface StoreSessions {
 /** Coverage marks of `StoreSessions`. */
 export const SESSION_TERMINATED = 'fault terminated-session: applied';
 export const SESSION_DEMOTED = 'fault read-only: applied';
+
+/** Acts on real servers through the hooks of their roles, which takes time. */
+export interface Operator {
+  /** The server that takes the place of a primary while there is none. */
+  readonly standIn: string;
+  /** Asks the servers for their leader. Calls `done` when `isPrimary` of their programs has the answer. */
+  findLeader(done: () => void): void;
+  /**
+   * Gives up a server permanently. Returns a function that promotes another one of its role; undefined if there is none,
+   * and the server stays.
+   */
+  retire(server: string): (() => void) | undefined;
+}

@@ -5,6 +5,7 @@ import { hashText, mix } from './hash.ts';
 import { Host, type ProgramFactory } from './host.ts';
 import { Kernel } from './kernel.ts';
 import { Node, type Place, type Role } from './node.ts';
+import type { Operator } from './operating-system.ts';
 import { Recorder } from './recorder.ts';
 import type { Message } from './request.ts';
 import { Trace } from './trace.ts';
@@ -16,6 +17,10 @@ import { Trace } from './trace.ts';
 export class Simulation {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
+  /** Set if servers run under the supervisor. */
+  operator: Operator | undefined = undefined;
+  /** Whether clients reach both sides of a partition between servers, instead of staying with their local server. */
+  hasRemoteClients = false;
   readonly #nodes: Node[] = [];
   /** By the id of the node. */
   readonly #factories: ProgramFactory[] = [];

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { entryFile } from '../support/package-files.ts';
 
-/** The bundled stores of `capcheck live`. Each has a folder of that name, with the test file tests.ts. */
+/** The bundled stores. Each has a folder of that name, with the test file tests.ts. */
 export const STORE_NAMES: readonly string[] = [
   'etcd',
   'zookeeper',

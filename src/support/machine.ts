@@ -31,23 +31,40 @@ export function findPackage(name: string, directory: string = process.cwd()): st
   return undefined;
 }
 
+/** Returns the copy of a module that belongs to the running simulated process; undefined outside such a process. */
+type Importer = (name: string) => Promise<unknown> | undefined;
+
+let importInProcess: Importer | undefined;
 /** A cache, since clients import their library at each connection. */
-const imported = new Map<string, Promise<unknown>>();
+const locations = new Map<string, string>();
+
+/** Lets `importPackage` serve the simulated processes of this thread. */
+export function redirectImports(importer: Importer): void {
+  importInProcess = importer;
+}
 
 /**
- * Imports a client library, which is not a dependency of capcheck.
+ * The URL of a built-in module, or of a package in the project of `directory` or of the working directory.
+ *
+ * @throws Error when it is not installed
+ */
+export function locatePackage(name: string, directory?: string): string {
+  if (name.startsWith('node:')) return name;
+  const key = `${name} ${directory}`;
+  const url = locations.get(key) ?? findPackage(name, directory) ?? findPackage(name);
+  if (url === undefined) throw new Error(`the package ${name} is not installed: npm install ${name}`);
+  locations.set(key, url);
+  return url;
+}
+
+/**
+ * Imports a client library, which is not a dependency of capcheck, or a built-in module that does I/O. Simulated
+ * processes share capcheck's own modules, so a static import would give them the real network.
  *
  * @throws Error when it is not installed
  */
 export function importPackage<Module>(name: string): Promise<Module> {
-  let module = imported.get(name);
-  if (module === undefined) {
-    const url = findPackage(name);
-    if (url === undefined) throw new Error(`the package ${name} is not installed: npm install ${name}`);
-    module = import(url);
-    imported.set(name, module);
-  }
-  return module as Promise<Module>;
+  return (importInProcess?.(name) ?? import(locatePackage(name))) as Promise<Module>;
 }
 
 /** Privileges of this process: `root` on the machine, root only `inside` a user namespace, or a normal `user`. */

@@ -1,5 +1,5 @@
 import { RECOVERY } from '../checkers/recovery/recovery.ts';
-import { CLIENTS } from '../nemesis/draw-fault.ts';
+import { CLIENTS } from '../nemesis/partition-shapes.ts';
 import { resolveFaults } from '../nemesis/fault-names.ts';
 import { PRESETS, STARTUP } from '../nemesis/preset.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
@@ -14,9 +14,16 @@ export interface DefinedTest<Role extends string = string, Calls = UntypedCalls,
   readonly definition: TestDefinition<Role, Calls, Setup>;
 }
 
-const MINIMA = { clients: 1, operations: 1, timeLimitMillis: 1, timeoutMillis: 1, recoveryMillis: 0 };
+const MINIMA = { clients: 1, operations: 1, timeLimitMillis: 1, faultMillis: 1, timeoutMillis: 1, recoveryMillis: 0 };
 const LIVE_MINIMA = { timeLimitMillis: 1, faultMillis: 1, paceMillis: 0 };
-const SERVICE_OPTIONS: readonly string[] = ['setup', 'client', 'singleRequests', 'timeoutMillis', 'live'];
+const SERVICE_OPTIONS: readonly string[] = [
+  'setup',
+  'client',
+  'singleRequests',
+  'faultMillis',
+  'timeoutMillis',
+  'live',
+];
 const PROGRAM_OPTIONS: readonly string[] = ['messages', 'maelstrom'];
 const OPTIONS: readonly string[] = [
   ...['name', 'description', 'expect', 'nodes', 'workload', 'guarantees', 'faults', 'targets'],

@@ -96,6 +96,8 @@ export function faultFieldOf(system: System, topology: Topology): FaultField {
     customFaults: system.faults,
     turns: system.turns,
     roles: system.roles,
+    primaries: system.primaries,
+    whyImmune: system.whyImmune,
     supports: (kind) => runnerOf(system).supports(kind),
     targetsOf: (kind) => system.faultTargets?.(kind, topology) ?? everyServer,
   };

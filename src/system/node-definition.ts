@@ -29,11 +29,18 @@ export interface NodeDefinition {
   readonly upgrade?: string;
   /**
    * Called once per thread, before any run, to load modules or start a real server. Paths are relative to `directory`,
-   * the folder of the test file. Without it, the node cannot be simulated as a service.
+   * the folder of the test file. Without it, the simulation runs the processes of `live` under the supervisor.
    */
   prepare?(context: { readonly role: string; readonly directory: string }): Promise<PreparedNode>;
   /** How the node runs under `capcheck live`. */
   readonly live?: LiveRole;
+  /** What differs from `live` under the supervisor. */
+  readonly supervised?: SupervisedRole;
+}
+
+export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>>, Pick<PreparedNode, 'decoder'> {
+  /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
+  front?(machine: Machine): void;
 }
 
 /** Performs one query over a connection to a host of the node, in either runner. Calls `done` at most once. */

@@ -11,7 +11,7 @@ import { waitGraph } from '../simulation/wait-graph.ts';
 import { placeInModel } from '../support/stack-frames.ts';
 import { setBreakpoint } from './breakpoint.ts';
 import type { Plan } from './plan.ts';
-import type { RunOutput } from './run.ts';
+import type { Ending, RunOutput } from './run.ts';
 import type { RunContext, Runner } from './system.ts';
 
 /** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
@@ -30,6 +30,14 @@ export class SimulationError extends Error {
 
 /** Time that a run continues after its last operation, so that messages in flight arrive. */
 const SETTLE_MICROS = 1_000_000;
+/** The same for real servers, whose idle time is costly. */
+const REAL_SETTLE_MICROS = 250_000;
+
+/**
+ * Simulates the quiet phase of servers whose recovery takes an unknown time, at least until the planned final phase.
+ * Returns an ending if they do not recover.
+ */
+type Recovery = () => Ending | undefined;
 
 /** The runner of systems whose nodes are handlers and tasks on the kernel. */
 export const MODEL_RUNNER: Runner = {
@@ -54,7 +62,7 @@ export const MODEL_RUNNER: Runner = {
 export function runPhases(
   plan: Plan,
   { system, ...options }: RunContext,
-  enclose: (simulation: Simulation, phases: () => void) => void,
+  enclose: (simulation: Simulation, phases: (recover?: Recovery) => void) => void,
 ): RunOutput {
   const simulation = new Simulation(plan.seed, options);
   const { kernel, recorder } = simulation;
@@ -76,8 +84,9 @@ export function runPhases(
   kernel.hooks = deviations;
   let closeInspector: (() => void) | undefined;
   let misses: readonly Miss[] = [];
+  let ending: Ending | undefined;
   try {
-    enclose(simulation, () => {
+    enclose(simulation, (recover) => {
       const { topology, settings, priorities } = plan;
       kernel.network.isOrdered = plan.links === 'ordered';
       kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
@@ -89,7 +98,10 @@ export function runPhases(
       runUntil(system.phases.healMicros);
       nemesis.heal(plan.core);
       deviations?.end();
-      runUntil(system.phases.finalMicros);
+      runUntil(recover === undefined ? system.phases.finalMicros : system.phases.quietMicros);
+      ending = recover?.();
+      if (ending !== undefined) return void (misses = nemesis.misses());
+      const endMicros = system.phases.endMicros + kernel.nowMicros - system.phases.finalMicros;
       if (plan.core !== undefined) {
         recordLastCopies(simulation, plan.core);
         recordWaits(simulation);
@@ -97,8 +109,10 @@ export function runPhases(
       recorder.observe('nemesis', 'final', null);
       simulation.report(plan.core);
       const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
-      if (hasFinalOperations && system.phases.isEndFixed !== true) runUntilDone(simulation, system.phases.endMicros);
-      else runUntil(system.phases.endMicros);
+      if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
+      else if (hasFinalOperations && system.phases.isEndFixed !== true)
+        runUntilDone(simulation, endMicros, SETTLE_MICROS);
+      else runUntil(endMicros);
       recordWaits(simulation);
       misses = nemesis.misses();
     });
@@ -116,6 +130,7 @@ export function runPhases(
     coverage: kernel.coverage.counts(),
     maxima: kernel.coverage.maxima(),
     ...(misses.length > 0 && { misses }),
+    ...(ending && { ending }),
     trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
     invokedAt: recorder.invokedAt,
     ...(recorder.stacks.size > 0 && { stacks: recorder.stacks }),
@@ -128,14 +143,14 @@ export function runPhases(
  * operations: without them (`shrink` may remove them), the violation may come from later background work of the
  * servers.
  */
-function runUntilDone({ kernel, nodes }: Simulation, endMicros: number): void {
+function runUntilDone({ kernel, nodes }: Simulation, endMicros: number, settleMicros: number): void {
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
   while (kernel.nowMicros < endMicros && isBusy()) {
     // Clients may sleep for days, and nothing changes between events.
-    const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / SETTLE_MICROS));
-    kernel.runUntil(Math.min(kernel.nowMicros + periods * SETTLE_MICROS, endMicros));
+    const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / settleMicros));
+    kernel.runUntil(Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
   }
-  kernel.runUntil(Math.min(kernel.nowMicros + SETTLE_MICROS, endMicros));
+  kernel.runUntil(Math.min(kernel.nowMicros + settleMicros, endMicros));
 }
 
 /**

@@ -75,10 +75,12 @@ export interface Timing {
   readonly healMicros: number;
   /** The time that the servers need to start. */
   readonly startMicros: number;
+  /** Set if faults occur one at a time. */
+  readonly turns?: Turns;
 }
 
 /** A system under test: its claim, how to draw its plans, and how to build it in a simulation. */
-export interface System {
+export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
   readonly name: string;
   /** One-line description. */
   readonly title: string;

@@ -105,6 +105,11 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   readonly operations?: number;
   /** Duration of the operations and faults. Default: 15,000, or more for slow starts; 60,000 for programs; 45,000 or more in live runs. */
   readonly timeLimitMillis?: number;
+  /**
+   * Makes faults occur one at a time, each for this long; the pause after it is half as long. Choose twice the time of an
+   * election. Default: 2,000 in live runs; 5,000 in the simulation of a cluster; otherwise simulated faults vary and overlap.
+   */
+  readonly faultMillis?: number;
   /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */
   readonly timeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
@@ -151,7 +156,7 @@ export interface MaelstromSettings {
 export interface LiveSettings<Role extends string = string> {
   /** Replaces the test's `timeLimitMillis`. Default: 45,000, or as long as the scenario or one fault of each kind takes. */
   readonly timeLimitMillis?: number;
-  /** Duration of a fault; the pause after it is half as long. Choose twice the time of an election. Default: 2,000. */
+  /** Replaces the test's `faultMillis`. */
   readonly faultMillis?: number;
   /** Mean pause of a client between two operations; 0 for none. Default: 20. */
   readonly paceMillis?: number;
@@ -236,4 +241,9 @@ export function hasPrograms({ nodes }: Pick<Test, 'nodes'>): boolean {
 /** Whether the simulation runs a node's real processes under the supervisor, since it has no simulated form of its own. */
 export function isSupervised(node: NodeDefinition): boolean {
   return node.prepare === undefined && node.live !== undefined;
+}
+
+/** The roles for which `isSupervised` holds. */
+export function supervisedRolesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(nodes).filter((role) => isSupervised(nodes[role]!));
 }

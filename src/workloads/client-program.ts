@@ -1,3 +1,4 @@
+import type { Future } from '../simulation/future.ts';
 import type { Host } from '../simulation/host.ts';
 import type { Program } from '../simulation/node.ts';
 import type { Recorder } from '../simulation/recorder.ts';
@@ -16,6 +17,8 @@ export interface Client extends Partial<Pick<Program, 'start' | 'receive' | 'rep
   perform(operation: PlannedOperation): Task<Completion>;
   /** The pause in microseconds after which an operation is invoked again; undefined if it is not. Attempts count from 1. */
   retryAfter?(operation: PlannedOperation, completion: Completion, attempt: number): number | undefined;
+  /** Set if the final phase may begin later than planned. It resolves when that phase begins. */
+  readonly finalPhase?: Future<true> | undefined;
   /** Runs in the final phase, after the client's last operation. */
   finish?(): Task<void>;
   /** The shortest pause before the next operation, in microseconds, for a client that backs off after errors. */
@@ -134,6 +137,7 @@ export class ClientProgram implements Program {
       // One microsecond after the servers' reports, which must come first.
       const wait = phase === 'final' ? Math.max(0, this.#phases.finalMicros + 1 - elapsed) : 0;
       yield* this.#host.sleep(wait + thinkMicros);
+      if (phase === 'final') yield* this.#awaitFinalPhase();
       const input = this.#inputs === undefined ? operation : this.#inputs.resolve(operation, this.#setup());
       if (input === undefined) continue;
       const task = this.#perform(this.#withHotKey(input === operation ? operation : { ...operation, ...input }));
@@ -145,9 +149,15 @@ export class ClientProgram implements Program {
     }
     if (this.#client.finish !== undefined) {
       yield* this.#host.sleep(Math.max(0, this.#phases.finalMicros + 1 - (this.#host.now() - startedAt)));
+      yield* this.#awaitFinalPhase();
       yield* this.#client.finish();
     }
     this.#isBusy = false;
+  }
+
+  *#awaitFinalPhase(): Task<void> {
+    const { finalPhase } = this.#client;
+    if (finalPhase !== undefined) yield* this.#host.wait(finalPhase, Infinity, 'the servers to be ready');
   }
 
   #setup(): unknown {

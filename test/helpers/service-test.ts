@@ -13,5 +13,5 @@ export function serviceTest(definition: TestDefinition, file = 'shop.ts'): Servi
 export function unstartedSystem(test: ServiceTest, startMicros = 10_000): System {
   const start = { listeners: [], micros: startMicros };
   const survey = { first: start, restart: start, isMigrated: false };
-  return { ...serviceSystem(test), measure: (isColdStart) => fitTiming(test, survey, isColdStart) };
+  return { ...serviceSystem(test), measure: (isColdStart) => fitTiming(test, () => survey, isColdStart) };
 }

@@ -4,10 +4,19 @@ import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { asNobody } from '../../support/machine.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { describeError, isClientBug } from '../../system/client-errors.ts';
 import type { LiveHost, LiveRole, RoleContext } from '../../system/live-role.ts';
 import type { Plan } from '../../system/plan.ts';
-import { aliasesOf, hostsOf, isDependency, type ServiceTest } from '../../system/test-definition.ts';
+import {
+  describeReadyError,
+  hookFailure,
+  leadingRoleOf,
+  MAX_EXITS,
+  POLL_MILLIS,
+  PROBE_MILLIS,
+  READY_MILLIS,
+  startOrderOf,
+} from '../../system/role-life.ts';
+import { aliasesOf, hostsOf, type ServiceTest } from '../../system/test-definition.ts';
 import { describeUnresolved } from '../../system/unresolved-names.ts';
 import { tlsFront, trustFor } from '../aliases.ts';
 import { Clocks } from '../clocks.ts';
@@ -20,13 +29,6 @@ import type { Disturbance, Network } from './network.ts';
 import { ProxyNetwork } from './proxy-network.ts';
 
 const DISK_MEBIBYTES = 1_024;
-/** Timeout for a host to become ready, and for `prepare`, `setUp` and `promote`. */
-const READY_MILLIS = 120_000;
-/** Timeout for one call of `ready` or `leader`. */
-const PROBE_MILLIS = 5_000;
-const POLL_MILLIS = 100;
-/** A host that exits this often while it is awaited will not become ready. */
-const MAX_EXITS = 3;
 /** A program that has been found idle this often has started, and will not listen. */
 const IDLE_POLLS = 15;
 
@@ -62,8 +64,7 @@ export class Cluster {
     this.test = test;
     this.proxies = proxies;
     this.#journal = journal;
-    const rank = (role: string): number => (isDependency(test.nodes[role]!) ? 0 : 1);
-    this.#roles = Object.keys(test.nodes).sort((a, b) => rank(a) - rank(b));
+    this.#roles = startOrderOf(test);
     this.hosts = Object.keys(test.nodes).flatMap((role) =>
       hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.#launchesOf(name, isFirst), journal)),
     );
@@ -127,9 +128,7 @@ export class Cluster {
 
   /** The leader of the first role that can have one. While there is none, the first host that may be hit. */
   async leader(): Promise<string> {
-    const { nodes, targets } = this.test;
-    const roles = [...targets, ...Object.keys(nodes)];
-    const role = roles.find((one) => this.#liveOf(one).leader !== undefined) ?? roles[0]!;
+    const role = leadingRoleOf(this.test);
     const context = this.#contextOf(role);
     const probe = (async () => this.#liveOf(role).leader?.(context))();
     const name = await within(PROBE_MILLIS, probe).catch(() => undefined);
@@ -181,10 +180,7 @@ export class Cluster {
       return `it listens on no TCP port of ${address}; for a program that never does, set "ready"`;
     };
     for (;;) {
-      const reason = await whyNotReady().catch((error: unknown) => {
-        if (error instanceof ReferenceError) throw new Error(`"ready" of ${role} threw ${describeError(error)}`);
-        return `"ready" threw ${describeError(error)}`;
-      });
+      const reason = await whyNotReady().catch((error: unknown) => describeReadyError(role, error));
       if (reason === undefined) return;
       // By now, its last output has arrived.
       const { count, code } = host.exits;
@@ -198,11 +194,7 @@ export class Cluster {
     try {
       await within(READY_MILLIS, Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))));
     } catch (error) {
-      const problem = error instanceof Error && !isClientBug(error) ? error.message : describeError(error);
-      const output = this.#journal.lastOutputOf(...hostsOf(this.test, role));
-      throw new Error(`"${hook}" of ${role} failed: ${problem}${output && `\n${output.trimStart()}`}`, {
-        cause: error,
-      });
+      throw hookFailure(role, hook, error, this.#journal.lastOutputOf(...hostsOf(this.test, role)));
     }
   }
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
+import { CUT_OFF_MICROS } from '../../nemesis/faults/fail-over.ts';
 import { separate } from '../../nemesis/faults/partition.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
@@ -22,9 +23,6 @@ interface Resolved {
 }
 
 type Heal = () => unknown;
-
-/** Long enough for commits that reach no standby. */
-const CUT_OFF_MILLIS = 700;
 
 /** Finds the targets of a planned fault, at its start. */
 export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Resolved> {
@@ -97,7 +95,7 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
     case 'fail-over':
       return onEach(async (host) => {
         const reconnect = await cluster.disturb({ cuts: linksOf(isolate(cluster, [host.name])) });
-        await sleep(CUT_OFF_MILLIS);
+        await sleep(CUT_OFF_MICROS / 1000);
         await host.kill();
         await reconnect();
         await cluster.replace(host);

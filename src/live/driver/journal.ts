@@ -1,13 +1,14 @@
 import type { Declarations } from '../../history/declarations.ts';
 import { effectReader } from '../../history/effects.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
+import { LastOutput } from '../../text/last-output.ts';
 import type { OutputLine } from '../../text/output-lines.ts';
-import { formatLastOutput, MAX_LAST_LINES, monotonicNanos, type Report } from './messages.ts';
+import { monotonicNanos, type Report } from './messages.ts';
 
 /** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
 export class Journal {
   readonly #send: (report: Report) => void;
-  readonly #lastLines = new Map<string, string[]>();
+  readonly #lastOutput = new LastOutput();
   /** Set while the history is open. */
   #originNanos: number | undefined;
   #index = 0;
@@ -57,15 +58,11 @@ export class Journal {
   }
 
   output(node: string, stream: OutputLine['stream'], text: string): void {
-    this.#lastLines.set(node, [...(this.#lastLines.get(node) ?? []).slice(1 - MAX_LAST_LINES), text]);
+    this.#lastOutput.add(node, text);
     this.#send({ type: 'output', line: { nanos: monotonicNanos(), node, stream, text } });
   }
 
   lastOutputOf(...nodes: readonly string[]): string {
-    const label = (node: string, text: string): string => (nodes.length > 1 ? `${node} | ${text}` : text);
-    const share = Math.ceil(MAX_LAST_LINES / nodes.length);
-    return formatLastOutput(
-      nodes.flatMap((node) => (this.#lastLines.get(node) ?? []).slice(-share).map((text) => label(node, text))),
-    );
+    return this.#lastOutput.of(...nodes);
   }
 }

@@ -1,6 +1,6 @@
 // Entry point of the process that runs the hosts, the clients and the faults of one live run. See `runLive`.
 import { inspect } from 'node:util';
-import { CLIENTS } from '../../nemesis/draw-fault.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { loadTest } from '../../system/load-test.ts';
 import type { Ending } from '../../system/run.ts';
 import { Cluster } from './cluster.ts';

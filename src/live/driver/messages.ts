@@ -28,11 +28,3 @@ export interface StampedLine extends Pick<OutputLine, 'node' | 'stream' | 'text'
 export function monotonicNanos(): number {
   return Number(process.hrtime.bigint());
 }
-
-/** Enough for a stack trace of Node. */
-export const MAX_LAST_LINES = 20;
-
-/** The end of an error message: the last of these lines of output. */
-export function formatLastOutput(lines: readonly string[]): string {
-  return lines.length === 0 ? '' : [' Last output:', ...lines.slice(-MAX_LAST_LINES)].join('\n  ');
-}

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLIENTS } from '../../nemesis/draw-fault.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { execute } from '../../support/processes.ts';
 import { startNameServer } from './name-server.ts';
 import { amountFor, type Disturbance, type Network } from './network.ts';

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CLIENTS } from '../../nemesis/draw-fault.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { unlessExited } from '../../support/processes.ts';
 import { amountFor, type Disturbance, type Network } from './network.ts';
 import { socketsOf } from './sockets.ts';

@@ -14,6 +14,7 @@ import {
 } from './custom.ts';
 import * as disk from './disk.ts';
 import * as diskDamage from './disk-damage.ts';
+import * as failOver from './fail-over.ts';
 import * as leaderTransfer from './leader-transfer.ts';
 import * as liveOnly from './live-only.ts';
 import * as membership from './membership-change.ts';
@@ -36,6 +37,7 @@ type BuiltInFault = FaultsIn<
   | typeof connections
   | typeof disk
   | typeof diskDamage
+  | typeof failOver
   | typeof leaderTransfer
   | typeof liveOnly
   | typeof membership
@@ -110,7 +112,7 @@ export const FAULTS: readonly AnyDefinition[] = [
   disk.HUNG_DISK,
   process.BAD_CONFIGURATION,
   liveOnly.SYNC_ERROR,
-  liveOnly.FAIL_OVER,
+  failOver.FAIL_OVER,
   messages.BROKEN_REPLY,
   shutdown.SHUTDOWN,
   sessions.TERMINATED_SESSION,

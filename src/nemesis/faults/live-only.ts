@@ -18,18 +18,3 @@ export const SYNC_ERROR: FaultDefinition<'sync-error', OnTargets> = {
   begin: refuse,
   describe: ({ who }) => `Each sync on ${who} fails with an I/O error.`,
 };
-
-export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {
-  kind: 'fail-over',
-  nouns: ['failover', 'failovers'],
-  effect: 'the leader is cut off and lost permanently, and a standby is promoted (live runs only)',
-  end: 'nothing',
-  frequency: 'past-contract',
-  group: 'process',
-  isLiveOnly: true,
-  isOnce: true,
-  fields: { targets: 'targets' },
-  draw: () => ({ targets: 'primaries' }),
-  begin: refuse,
-  describe: ({ who }) => `${who} is cut off and then lost permanently, and a standby is promoted.`,
-};

@@ -3,8 +3,8 @@ import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { FaultDefinition, RecordedFault } from '../fault-definition.ts';
-import { clientsOf, primariesOf } from '../targets.ts';
-import type { Grudge, PartitionShape } from '../partition-shapes.ts';
+import { clientsOf, namesOf, primariesOf } from '../targets.ts';
+import { CLIENTS, type Grudge, type PartitionShape } from '../partition-shapes.ts';
 
 /**
  * Some servers receive nothing from some others; clients are cut off together with their local server. `deaf` is the
@@ -30,20 +30,8 @@ export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; deaf: 'gr
     return { shape, deaf: drawGrudge(random, shape, topology) };
   },
   begin(simulation, { shape, deaf: planned }) {
-    const { network } = simulation.kernel;
     const grudge = resolveGrudge(simulation, shape, planned);
-    const cuts = Object.entries(grudge).flatMap(([to, unheard]) => {
-      const receivers = withClients(simulation, to);
-      const senders = unheard.flatMap((from) => withClients(simulation, from));
-      return receivers.flatMap((receiver) => senders.map((sender) => [sender, receiver] as const));
-    });
-    for (const [from, to] of cuts) network.beginCut(from, to);
-    return {
-      resolved: { shape, deaf: grudge },
-      heal: () => {
-        for (const [from, to] of cuts) network.endCut(from, to);
-      },
-    };
+    return { resolved: { shape, deaf: grudge }, heal: cutLinks(simulation, grudge) };
   },
   describe: (fault) => `Partition (${String(fault.resolved['shape'])}): ${grudgeText(fault)}.`,
 };
@@ -177,13 +165,28 @@ export function drawSwizzle<F extends { id: number; atMicros: number }>(
   });
 }
 
+/** Cuts the links of a grudge. Returns a function that restores them. */
+export function cutLinks(simulation: Simulation, grudge: Grudge): () => void {
+  const { network } = simulation.kernel;
+  const cuts = Object.entries(grudge).flatMap(([to, unheard]) => {
+    const receivers = withClients(simulation, to);
+    const senders = unheard.flatMap((from) => withClients(simulation, from));
+    return receivers.flatMap((receiver) => senders.map((sender) => [sender, receiver] as const));
+  });
+  for (const [from, to] of cuts) network.beginCut(from, to);
+  return () => {
+    for (const [from, to] of cuts) network.endCut(from, to);
+  };
+}
+
 function resolveGrudge(simulation: Simulation, shape: PartitionShape, planned: Grudge): Grudge {
   if (shape === 'primaries') return isolate(simulation, primariesOf(simulation));
   if (shape === 'swizzle') return aimAtPrimary(simulation, planned);
   return shape === 'replicas' ? aimAtPrimary(simulation, planned, Object.keys(planned)) : planned;
 }
 
-function isolate(simulation: Simulation, names: readonly string[]): Grudge {
+/** A grudge that cuts off each of these servers from all others. */
+export function isolate(simulation: Simulation, names: readonly string[]): Grudge {
   const servers = simulation.nodes.filter((node) => node.role === 'server').map((node) => node.name);
   return Object.fromEntries(
     servers.map((server) => [
@@ -204,6 +207,8 @@ function aimAtPrimary(simulation: Simulation, planned: Grudge, among?: readonly 
 }
 
 function withClients(simulation: Simulation, server: string): readonly string[] {
+  if (simulation.hasRemoteClients)
+    return server === CLIENTS ? namesOf(clientsOf(simulation, simulation.nodes)) : [server];
   return [server, ...clientsOf(simulation, [simulation.nodeNamed(server)]).map(({ name }) => name)];
 }
 

@@ -2,7 +2,6 @@ import { dirname } from 'node:path';
 import type { Host } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
-import { entryFile, publicEntries } from '../../support/package-files.ts';
 import { buildTestTopology } from '../../system/describe-test.ts';
 import { loadTest } from '../../system/load-test.ts';
 import type { Decoder, PreparedNode } from '../../system/node-definition.ts';
@@ -11,22 +10,29 @@ import { runPhases } from '../../system/run-phases.ts';
 import type { SimulateOptions } from '../../system/run.ts';
 import { ServiceError } from '../../system/service-error.ts';
 import type { System } from '../../system/system.ts';
-import { aliasesOf, allHosts, hostsOf, type ServiceTest, type TestOrigin } from '../../system/test-definition.ts';
+import {
+  aliasesOf,
+  allHosts,
+  hostsOf,
+  type ServiceTest,
+  supervisedRolesOf,
+  type TestOrigin,
+} from '../../system/test-definition.ts';
 import { describeUnresolved } from '../../system/unresolved-names.ts';
+import { LastOutput } from '../../text/last-output.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
 import { Cluster } from '../cluster.ts';
 import { decodeHttp } from './decode-http.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalQueries } from './final-queries.ts';
 import { awaitStart, type Start } from './readiness.ts';
+import { HOOK_HOST, RoleOperator } from './role-operator.ts';
 import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
 import { runTask, SETUP_HOST, SetupPhase } from './setup-phase.ts';
+import { loadSharedModules } from './test-process.ts';
 import type { PlainRun } from './thread-protocol.ts';
-import { coldSetupMicros, servicePhases, type Survey } from './timing.ts';
-
-/** The entries that test files use. Client processes share them, instead of compiling a copy each. */
-const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
+import { checkColdStart, coldSetupMicros, servicePhases, type Survey, turnsOf } from './timing.ts';
 
 /** A shorter first start is repeated in each run. */
 const MIN_MIGRATION_MICROS = 100_000;
@@ -39,7 +45,7 @@ interface WatchedOptions extends SimulateOptions {
 
 /** Loads a test file, and prepares its nodes for runs in this thread. */
 export async function prepareTest(origin: TestOrigin): Promise<PreparedTest> {
-  const test = await loadTest(origin);
+  const test = withSupervisedProcesses(await loadTest(origin));
   const nodes = new Map<string, PreparedNode>();
   process.on('exit', () => {
     for (const node of nodes.values()) node.close?.();
@@ -49,10 +55,15 @@ export async function prepareTest(origin: TestOrigin): Promise<PreparedTest> {
       throw new ServiceError(`${role} cannot be simulated, since it is a command. Run this test with "capcheck live".`);
     nodes.set(role, await definition.prepare({ role, directory: dirname(test.file) }));
   }
-  const sharedModules: Record<string, unknown> = {};
-  for (const specifier of SHARED_ENTRIES)
-    sharedModules[specifier] = await import(entryFile(publicEntries()[specifier]!).href);
-  return new PreparedTest(test, nodes, sharedModules);
+  return new PreparedTest(test, nodes, await loadSharedModules(test));
+}
+
+function withSupervisedProcesses(test: ServiceTest): ServiceTest {
+  const nodes = Object.entries(test.nodes).map(([role, node]) => {
+    const processes = node.supervised?.processes;
+    return [role, processes === undefined ? node : { ...node, live: { ...node.live, processes } }] as const;
+  });
+  return { ...test, nodes: Object.fromEntries(nodes) };
 }
 
 /** Whether some operation did not succeed after the faults, or in a run without any. */
@@ -93,6 +104,8 @@ class PreparedTest {
     const first = this.#measureStart(false, onEvent);
     const databases = [...this.#nodes.values()].filter((node) => node.keepMigrated !== undefined);
     const unprepared = { first, restart: first, isMigrated: false };
+    // The data of supervised hosts cannot be kept with that of the databases.
+    if (supervisedRolesOf(this.#test).length > 0) return (this.#survey = unprepared);
     if (databases.length === 0 || first.micros < MIN_MIGRATION_MICROS) return (this.#survey = unprepared);
     for (const database of databases) database.keepMigrated!();
     const restart = this.#measureRestart(onEvent);
@@ -102,29 +115,38 @@ class PreparedTest {
 
   /** @throws SimulationError when the run failed. If the user's code is at fault, its cause is a ServiceError. */
   run(plan: Plan, options: WatchedOptions): PlainRun {
-    const { first, isMigrated } = this.survey(options.onEvent);
     const test = this.#test;
     const isColdStart = plan.isColdStart === true;
+    if (isColdStart) checkColdStart(test);
+    // Supervised roles say themselves when they are ready.
+    const survey = supervisedRolesOf(test).length === this.#nodes.size ? undefined : this.survey(options.onEvent);
+    const isMigrated = survey?.isMigrated === true && !isColdStart;
     const system = { ...this.#system, phases: { ...servicePhases(test, plan.durationMicros), marksFinal: true } };
     let waits: readonly string[] = [];
     const { history, trace, ...run } = runPhases(plan, { ...options, system }, (simulation, phases) => {
       system.build(simulation, plan);
-      const cluster = new Cluster(simulation, { mayNeverStart: isColdStart, aliases: aliasesOf(test) });
-      this.#addServers(simulation, cluster, plan.seed, isMigrated && !isColdStart, options.onEvent);
+      simulation.hasRemoteClients = turnsOf(test) !== undefined;
+      const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, options.onEvent);
       const sharedModules = this.#sharedModules;
       const clients = plan.topology.clients.reduce((count, { name }) => Math.max(count, Number(name.slice(1))), 0);
-      const setup = new SetupPhase(simulation, cluster, { test, sharedModules, listeners: first.listeners, clients });
+      const listeners = operator === undefined ? survey!.first.listeners : undefined;
+      const setup = new SetupPhase(simulation, cluster, { test, sharedModules, listeners, clients });
       cluster.run(() => {
+        operator?.start(survey?.first.listeners);
         if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
         else setup.run();
         const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
         const makeClient = (host: Host): Client => {
           const machine = cluster.machineOf(host);
           const client = new ServiceClient(machine, test, sharedModules, setup.result);
-          return Object.assign(client, queries && { finish: () => queries(machine) });
+          return Object.assign(
+            client,
+            { finalPhase: operator?.finalPhase },
+            queries && { finish: () => queries(machine) },
+          );
         };
         addClients(simulation, plan, system.phases, makeClient, test.workload.inputs?.());
-        phases();
+        phases(operator && (() => operator.recover(plan.core === undefined)));
         if (mayHang(plan, simulation)) waits = cluster.describeWaits();
       });
       this.#noteWiring(simulation, cluster);
@@ -160,19 +182,27 @@ class PreparedTest {
   }
 
   #readable({ messages, annotations }: TracedRun): TracedRun {
-    const decoderOf = (host: string): Decoder =>
-      [...this.#nodes].find(([role]) => hostsOf(this.#test, role).includes(host))?.[1].decoder ?? decodeHttp;
-    const described = describeTraffic(messages, decoderOf, dirname(this.#test.file));
+    const test = this.#test;
+    const roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
+    const decoderOf = (host: string): Decoder => this.#decoderOf(roles.get(host) ?? '') ?? decodeHttp;
+    // Behind a front, each request would appear a second time.
+    const hasFront = (host: string): boolean => test.nodes[roles.get(host) ?? '']?.supervised?.front !== undefined;
+    const shown = messages.filter(({ from, to }) => ![from, to].includes(HOOK_HOST) && !(from === to && hasFront(to)));
+    const described = describeTraffic(shown, decoderOf, dirname(test.file));
     return {
       messages: described.filter(({ sentMicros, from, to }) => sentMicros >= 0 && ![from, to].includes(SETUP_HOST)),
       annotations,
     };
   }
 
+  #decoderOf(role: string): Decoder | undefined {
+    return this.#test.nodes[role]?.supervised?.decoder ?? this.#nodes.get(role)?.decoder;
+  }
+
   #measureStart(isMigrated: boolean, onEvent: () => void): Start {
     const simulation = new Simulation(0);
-    const cluster = new Cluster(simulation, { aliases: aliasesOf(this.#test) });
-    this.#addServers(simulation, cluster, 0, isMigrated, onEvent);
+    const { cluster, operator } = this.#assemble(simulation, { seed: 0 }, isMigrated, onEvent);
+    if (operator !== undefined) return cluster.run(() => operator.start());
     return cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, allHosts(this.#test), true)));
   }
 
@@ -186,6 +216,28 @@ class PreparedTest {
     }
   }
 
+  /** Adds the servers to a simulation. A test with supervised nodes also gets their operator. */
+  #assemble(
+    simulation: Simulation,
+    { seed, isColdStart }: Pick<Plan, 'seed' | 'isColdStart'>,
+    isMigrated: boolean,
+    onEvent: () => void,
+  ): { cluster: Cluster; operator?: RoleOperator } {
+    const test = this.#test;
+    const output = supervisedRolesOf(test).length > 0 ? new LastOutput() : undefined;
+    const cluster = new Cluster(simulation, {
+      mayNeverStart: isColdStart === true,
+      aliases: aliasesOf(test),
+      onOutput: output && ((host, _stream, text) => text.match(/.+/g)?.forEach((line) => output.add(host, line))),
+    });
+    this.#addServers(simulation, cluster, seed, isMigrated, onEvent);
+    if (output === undefined) return { cluster };
+    return {
+      cluster,
+      operator: new RoleOperator(simulation, cluster, { test, sharedModules: this.#sharedModules, output }),
+    };
+  }
+
   #addServers(simulation: Simulation, cluster: Cluster, seed: number, isMigrated: boolean, onEvent: () => void): void {
     simulation.kernel.watch(onEvent);
     if (isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
@@ -193,7 +245,13 @@ class PreparedTest {
     for (const [role, node] of this.#nodes) {
       node.reset?.(seed, isMigrated);
       const hosts = hostsOf(this.#test, role);
-      for (const server of servers) if (hosts.includes(server.name)) cluster.addServer(server.name, server, node);
+      const decoder = this.#decoderOf(role);
+      const boot: PreparedNode['boot'] = (machine) => {
+        this.#test.nodes[role]!.supervised?.front?.(machine);
+        return node.boot(machine);
+      };
+      const prepared = { ...node, boot, ...(decoder && { decoder }) };
+      for (const server of servers) if (hosts.includes(server.name)) cluster.addServer(server.name, server, prepared);
     }
     const caveats = [...new Set([...this.#nodes.values()].flatMap((node) => node.caveats ?? []))];
     if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);

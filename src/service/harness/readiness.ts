@@ -24,12 +24,14 @@ export interface Start {
  * service, and also covers migrations that run after it listens.
  *
  * @param mayBeWorkers whether some of the hosts may never listen
+ * @param watched the only hosts whose traffic counts, since a cluster of real servers never falls silent
  */
 export function* awaitStart(
   host: Host,
   cluster: Cluster,
   hosts: readonly string[],
   mayBeWorkers: boolean,
+  watched?: readonly string[],
 ): Task<Start> {
   let [traffic, listening] = [0, 0];
   let [trafficMicros, listenedMicros] = [0, 0];
@@ -37,7 +39,8 @@ export function* awaitStart(
   for (let micros = POLL_MICROS; ; micros += POLL_MICROS) {
     yield* host.sleep(POLL_MICROS);
     const listeners = cluster.listeners();
-    if (cluster.traffic > traffic) [traffic, trafficMicros] = [cluster.traffic, micros];
+    const sent = cluster.traffic(watched);
+    if (sent > traffic) [traffic, trafficMicros] = [sent, micros];
     if (listeners.length > listening) [listenedMicros, readyMicros] = [micros, undefined];
     listening = listeners.length;
     const activeMicros = Math.max(trafficMicros, listenedMicros);

@@ -1,5 +1,3 @@
-import type { FaultStyle } from '../../nemesis/fault-names.ts';
-import { supportsForServices } from '../../nemesis/faults/catalogue.ts';
 import { STARTUP } from '../../nemesis/preset.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { defineSystem } from '../../system/define-system.ts';
@@ -8,16 +6,9 @@ import type { System } from '../../system/system.ts';
 import type { ServiceTest } from '../../system/test-definition.ts';
 import type { Random } from '../../workloads/random.ts';
 import { RunThread } from './run-thread.ts';
+import { describeFaults, supportsFault } from './service-faults.ts';
 import { fitTiming, servicePhases, type Survey } from './timing.ts';
 import { Trial } from './trial-run.ts';
-
-const FAULT_STYLE: FaultStyle = {
-  scopes: ['node'],
-  shapes: ['random-node', 'random-node', 'halves', 'one-way'],
-  isSwarm: true,
-  hasEpisodes: true,
-  gapMicros: 600_000,
-};
 
 /** The largest number fills the usual pools of ten connections on two hosts. */
 const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
@@ -42,14 +33,14 @@ export function serviceSystem(test: ServiceTest): System {
     claim: { recoveryMicros: test.recoveryMillis * MICROS_PER_MILLI },
     phases: servicePhases(test),
     presets: [STARTUP],
-    faultStyle: FAULT_STYLE,
+    ...describeFaults(test),
     usesKernelNetwork: true,
     drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
-    measure: (isColdStart) => fitTiming(test, (survey ??= thread().survey()), isColdStart),
+    measure: (isColdStart) => fitTiming(test, () => (survey ??= thread().survey()), isColdStart),
     runner: {
       name: 'service',
       replay: 'exact',
-      supports: supportsForServices,
+      supports: (kind) => supportsFault(test, kind),
       run: (plan, options) => trial.run(plan, options),
       tryOut: (plan, _, drawFirst) => trial.check(plan, drawFirst?.()),
     },

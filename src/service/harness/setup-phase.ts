@@ -19,8 +19,8 @@ const CLOSE_MICROS = 20_000;
 export interface SetupOptions {
   readonly test: ServiceTest;
   readonly sharedModules: Readonly<Record<string, unknown>>;
-  /** The hosts that listen once they are ready. */
-  readonly listeners: readonly string[];
+  /** The hosts that listen once they are ready; undefined if they have been started and awaited already. */
+  readonly listeners: readonly string[] | undefined;
   readonly clients: number;
 }
 
@@ -69,7 +69,7 @@ export class SetupPhase {
 
   *#perform(host: Host, isAfterFaults: boolean): Task<void> {
     const { test, sharedModules, listeners } = this.#options;
-    yield* awaitStart(host, this.#cluster, listeners, false);
+    if (listeners !== undefined) yield* awaitStart(host, this.#cluster, listeners, false);
     if (test.setup === undefined) return;
     const caller = spawnTestProcess(this.#cluster.machineOf(host), test, sharedModules);
     let outcome = yield* this.#call(host, caller);

@@ -1,11 +1,36 @@
+import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { locatePackage, redirectImports } from '../../support/machine.ts';
+import { CODE_ROOT, entryFile, publicEntries } from '../../support/package-files.ts';
 import { ClientContract } from '../../system/client-functions.ts';
 import type { DefinedTest } from '../../system/define-test.ts';
 import type { Machine, SimulatedProcess } from '../../system/node-definition.ts';
 import type { ServiceTest, TestDefinition } from '../../system/test-definition.ts';
 import { describeError } from '../process/call-stack.ts';
+import { currentProcess, outside } from '../process/context.ts';
 
-/** A simulated process for the functions of a test file: those of a client, or `setup`. */
+/** The entries that test files use. */
+const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
+
+/**
+ * Loads the modules that the processes of a test share, instead of compiling a copy each: the entries of this package,
+ * and the test file itself if it is a bundled one. The libraries that those import on demand are a process's own.
+ */
+export async function loadSharedModules({ file }: ServiceTest): Promise<Readonly<Record<string, unknown>>> {
+  redirectImports((name) => {
+    const process = currentProcess();
+    return process?.import(outside(() => locatePackage(name, process.options.cwd)));
+  });
+  const modules: Record<string, unknown> = {};
+  for (const specifier of SHARED_ENTRIES)
+    modules[specifier] = await import(entryFile(publicEntries()[specifier]!).href);
+  const { href } = pathToFileURL(realpathSync(file));
+  if (href.startsWith(CODE_ROOT.href)) modules[file] = await import(href);
+  return modules;
+}
+
+/** A simulated process for the functions of a test file: those of a client, `setup`, or the hooks of roles. */
 export interface TestProcess {
   readonly process: SimulatedProcess;
   readonly contract: ClientContract;
@@ -18,17 +43,20 @@ export function spawnTestProcess(
   machine: Machine,
   test: ServiceTest,
   sharedModules: Readonly<Record<string, unknown>>,
+  noun = 'a client process',
 ): TestProcess {
   const process = machine.spawn({
     cwd: dirname(test.file),
     sharedModules,
     onExit: ({ code, error }) => {
       const cause = error === undefined ? `exited with code ${code}` : `had an uncaught error: ${describeError(error)}`;
-      throw contract.invalid(`a client process ${cause}`);
+      throw contract.invalid(`${noun} ${cause}`);
     },
   });
   const contract = new ClientContract(test, process.sockets);
-  const load = async (): Promise<TestDefinition> =>
-    ((await process.import(test.file))[test.exportName] as DefinedTest).definition;
+  const load = async (): Promise<TestDefinition> => {
+    const exports = sharedModules[test.file] ?? (await process.import(test.file));
+    return (exports as Record<string, DefinedTest>)[test.exportName]!.definition;
+  };
   return { process, contract, load };
 }

@@ -37,6 +37,8 @@ export interface ProcessContext {
   uptimeMicros(): number;
   /** The process's own version of a built-in module, by its name without `node:`. */
   builtin<T>(name: string): T;
+  /** The process's own copy of a module. */
+  import(specifier: string): Promise<unknown>;
   /** The `require` of a module at this absolute path. */
   requireFrom(file: string): (specifier: string) => unknown;
   /** Runs code as the process, within an event of its machine, and then all ticks and promise jobs. */

@@ -62,7 +62,7 @@ export class TcpStack implements EndpointOwner {
     this.#stacks = stacks;
   }
 
-  /** Whether any boot has accepted a connection. */
+  /** Whether any boot has accepted a connection, other than those of hooks. */
   get hasAccepted(): boolean {
     return this.#hasAccepted;
   }
@@ -228,7 +228,7 @@ export class TcpStack implements EndpointOwner {
     const accept = this.#listeners.get(address.port);
     if (accept === undefined && !this.#refused.has(address.port)) this.#refused.set(address.port, address.peer);
     if (accept === undefined || segment.kind !== 'syn') return endpoint.reset();
-    this.#hasAccepted = true;
+    this.#hasAccepted ||= address.peer !== this.#simulation.kernel.network.spared;
     endpoint.receive(segment);
     endpoint.open();
     this.notify(() => {

@@ -27,7 +27,9 @@ export function defineSetting<Calls extends object>(
     clients: 6,
     timeoutMillis: 1_500,
     recoveryMillis: 1_000,
-    live: { faultMillis: 2 * electionMillis, paceMillis: 10 },
+    operations: 400,
+    faultMillis: 2 * electionMillis,
+    live: { paceMillis: 10 },
     ...test,
   });
 }

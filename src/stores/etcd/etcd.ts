@@ -1,5 +1,5 @@
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatFlags, liveStore, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { classified, findHost } from '../requests.ts';
 
 const CLIENT_PORT = 2379;
@@ -22,9 +22,9 @@ export async function post(host: string, path: string, body: object): Promise<Re
   return (await response.json()) as Reply;
 }
 
-/** An etcd cluster on port 2379, for `capcheck live`. It has three hosts by default. `settings` are flags of `etcd`. */
+/** An etcd cluster on port 2379. It has three hosts by default. `settings` are flags of `etcd`. */
 export function etcd(options: StoreOptions = {}): NodeDefinition {
-  return liveStore('etcd', options, {
+  return commandStore('etcd', options, {
     argv: ({ host: { name, bind, address }, hosts }) => [
       ...['etcd', '--name', name, '--data-dir', 'data', '--logger', 'zap', '--log-level', 'warn'],
       ...['--listen-client-urls', `http://${bind}:${CLIENT_PORT}`],

@@ -1,5 +1,5 @@
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatFlags, liveStore, requireNamespaces, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
 import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';
 
@@ -14,11 +14,11 @@ const PROVIDER_OPTIONS = [
 ].join(';');
 
 /**
- * A Galera cluster, for `capcheck live` with network namespaces. Each of its hosts, three by default, is like a
+ * A Galera cluster. Live runs require network namespaces. Each of its hosts, three by default, is like a
  * `mariadb()` on port 3306 and accepts writes.
  */
 export function galera(options: StoreOptions = {}): NodeDefinition {
-  return liveStore('galera', options, {
+  return commandStore('galera', options, {
     argv: ({ host, hosts, isFirstStart }) => [
       ...serverArgv(host),
       ...['--binlog-format=row', '--innodb-autoinc-lock-mode=2', '--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`],

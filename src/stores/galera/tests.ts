@@ -3,7 +3,7 @@ import { outcomeOf, Refused } from '../../system/client-errors.ts';
 import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
 import { lists } from '../bundled/lists.ts';
 import { registerFunctions, REGISTERS } from '../bundled/registers.ts';
-import type { ServerSettings } from '../live-store.ts';
+import type { ServerSettings } from '../command-store.ts';
 import { createTables, LIMITS, listClient } from '../mariadb/client.ts';
 import { connect, queryValue } from '../mariadb/connection.ts';
 import { galera } from './galera.ts';

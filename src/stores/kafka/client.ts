@@ -17,8 +17,11 @@ interface Fetched {
   readonly messages: readonly { readonly offset: string; readonly value: Buffer | null }[];
 }
 
-/** The next offset to poll, by client and partition. It outlives connections, as a consumer must not move back. */
-const positions = new Map<string, number>();
+/**
+ * The next offset to poll, by client and partition. It outlives connections, as a consumer must not move back. Simulated
+ * processes share this module, so each has its own.
+ */
+const positionsByProcess = new WeakMap<object, Map<string, number>>();
 
 async function kafkaAt(host: string, timeoutMillis: number): Promise<KafkaJs.Kafka> {
   const { Kafka, logLevel } = (await importPackage<{ default: typeof KafkaJs }>('kafkajs')).default;
@@ -43,6 +46,8 @@ export async function administer<T>(host: string, work: (admin: KafkaJs.Admin) =
 export async function kafkaClient(host: string, client: number, acks: number): Promise<ClientFunctions<object>> {
   const producer = (await kafkaAt(host, SEND_MILLIS)).producer({ allowAutoTopicCreation: false });
   await producer.connect();
+  const positions = positionsByProcess.get(process) ?? new Map<string, number>();
+  positionsByProcess.set(process, positions);
   let isClosed = false;
   return {
     // Every client reads all partitions.

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { HostContext } from '../../system/live-role.ts';
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatLines, liveStore, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { administer, PORT } from './client.ts';
 
 const CONTROLLER_PORT = 9093;
@@ -50,12 +50,12 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
 }
 
 /**
- * Kafka brokers in KRaft mode on port 9092, for `capcheck live`. There are three by default, and at least three.
+ * Kafka brokers in KRaft mode on port 9092. There are three by default, and at least three.
  * `settings` go to server.properties.
  */
 export function kafkaCluster(options: StoreOptions = {}): NodeDefinition {
   if (Number(options.count) < 3) throw new TypeError(`kafkaCluster(): count must be at least 3, not ${options.count}`);
-  return liveStore('kafkaCluster', options, {
+  return commandStore('kafkaCluster', options, {
     argv: ['kafka-server-start.sh', 'server.properties'],
     requires: [
       { program: 'kafka-server-start.sh', install: DOWNLOAD },

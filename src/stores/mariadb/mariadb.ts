@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execute } from '../../support/processes.ts';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../system/live-role.ts';
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatFlags, liveStore, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { query } from './connection.ts';
 
 export const REQUIREMENTS: readonly Requirement[] = [
@@ -29,11 +29,11 @@ export async function createData({ hosts: [first, ...others] }: RoleContext): Pr
 }
 
 /**
- * One MariaDB server on port 3306, for `capcheck live`. It accepts any user and password, and has the empty database
+ * One MariaDB server on port 3306. It accepts any user and password, and has the empty database
  * `test`. `settings` are options of `mariadbd`.
  */
 export function mariadb(options: Pick<StoreOptions, 'settings'> = {}): NodeDefinition {
-  return liveStore('mariadb', options, {
+  return commandStore('mariadb', options, {
     argv: ({ host }) => [...serverArgv(host), ...formatFlags(options.settings)],
     count: 1,
     refusesRoot: true,

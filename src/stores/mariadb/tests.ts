@@ -1,6 +1,6 @@
 import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
 import { lists } from '../bundled/lists.ts';
-import type { ServerSettings } from '../live-store.ts';
+import type { ServerSettings } from '../command-store.ts';
 import { createTables, LIMITS, listClient } from './client.ts';
 import { mariadb } from './mariadb.ts';
 

@@ -1,6 +1,6 @@
 import type { RoleContext } from '../../system/live-role.ts';
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatFlags, liveStore, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
 import { PORT, run } from './connection.ts';
 
@@ -19,11 +19,11 @@ async function initiate({ hosts }: RoleContext): Promise<void> {
 }
 
 /**
- * The MongoDB replica set `rs` on port 27017, for `capcheck live`. It has three hosts by default. `settings` are server
+ * The MongoDB replica set `rs` on port 27017. It has three hosts by default. `settings` are server
  * parameters, as for `--setParameter`.
  */
 export function mongodb(options: StoreOptions = {}): NodeDefinition {
-  return liveStore('mongodb', options, {
+  return commandStore('mongodb', options, {
     argv: ({ host }) => [
       ...['mongod', '--replSet', 'rs', '--bind_ip', host.bind, '--dbpath', host.data, '--nounixsocket', '--quiet'],
       ...['--wiredTigerCacheSizeGB', 0.25, '--oplogSize', 100],

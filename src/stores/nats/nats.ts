@@ -1,6 +1,6 @@
 import type { HostContext } from '../../system/live-role.ts';
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatLines, liveStore, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { describeStreams, manage, PORT } from './connection.ts';
 
 const ROUTE_PORT = 6222;
@@ -16,12 +16,12 @@ function formatConfig({ host: { name, bind, address }, hosts }: HostContext, { s
 }
 
 /**
- * A NATS cluster with JetStream on port 4222, for `capcheck live`. It has three hosts by default, and at least two.
+ * A NATS cluster with JetStream on port 4222. It has three hosts by default, and at least two.
  * `settings` go to the block `jetstream` of the configuration.
  */
 export function nats(options: StoreOptions = {}): NodeDefinition {
   if (options.count === 1) throw new TypeError('nats(): count must be at least 2, not 1');
-  return liveStore('nats', options, {
+  return commandStore('nats', options, {
     argv: ['nats-server', '-c', 'nats.conf'],
     requires: [
       { program: 'nats-server', install: 'apt-get install nats-server' },

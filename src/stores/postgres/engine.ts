@@ -4,6 +4,8 @@ import type { LockWait } from './lock-waits.ts';
 import type { Rows } from './wire.ts';
 
 export const PORT = 5432;
+/** The name of the server's Unix socket. */
+export const SOCKET = '.s.PGSQL.5432';
 
 /** The superuser, and the only database. */
 export const POSTGRES = 'postgres';

@@ -2,41 +2,32 @@ import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { execute, nodeArgv } from '../../support/processes.ts';
-import type { LiveHost, LiveRole, RoleContext } from '../../system/live-role.ts';
-import { formatFlags, type StoreOptions } from '../live-store.ts';
+import { nodeArgv } from '../../support/processes.ts';
+import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../system/live-role.ts';
+import type { SupervisedRole } from '../../system/node-definition.ts';
+import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
+import { handlerFor } from '../simulated/session.ts';
+import { query } from './connection.ts';
+import { decodePostgres } from './decoder.ts';
 import { PORT, POSTGRES } from './engine.ts';
 import { initdb, pathOf } from './programs.ts';
-import { readSchema } from './schema.ts';
+import { createRelay } from './relay.ts';
+import { failIn, readSchema } from './schema.ts';
 
 const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
 /** A standby reconnects quickly, and still finds the log that it has missed. */
 const REPLICATION = { wal_retrieve_retry_interval: '200ms', wal_keep_size: '256MB' };
+/** The port behind the front under the supervisor. */
+const INNER_PORT = 5433;
 const CLIENT_SESSIONS = "backend_type = 'client backend' and pid <> pg_backend_pid()";
 const RECEIVER = 'select status from pg_stat_wal_receiver';
 
 const formatSource = (host: string): string => `host=${host} port=${PORT} user=${POSTGRES} sslmode=disable`;
 
-/** `host` is an address: behind proxies, only Node resolves the names of hosts. */
-async function psql(host: string, ...args: readonly string[]): Promise<string> {
-  const source = `${formatSource(host)} dbname=${POSTGRES} connect_timeout=10`;
-  return (await execute([pathOf('psql'), source, '-XAtq', ...args])).trim();
-}
-
-/** Runs a statement, and returns its rows as lines. */
-export const query = (host: string, sql: string): Promise<string> => psql(host, '-c', sql);
-
 /** Like `terminateSessions`, it uses the server's Unix socket, which no network fault affects. */
 const demote = ({ data }: LiveHost, isDemoted: boolean): Promise<string> =>
-  psql(
-    data,
-    '--set=ON_ERROR_STOP=1',
-    '-c',
-    `alter system set default_transaction_read_only = ${isDemoted}`,
-    '-c',
-    'select pg_reload_conf()',
-  );
+  query(data, `alter system set default_transaction_read_only = ${isDemoted}`, 'select pg_reload_conf()');
 
 const isPrimary = async (host: string): Promise<boolean> => (await query(host, 'select pg_is_in_recovery()')) === 'f';
 
@@ -46,8 +37,7 @@ function formatConninfo({ name }: LiveHost, primary?: LiveHost): string {
 }
 
 async function follow(standby: LiveHost, primary?: LiveHost): Promise<void> {
-  await query(standby.address, `alter system set ${formatConninfo(standby, primary)}`);
-  await query(standby.address, 'select pg_reload_conf()');
+  await query(standby.address, `alter system set ${formatConninfo(standby, primary)}`, 'select pg_reload_conf()');
 }
 
 /** Promotes the standby that has most of the log. The others follow it. */
@@ -66,18 +56,39 @@ async function promote({ hosts }: RoleContext): Promise<void> {
   for (const standby of hosts) if (standby !== best) await follow(standby, best);
 }
 
-/**
- * The installed PostgreSQL in a live run. Each server listens on a Unix socket, behind a front that accepts any user,
- * password and database name, as in the simulation.
- */
-export function livePostgres(schema: readonly string[], { count = 1, settings }: StoreOptions): LiveRole {
-  const flags = formatFlags({ ...SETTINGS, ...(count > 1 && REPLICATION), ...settings });
+function serverOf({ data }: LiveHost, { count = 1, settings }: StoreOptions, fixed?: ServerSettings): ProcessCommand {
+  const flags = formatFlags({ ...SETTINGS, ...(count > 1 && REPLICATION), ...settings, ...fixed });
   return {
-    requires: ['postgres', 'psql'].map((name) => ({ program: pathOf(name), install: 'apt-get install postgresql' })),
+    argv: [pathOf('postgres'), '-D', 'postgres', '-k', data, ...flags],
+    env: {},
+    cwd: 'data',
+    refusesRoot: true,
+  };
+}
+
+/** Under the supervisor, the front is a part of the simulation, and reaches the server over the loopback interface. */
+export function supervisedPostgres(options: StoreOptions): SupervisedRole {
+  return {
+    decoder: decodePostgres,
+    processes: ({ host }) => [serverOf(host, options, { listen_addresses: '127.0.0.1', port: INNER_PORT })],
+    front(machine) {
+      const relay = createRelay((handler) => machine.connect('127.0.0.1', INNER_PORT, handler));
+      machine.listen(PORT, (connection) => handlerFor(connection, relay.accept(connection)));
+    },
+  };
+}
+
+/**
+ * The installed PostgreSQL as a command. Each server listens on a Unix socket, behind a front that accepts any user,
+ * password and database name.
+ */
+export function livePostgres(schema: readonly string[], options: StoreOptions): LiveRole {
+  const { count = 1 } = options;
+  return {
+    requires: [{ program: pathOf('postgres'), install: 'apt-get install postgresql' }],
     prepare({ hosts: [primary, ...standbys], directory }) {
       readSchema(schema, directory);
       initdb(join(primary!.data, 'postgres'));
-      writeFileSync(join(primary!.data, 'roles'), POSTGRES);
       // A copy of the new, stopped primary replaces a base backup.
       for (const standby of standbys) {
         cpSync(primary!.data, standby.data, { recursive: true });
@@ -85,16 +96,14 @@ export function livePostgres(schema: readonly string[], { count = 1, settings }:
         appendFileSync(join(standby.data, 'postgres', 'postgresql.conf'), `${formatConninfo(standby, primary)}\n`);
       }
     },
-    processes: ({ host: { data, bind } }) => [
-      { argv: [pathOf('postgres'), '-D', 'postgres', '-k', data, ...flags], env: {}, cwd: 'data', refusesRoot: true },
-      { argv: [...nodeArgv(fileURLToPath(entryFile(PROGRAMS.postgresFront))), bind], env: {}, cwd: 'data' },
+    processes: ({ host }) => [
+      serverOf(host, options),
+      { argv: [...nodeArgv(fileURLToPath(entryFile(PROGRAMS.postgresFront))), host.bind], env: {}, cwd: 'data' },
     ],
     ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
     async setUp({ hosts, directory }) {
-      for (const { path } of readSchema(schema, directory))
-        await psql(hosts[0]!.address, '--single-transaction', '--set=ON_ERROR_STOP=1', '--file', path);
-      const roles = await query(hosts[0]!.address, 'select rolname from pg_roles');
-      for (const { data } of hosts) writeFileSync(join(data, 'roles'), roles);
+      for (const file of readSchema(schema, directory))
+        await query(hosts[0]!.address, file.sql).catch((error: unknown) => failIn(file, error));
     },
     terminateSessions: ({ data }, probability) =>
       query(

@@ -1,9 +1,9 @@
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { checkStoreOptions, refuseLiveOptions, type StoreOptions } from '../live-store.ts';
+import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
 import { decodePostgres } from './decoder.ts';
 import type { Query } from './engine.ts';
-import { livePostgres } from './live.ts';
+import { livePostgres, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
 import { queryPostgres } from './query.ts';
 import { applySchema, readSchema } from './schema.ts';
@@ -38,8 +38,8 @@ export interface PostgresOptions extends StoreOptions {
  * A PostgreSQL server on port 5432, which accepts any user, password and database name. A crash aborts open
  * transactions and keeps committed ones. See docs/reference/service-stores.md.
  *
- * Only `capcheck live` accepts `settings`, and a `count` above 1: the other hosts are then standbys of the first, and the
- * fault `fail-over` promotes one.
+ * With a `count` above 1, the other hosts are standbys of the first, and the fault `fail-over` promotes one. With that or
+ * `settings`, the simulation runs the installed server as a command.
  *
  * @throws UnknownNameError for an unknown option or engine; TypeError for an invalid value
  */
@@ -49,14 +49,17 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   if (typeof keepMigrated !== 'boolean')
     throw new TypeError(`postgres(): keepMigrated must be true or false, not ${JSON.stringify(keepMigrated)}`);
   const schema = [options.schema ?? []].flat();
-  return {
+  const store: NodeDefinition = {
     count: options.count ?? 1,
     isStore: true,
     query: queryPostgres,
     hasSessions: true,
     live: livePostgres(schema, options),
-    async prepare({ role, directory }) {
-      refuseLiveOptions(role, 'postgres', options);
+  };
+  if (needsCommand('postgres', options)) return { ...store, supervised: supervisedPostgres(options) };
+  return {
+    ...store,
+    async prepare({ directory }) {
       const files = readSchema(schema, directory);
       const roles = new Set<string>();
       const setUp = (query: Query): void => {

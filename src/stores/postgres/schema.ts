@@ -39,15 +39,20 @@ function filesAt(path: string): readonly string[] {
 
 /** @throws ServiceError with the file, and the line if PostgreSQL reports one */
 export function applySchema(files: readonly SqlFile[], query: Query): void {
-  for (const { path, sql } of files) {
+  for (const file of files) {
     try {
-      query(sql);
+      query(file.sql);
     } catch (error) {
-      if (!(error instanceof DatabaseError)) throw error;
-      const before = Array.from(sql).slice(0, Number(error.position) - 1);
-      const line = error.position === undefined ? '' : `:${before.join('').split('\n').length}`;
-      throw new ServiceError(`${relative(process.cwd(), path)}${line}: ${error.message} (SQLSTATE ${error.code})`);
+      failIn(file, error);
     }
     query('reset role; reset all');
   }
+}
+
+/** Throws an error again; one of PostgreSQL as a ServiceError with its place in the file. */
+export function failIn({ path, sql }: SqlFile, error: unknown): never {
+  if (!(error instanceof DatabaseError)) throw error;
+  const before = Array.from(sql).slice(0, Number(error.position) - 1);
+  const line = error.position === undefined ? '' : `:${before.join('').split('\n').length}`;
+  throw new ServiceError(`${relative(process.cwd(), path)}${line}: ${error.message} (SQLSTATE ${error.code})`);
 }

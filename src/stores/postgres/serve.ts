@@ -4,14 +4,14 @@ import { ServiceError } from '../../system/service-error.ts';
 import { SessionTable } from '../simulated/session-table.ts';
 import { handlerFor, type Peer } from '../simulated/session.ts';
 import { openDemotable } from './demotion.ts';
-import { type InspectableServer, PORT, type PostgresServer } from './engine.ts';
+import { type InspectableServer, PORT, POSTGRES, type PostgresServer } from './engine.ts';
 import { describeLockWaits } from './lock-waits.ts';
 import { Startup } from './startup.ts';
 
 /**
  * Accepts simulated connections to a server.
  *
- * @param roles the users that the schema has created
+ * @param roles the users that the schema has created; any other is the superuser
  * @param keepAliveMicros see `Connection.setKeepAlive`
  */
 export function serve(
@@ -27,11 +27,12 @@ export function serve(
     sessions.add(peer, (client) =>
       openDemotable(
         client,
-        (filter) => server.open(filter, parameters),
+        (filter) =>
+          server.open(filter, roles.has(parameters['user']!) ? parameters : { ...parameters, user: POSTGRES }),
         (pid) => hostsByPid.set(pid, hostsByPeer.get(peer)!),
       ),
     );
-  const startup = new Startup({ open, cancel: (request) => server.cancel(request) }, roles);
+  const startup = new Startup({ open, cancel: (request) => server.cancel(request) });
   machine.listen(PORT, (connection) => {
     connection.setKeepAlive(keepAliveMicros);
     hostsByPeer.set(connection, connection.peer);

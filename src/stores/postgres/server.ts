@@ -5,7 +5,7 @@ import { serialize } from 'pg-protocol';
 import { initdb, pathOf } from './programs.ts';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { ServiceError } from '../../system/service-error.ts';
-import { formatFlags } from '../live-store.ts';
+import { formatFlags } from '../command-store.ts';
 import { LockstepServer } from '../lockstep/lockstep-server.ts';
 import { obstacleTo, type Program, Workspace } from '../lockstep/workspace.ts';
 import { restoreFolder } from './data-folder.ts';

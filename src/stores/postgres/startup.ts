@@ -5,16 +5,14 @@ import { asksForEncryption, encode, fatalError, type Message, messageReader, par
 
 /**
  * Handles the beginning of connections, so that a service's own URL works: TLS is declined, no password is asked for,
- * any database name stands for the only database, and a user that the schema does not create is the superuser.
+ * and any database name stands for the only database.
  */
 export class Startup {
   readonly #server: PostgresServer;
-  readonly #roles: ReadonlySet<string>;
   #database: string | undefined = undefined;
 
-  constructor(server: PostgresServer, roles: ReadonlySet<string>) {
+  constructor(server: PostgresServer) {
     this.#server = server;
-    this.#roles = roles;
   }
 
   accept(peer: Peer): Session {
@@ -43,11 +41,7 @@ export class Startup {
     } else {
       // A standby names the database `replication`, and uses none.
       if (database !== POSTGRES && settings['replication'] !== 'true') this.#useDatabase(database);
-      return this.#server.open(peer, {
-        ...settings,
-        user: this.#roles.has(user) ? user : POSTGRES,
-        database: POSTGRES,
-      });
+      return this.#server.open(peer, { ...settings, user, database: POSTGRES });
     }
     return undefined;
   }

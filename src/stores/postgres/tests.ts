@@ -2,10 +2,10 @@ import type * as Pg from 'pg';
 import { importPackage } from '../../support/machine.ts';
 import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
 import { lists, type ListSession, type Step, transact } from '../bundled/lists.ts';
-import type { StoreOptions } from '../live-store.ts';
+import type { StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
+import { query } from './connection.ts';
 import { PORT } from './engine.ts';
-import { query } from './live.ts';
 import { postgres } from './postgres.ts';
 
 const PG = { package: 'pg', install: 'npm install pg' };

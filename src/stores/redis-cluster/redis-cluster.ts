@@ -1,6 +1,6 @@
 import type { RoleContext } from '../../system/live-role.ts';
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { liveStore, requireNamespaces, type StoreOptions } from '../live-store.ts';
+import { commandStore, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { call, findMaster, IOREDIS, isInSync, PORT, REDIS_SERVER } from '../redis/connection.ts';
 import { configure, SERVER_ARGV } from '../redis/live.ts';
 import { waitUntil } from '../requests.ts';
@@ -46,11 +46,11 @@ async function formCluster({ hosts }: RoleContext): Promise<void> {
 }
 
 /**
- * A Redis Cluster on port 6379, for `capcheck live` with network namespaces. The first three of its six hosts are masters,
+ * A Redis Cluster on port 6379. Live runs require network namespaces. The first three of its six hosts are masters,
  * with one replica each. `settings` go to redis.conf.
  */
 export function redisCluster(options: Pick<StoreOptions, 'settings'> = {}): NodeDefinition {
-  return liveStore('redisCluster', options, {
+  return commandStore('redisCluster', options, {
     argv: SERVER_ARGV,
     count: 2 * SHARDS,
     requires: [REDIS_SERVER, IOREDIS],

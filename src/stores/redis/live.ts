@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execute } from '../../support/processes.ts';
 import type { LiveHost, LiveRole, ProcessCommand } from '../../system/live-role.ts';
-import { formatLines, type ServerSettings, type StoreOptions } from '../live-store.ts';
+import { formatLines, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { PORT, REDIS_SERVER } from './connection.ts';
 import { formatSentinelConfig, SENTINEL_HOOKS } from './sentinel.ts';
 
@@ -32,7 +32,7 @@ export function configure({ data, bind, address }: LiveHost, settings: ServerSet
   writeFileSync(join(data, 'redis.conf'), formatLines(config, ' '));
 }
 
-/** The installed Redis in a live run, with the options of `redis()`. */
+/** The installed Redis as a command, with the options of `redis()`. */
 export function liveRedis(options: LiveOptions): LiveRole {
   const { count = 1, password = '', persistence = 'none', replica } = options;
   const secret = JSON.stringify(password);

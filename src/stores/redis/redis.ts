@@ -1,5 +1,6 @@
 import type { BootedStore, Machine, NodeDefinition } from '../../system/node-definition.ts';
-import { checkStoreOptions, refuseLiveOptions, type StoreOptions } from '../live-store.ts';
+import { ServiceError } from '../../system/service-error.ts';
+import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
 import { PORT } from './connection.ts';
@@ -35,8 +36,9 @@ export interface RedisOptions extends StoreOptions {
 /**
  * A Redis server on port 6379. See docs/reference/service-stores.md.
  *
- * Only `capcheck live` accepts `settings`, which go to redis.conf, and a `count` above 1: the first host is then the master
- * of the others, and each has a sentinel on port 26379 that monitors it as `main`.
+ * `settings` go to redis.conf. With a `count` above 1, the first host is the master
+ * of the others, and each has a sentinel on port 26379 that monitors it as `main`. With either option, the simulation
+ * runs the installed server as a command.
  *
  * @throws Error for an unknown option or value, for `replica` with `persistence`, and for a `count` above 1 with
  *   `replica` or `password`
@@ -53,13 +55,16 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     throw new Error('redis() takes `replica` or `persistence`, not both: a failover discards the data of the primary');
   if (count > 1 && (replica ?? password) !== undefined)
     throw new Error('redis() takes neither `replica` nor `password` with a `count` above 1');
+  const store = { count, isStore: true, hasSessions: true, live: liveRedis(options) } as const;
+  const isCommand = needsCommand('redis', options);
+  if (isCommand && replica === undefined) return { ...store, supervised: { decoder: decodeRedis } };
   return {
-    count,
-    isStore: true,
-    hasSessions: true,
-    live: liveRedis(options),
+    ...store,
     async prepare({ role, directory }) {
-      refuseLiveOptions(role, 'redis', options);
+      if (isCommand)
+        throw new ServiceError(
+          `${role}: redis() cannot be simulated with both "settings" and "replica". Remove one, or run this test with "capcheck live".`,
+        );
       const isReal = usesServer(options.engine, 'CAPCHECK_REDIS', hasRealRedis);
       const engine = isReal ? realRedis() : await embeddedRedis(directory);
       return {

@@ -1,4 +1,5 @@
-import { connect, type Socket } from 'node:net';
+import type * as Net from 'node:net';
+import { importPackage } from '../../support/machine.ts';
 
 export const PORT = 2181;
 const SESSION_MILLIS = 60_000;
@@ -18,13 +19,14 @@ const OPEN_TO_ALL: readonly Buffer[] = [int(1), int(31), text('world'), text('an
  * would switch to another server by itself, and repeat requests.
  */
 export class ZooKeeperSession {
-  readonly #socket: Socket;
+  readonly #socket: Net.Socket;
   readonly #waiting: { resolve(reply: Buffer): void; reject(error: Error): void }[] = [];
   #received = Buffer.alloc(0);
   #requests = 0;
 
   /** @throws Error when the server cannot be reached, or has no majority */
   static async open(host: string): Promise<ZooKeeperSession> {
+    const { connect } = await importPackage<typeof Net>('node:net');
     const session = new ZooKeeperSession(connect({ host, port: PORT, noDelay: true }));
     const [protocol, lastSeen, id, password] = [int(0), Buffer.alloc(8), Buffer.alloc(8), text('\0'.repeat(16))];
     const readOnly = Buffer.of(0);
@@ -32,7 +34,7 @@ export class ZooKeeperSession {
     return session;
   }
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Net.Socket) {
     this.#socket = socket;
     socket.on('data', (data) => this.#receive(data));
     socket.on('error', (error) => this.#fail(error));

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs';
-import { connect } from 'node:net';
+import type * as Net from 'node:net';
 import { text } from 'node:stream/consumers';
+import { importPackage } from '../../support/machine.ts';
 import type { HostContext } from '../../system/live-role.ts';
 import type { NodeDefinition } from '../../system/node-definition.ts';
-import { formatLines, liveStore, type StoreOptions } from '../live-store.ts';
+import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
 import { PORT, ZooKeeperSession } from './session.ts';
 
@@ -24,15 +25,16 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
 }
 
 async function isLeader(host: string): Promise<boolean> {
+  const { connect } = await importPackage<typeof Net>('node:net');
   const socket = connect({ host, port: PORT, timeout: 2_000 });
   socket.on('timeout', () => socket.destroy());
   socket.write('srvr');
   return (await text(socket)).includes('Mode: leader');
 }
 
-/** A ZooKeeper ensemble on port 2181, for `capcheck live`. It has three hosts by default. `settings` go to zoo.cfg. */
+/** A ZooKeeper ensemble on port 2181. It has three hosts by default. `settings` go to zoo.cfg. */
 export function zookeeper(options: StoreOptions = {}): NodeDefinition {
-  return liveStore('zookeeper', options, {
+  return commandStore('zookeeper', options, {
     argv: [PROGRAM, 'start-foreground', './zoo.cfg'],
     requires: [{ program: PROGRAM, install: 'apt-get install zookeeper' }],
     env: { SERVER_JVMFLAGS: '-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1', JMXDISABLE: 'true', ZOO_LOG_DIR: '.' },

@@ -3,13 +3,14 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import * as capcheck from '../../../src/index.ts';
 import type { NodeDefinition } from '../../../src/system/node-definition.ts';
+import { isSupervised } from '../../../src/system/test-definition.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 const { postgres, redis, etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats } = capcheck;
-const LIVE_ONLY = { etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats };
+const COMMANDS = { etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats };
 const simulate = (node: NodeDefinition) => node.prepare!({ role: 'db', directory: '.' });
 
-describe.each(Object.entries({ ...LIVE_ONLY, postgres, redis }))('%s()', (name, define) => {
+describe.each(Object.entries({ ...COMMANDS, postgres, redis }))('%s()', (name, define) => {
   test('is a store', () => {
     expect(define().isStore).toBe(true);
   });
@@ -32,13 +33,25 @@ test('a count that a store cannot have is refused', () => {
 });
 
 test.each<[string, NodeDefinition]>([
-  ...Object.entries(LIVE_ONLY).map(([name, define]): [string, NodeDefinition] => [`${name}()`, define()]),
+  ...Object.entries(COMMANDS).map(([name, define]): [string, NodeDefinition] => [`${name}()`, define()]),
   ['postgres({ count: 3 })', postgres({ count: 3 })],
   ['postgres({ settings })', postgres({ settings: { fsync: 'off' } })],
   ['redis({ count: 3 })', redis({ count: 3 })],
   ['redis({ settings })', redis({ settings: { maxmemory: '1mb' } })],
-])('a simulation refuses %s', async (call, node) => {
-  await expect(simulate(node)).rejects.toThrow(`db: ${call} cannot be simulated. Run this test with "capcheck live".`);
+])('the simulation supervises %s', (_call, node) => {
+  expect(isSupervised(node)).toBe(true);
+});
+
+test.each([postgres, redis])('a single server without settings keeps its simulated form', (define) => {
+  expect(isSupervised(define({ count: 1, settings: {} }))).toBe(false);
+});
+
+test('options that a supervised store cannot honour are refused', async () => {
+  expect(() => postgres({ count: 2, engine: 'embedded' })).toThrow('remove "engine"');
+  expect(() => redis({ settings: { hz: 1 }, engine: 'embedded' })).toThrow('remove "engine"');
+  await expect(simulate(redis({ settings: { hz: 1 }, replica: 'standby' }))).rejects.toThrow(
+    'both "settings" and "replica"',
+  );
 });
 
 test.each([
@@ -47,7 +60,7 @@ test.each([
   ['redisCluster', 'redis.conf', 'cluster-node-timeout', 'cluster-node-timeout 77'],
 ] as const)("a setting of %s() replaces capcheck's own in %s", async (name, file, setting, line) => {
   const host = { name: 'db', address: '10.0.0.1', bind: '10.0.0.1', data: temporaryFolder() };
-  const { live } = LIVE_ONLY[name]({ settings: { [setting]: 77 } });
+  const { live } = COMMANDS[name]({ settings: { [setting]: 77 } });
   await live!.prepare!({ hosts: [host], hostsOf: () => [], directory: '.' });
   const lines = readFileSync(join(host.data, file), 'utf8').split('\n');
   expect(lines.filter((text) => text.startsWith(setting))).toEqual([line]);

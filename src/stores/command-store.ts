@@ -2,7 +2,6 @@ import { checkOptions } from '../support/unknown-name-error.ts';
 import type { RoleContext } from '../system/live-role.ts';
 import type { NodeDefinition } from '../system/node-definition.ts';
 import { command, type CommandOptions } from '../system/nodes/command.ts';
-import { ServiceError } from '../system/service-error.ts';
 
 export type ServerSettings = Readonly<Record<string, string | number>>;
 
@@ -28,25 +27,24 @@ export function checkStoreOptions(name: string, options: StoreOptions, others: o
     throw new TypeError(`${name}(): settings must map names to strings or numbers, not ${JSON.stringify(settings)}`);
 }
 
-/** The node definition of a store that has no simulated form. `name` is that of its function. */
-export function liveStore(name: string, options: StoreOptions, { argv, ...launcher }: Launcher): NodeDefinition {
+/** The node definition of a store that runs as a command in both runners. `name` is that of its function. */
+export function commandStore(name: string, options: StoreOptions, { argv, ...launcher }: Launcher): NodeDefinition {
   if (launcher.count !== undefined) checkOptions<object>(name, options, { settings: undefined });
   checkStoreOptions(name, options);
-  return {
-    ...command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher }),
-    isStore: true,
-    prepare: ({ role }) => Promise.reject(simulationError(role, `${name}()`)),
-  };
+  return { ...command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher }), isStore: true };
 }
 
-/** @throws ServiceError for options that only the live form of a store honours */
-export function refuseLiveOptions(role: string, name: string, { count = 1, settings = {} }: StoreOptions): void {
-  if (count > 1) throw simulationError(role, `${name}({ count: ${count} })`);
-  if (Object.keys(settings).length > 0) throw simulationError(role, `${name}({ settings })`);
-}
-
-function simulationError(role: string, node: string): ServiceError {
-  return new ServiceError(`${role}: ${node} cannot be simulated. Run this test with "capcheck live".`);
+/**
+ * Whether a store that has a simulated form of its own must run as a command instead, to honour its options.
+ *
+ * @throws TypeError if it must, but is to be embedded
+ */
+export function needsCommand(name: string, options: StoreOptions & { readonly engine?: string }): boolean {
+  const { count = 1, settings = {}, engine } = options;
+  const isNeeded = count > 1 || Object.keys(settings).length > 0;
+  if (isNeeded && engine === 'embedded')
+    throw new TypeError(`${name}(): the engine "embedded" has neither settings nor a count above 1; remove "engine".`);
+  return isNeeded;
 }
 
 /** The text of a configuration file, with one setting on each line. */

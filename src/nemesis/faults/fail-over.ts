@@ -1,0 +1,44 @@
+import { mix } from '../../simulation/hash.ts';
+import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { FaultDefinition, OnTargets } from '../fault-definition.ts';
+import { nodesOf } from '../targets.ts';
+import { cutLinks, isolate } from './partition.ts';
+
+const LOSS = purposeOf('loss of a leader');
+
+/** Long enough for commits that reach no standby. */
+export const CUT_OFF_MICROS = 700_000;
+
+export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {
+  kind: 'fail-over',
+  nouns: ['failover', 'failovers'],
+  effect: 'the leader is cut off and lost permanently, and a standby is promoted (roles with `promote` only)',
+  end: 'nothing',
+  frequency: 'past-contract',
+  group: 'process',
+  isForServices: true,
+  isOnce: true,
+  fields: { targets: 'targets' },
+  draw: () => ({ targets: 'primaries' }),
+  begin(simulation, { id, targets }) {
+    const lost = nodesOf(simulation, targets).flatMap((node) => {
+      const promote = simulation.operator?.retire(node.name);
+      if (promote === undefined) return [];
+      const reconnect = cutLinks(simulation, isolate(simulation, [node.name]));
+      simulation.kernel.scheduleAction(CUT_OFF_MICROS, mix(LOSS + id, node.label), () => {
+        // After a mere crash, the host would still retransmit what the standbys have missed.
+        node.os!.losePower();
+        simulation.crash(node);
+        reconnect();
+        promote();
+      });
+      return [node.name];
+    });
+    return {
+      resolved: { targets: lost },
+      ...(lost.length === 0 && { whyMissed: 'no standby was left to promote' }),
+      heal: () => undefined,
+    };
+  },
+  describe: ({ who }) => `${who} is cut off and then lost permanently, and a standby is promoted.`,
+};

@@ -1,0 +1,55 @@
+import { serialize } from 'pg-protocol';
+import type { ConnectionHandler } from '../../system/node-definition.ts';
+import type { Peer, Session } from '../simulated/session.ts';
+import { POSTGRES } from './engine.ts';
+import { queryPostgres } from './query.ts';
+import { Startup } from './startup.ts';
+import { fatalError } from './wire.ts';
+
+const CANNOT_CONNECT_NOW = '57P03';
+const ignore = (): void => undefined;
+
+/**
+ * The front of a server that runs as a command. It accepts any user, password and database name: a user that does not
+ * exist at its first connection is the superuser.
+ *
+ * @param connect opens a connection to the server
+ */
+export function createRelay(connect: (handler: ConnectionHandler) => Peer): Startup {
+  const users = new Map([[POSTGRES, POSTGRES]]);
+  const cancel = (request: Buffer): void => {
+    const server = connect({ onData: ignore, onEnd: () => server.close(), onError: ignore });
+    server.write(request);
+  };
+  const open = (client: Peer, { user = POSTGRES, ...parameters }: Readonly<Record<string, string>>): Session => {
+    const early: Buffer[] = [];
+    let server: Peer | undefined;
+    let isClosed = false;
+    const close = (): void => {
+      isClosed = true;
+      server?.close();
+      client.close();
+    };
+    const begin = (): void => {
+      server = connect({ onData: (bytes) => client.write(bytes), onEnd: close, onError: close });
+      server.write(Buffer.concat([serialize.startup({ ...parameters, user: users.get(user)! }), ...early]));
+    };
+    if (users.has(user)) begin();
+    else
+      queryPostgres(
+        (_port, handler) => connect(handler),
+        'select rolname from pg_roles',
+        (result) => {
+          if (isClosed) return;
+          if (!('rows' in result)) {
+            client.write(fatalError(CANNOT_CONNECT_NOW, 'failure' in result ? result.failure : result.invalid));
+            return close();
+          }
+          users.set(user, result.rows.some(({ rolname }) => rolname === user) ? user : POSTGRES);
+          begin();
+        },
+      );
+    return { receive: (bytes) => (server === undefined ? void early.push(bytes) : server.write(bytes)), close };
+  };
+  return new Startup({ open, cancel });
+}
