@@ -12,7 +12,7 @@ export const buggy = defineTest({
   operations: 40,
   client: () => ({
     add: (amount) => post(`http://gateway:3000/points?amount=${amount}`),
-    read: () => get('http://gateway:3000/points'),
+    read: () => get<number>('http://gateway:3000/points'),
   }),
 });
 export default buggy;

@@ -10,7 +10,7 @@ export const buggy = defineTest({
   nodes: { api: command(['./tickets'], { requires }) },
   workload: uniqueIds(),
   operations: 40,
-  client: () => ({ generate: () => post('http://api:8000/tickets') }),
+  client: () => ({ generate: () => post<string>('http://api:8000/tickets') }),
 });
 export default buggy;
 

@@ -10,7 +10,7 @@ export const buggy = defineTest({
   nodes: { api: command(['java', 'Invoices'], { requires }) },
   workload: uniqueIds(),
   operations: 40,
-  client: () => ({ generate: () => post('http://api:8000/invoices') }),
+  client: () => ({ generate: () => post<string>('http://api:8000/invoices') }),
 });
 export default buggy;
 

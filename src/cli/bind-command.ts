@@ -13,7 +13,10 @@ export function describeCommand(command: Command, definition: CommandDefinition)
   for (const name of options) {
     const { flags, help, group, isRepeated } = OPTIONS[name];
     const byDefault = defaults?.[name];
-    const suffix = byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)})`;
+    const smaller = definition.supervisedDefaults?.[name];
+    const exception = smaller === undefined ? '' : `; ${String(smaller)} for simulated commands`;
+    const suffix =
+      byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)}${exception})`;
     const option = command.createOption(flags, help + suffix);
     // Only the commands that take all flags of a test have enough for headings.
     if (group !== undefined && options.includes('live')) option.helpGroup(group);
@@ -47,6 +50,7 @@ export function invoke(
   return definition.run({
     args,
     flags,
+    supervisedFlags: parseFlags({ ...definition.supervisedDefaults, ...given }),
     given,
     load: createLoader(typed, { ...code, names }),
     bundled: code.bundled,

@@ -61,7 +61,7 @@ export async function confirmResults({ systems }: Catalog, file: ResultsFile): P
   const unconfirmed = new Set(systems.filter((one) => names.has(one.name) && one.runner?.replay === 'exact'));
   for (const outcome of file.outcomes()) {
     if (unconfirmed.size === 0) return;
-    if (!('result' in outcome)) continue;
+    if (!('result' in outcome) || outcome.result.original?.isReplayable === false) continue;
     const { result } = outcome;
     const system = systemNamed(systems, result.system);
     if (!unconfirmed.delete(system)) continue;

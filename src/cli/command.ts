@@ -1,3 +1,4 @@
+import type { System } from '../system/system.ts';
 import type { LoadCatalog } from './load-systems.ts';
 import type { Flags, OptionName, TypedFlags } from './options/table.ts';
 import type { Terminal } from './terminal.ts';
@@ -7,6 +8,8 @@ export interface CommandInput<Defaulted extends OptionName = never> {
   readonly args: readonly string[];
   /** The flags that were given, and the command's defaults for the others. */
   readonly flags: Flags & Required<Pick<Flags, Defaulted>>;
+  /** The command's `supervisedDefaults`, and the flags that were given. */
+  readonly supervisedFlags: Flags;
   /** The flags that were given, as they were typed. */
   readonly given: TypedFlags;
   readonly load: LoadCatalog;
@@ -23,11 +26,19 @@ export interface CommandDefinition<Defaulted extends OptionName = never> {
   readonly options: readonly OptionName[];
   /** Values as they would be typed. */
   readonly defaults?: TypedFlags & Readonly<Record<Defaulted, string | true>>;
+  /** Smaller `defaults` for supervised processes, whose runs take seconds. See `forSystems`. */
+  readonly supervisedDefaults?: TypedFlags;
   /** Flags that are accepted for compatibility, with a note that they have no effect. */
   readonly ignored?: { readonly flags: readonly string[]; readonly reason: string };
   readonly examples: readonly string[];
   /** Returns the exit code. */
   run(input: CommandInput<Defaulted>): Promise<number>;
+}
+
+/** The input of a command, with the defaults that suit the systems that it runs. */
+export function forSystems<Input extends CommandInput>(input: Input, systems: readonly System[]): Input {
+  const isSupervised = systems.some(({ runner }) => runner?.isSupervised === true);
+  return isSupervised ? { ...input, flags: { ...input.flags, ...input.supervisedFlags } } : input;
 }
 
 /** The directory of results without `--out`. */

@@ -7,11 +7,12 @@ import { CaseError, type CaseFile, isEdited, readCaseFile, validateCase } from '
 import type { Catalog } from '../search/catalog.ts';
 import type { CheckedRun } from '../search/check-run.ts';
 import { codeVersion } from '../search/code-version.ts';
+import { confirmFailure } from '../search/confirm-failure.ts';
 import { type Explanation, explanationBeside } from '../search/explain/explanation.ts';
 import { runPlan } from '../search/run-plan.ts';
-import { readSavedRun } from '../search/saved-run.ts';
+import { fileBeside, readSavedRun } from '../search/saved-run.ts';
 import { findAnomaly, type Signature, signatureOf } from '../search/shrink/signature.ts';
-import { isExact, systemNamed } from '../system/look-up.ts';
+import { isExact, runnerOf, systemNamed, usesSupervisor } from '../system/look-up.ts';
 import type { Plan } from '../system/plan.ts';
 import type { Run, SimulateOptions } from '../system/run.ts';
 import type { System } from '../system/system.ts';
@@ -48,7 +49,9 @@ export async function openCase(
   const hashes = Object.values(recorded.engines ?? {}).map((engine) => engine.split(' ').at(-1));
   if (codeHash !== undefined && hashes.length > 0 && hashes.join() !== codeHash)
     terminal.err(`capcheck: the program is not the build with which ${path} was recorded, so the run may differ.\n`);
-  return { path, catalog, system, recorded };
+  if (recorded.isUnreplayable !== true) return { path, catalog, system, recorded };
+  terminal.err(`capcheck: ${fileBeside(path, 'history.jsonl')} is a real history, but cannot be replayed exactly.\n`);
+  return { path, catalog, system: { ...system, runner: { ...runnerOf(system), replay: 'repeat' } }, recorded };
 }
 
 const HOW_TO_SELECT =
@@ -159,8 +162,11 @@ export async function chooseFailure(
 }
 
 /** Whether `explain` works for a run: it must change the kernel's decisions one at a time. */
-export function canExplain(system: System, { isSimulated }: Pick<Run, 'isSimulated'>): boolean {
-  return isSimulated && isExact(system);
+export function canExplain(
+  system: System,
+  { isSimulated, unreplayable }: Pick<Run, 'isSimulated' | 'unreplayable'>,
+): boolean {
+  return isSimulated && isExact(system) && unreplayable === undefined;
 }
 
 function recordedSignatures({ guarantees = [], expected }: CaseFile): readonly Signature[] {
@@ -177,11 +183,13 @@ function recordedSignatures({ guarantees = [], expected }: CaseFile): readonly S
 export async function loadFailureCase(
   opened: Omit<OpenedCase, 'catalog'>,
   { explanation }: { readonly explanation?: Explanation } = explanationBeside(opened.path),
-): Promise<FailureCase> {
+): Promise<FailureCase & CheckedRun> {
   const { system, path: caseFile, recorded } = opened;
-  const { run, result } = await (isExact(system)
+  const hasOriginal =
+    usesSupervisor(system) && isEdited(recorded) === false && existsSync(fileBeside(caseFile, 'run.json'));
+  const { run, result } = await (isExact(system) && !hasOriginal
     ? runCase(opened, { trace: true })
-    : readSavedRun(system, caseFile, recorded.plan));
+    : confirmFailure(system, await readSavedRun(system, caseFile, recorded.plan), { trace: true }));
   const { shrunk } = recorded;
   const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);
   return {

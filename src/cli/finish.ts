@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { overallVerdict } from '../checkers/verdict.ts';
 import { describeUnexpected } from '../claims/expected-verdict.ts';
-import { partialScore } from '../claims/scorecard.ts';
+import { partialScore, type Score } from '../claims/scorecard.ts';
 import type { FailureCase } from '../report/report-view.ts';
-import { nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
+import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
 import { CampaignTally, type CanaryTally, type SettingTally } from '../search/campaign/campaign-tally.ts';
 import {
   type DiagnosedGroup,
@@ -23,33 +23,30 @@ import {
 } from '../search/campaign/summary.ts';
 import type { CheckedRun } from '../search/check-run.ts';
 import { codeVersion } from '../search/code-version.ts';
+import { unpackRun } from '../search/confirm-failure.ts';
 import type { RunResult } from '../search/run-result.ts';
 import { CASE_FILE } from '../search/saved-run.ts';
 import type { Setting } from '../search/setting.ts';
 import { RESULTS_FILE, writeResults } from '../search/stored-results.ts';
 import { systemNamed } from '../system/look-up.ts';
 import type { System } from '../system/system.ts';
+import { caseCommand } from '../text/plain-text.ts';
 import { prepareDirectory } from './campaign-options.ts';
 import { narrowOutcome } from './choose-guarantees.ts';
-import { keepFailures } from './keep-failures.ts';
+import { keepCase, keepFailures, type KeepOptions } from './keep-failures.ts';
 import type { Flags } from './options/table.ts';
 import { type ChosenReporter, runReporters } from './reporter-options.ts';
 import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from './terminal.ts';
 
 /** A finished campaign, with options for its summary. */
-export interface Finished extends Pick<Flags, 'guarantee'> {
-  readonly systems: readonly System[];
+export interface Finished extends KeepOptions, Pick<Flags, 'guarantee'> {
   /** Only those in memory get a report, since a file may have millions; `capcheck report` writes one for it. */
   readonly results: Results;
   readonly ended: StopReason;
-  /** Folder for cases of failures; null to write none. */
-  readonly directory: string | null;
   /** Whether a report is written even without failures. */
   readonly isReportWanted?: boolean;
   /** Additional failures for the report, from injected bugs. */
   readonly injected?: readonly FailureCase[];
-  /** The last run, if runs were saved. */
-  readonly lastRun?: CheckedRun | undefined;
 }
 
 /** Saves the fastest run of each kind of failure, and runs the reporters. Returns the summary and the exit code. */
@@ -60,7 +57,7 @@ export async function finish(
 ): Promise<{ readonly summary: CampaignSummary; readonly code: number }> {
   let summary: CampaignSummary;
   try {
-    summary = await summarize(finished, terminal.signal);
+    summary = await summarize({ ...finished, onProgress: (text) => terminal.err(`${text}\n`) }, terminal.signal);
   } catch (error) {
     // Still reports the results of all runs if writing fails, for example on a full disk.
     runReporters(await summarize({ ...finished, directory: null }, AbortSignal.abort()), reporters, terminal);
@@ -79,10 +76,17 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
   const planned = numbers.countInShard(head.shard);
   const tally = new CampaignTally(systems, head);
   const results: RunResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
+  /** The cases of all failures that cannot be replayed, by `caseName`. */
+  const unreplayable = new Map<string, string>();
   for (const whole of finished.results.outcomes()) {
     const outcome = narrowOutcome(whole, finished.guarantee);
     tally.add(outcome);
-    if ('result' in outcome) results?.push(outcome.result);
+    if (!('result' in outcome)) continue;
+    const { original, ...result } = outcome.result;
+    results?.push(result);
+    if (original?.isReplayable !== false || directory === null) continue;
+    const system = systemNamed(systems, result.system);
+    unreplayable.set(caseName(result), await keepCase(system, directory, unpackRun(system, original)));
   }
   const groups = tally.groups;
   const { canary } = tally;
@@ -91,6 +95,15 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
   const necessaryOf = (group: FailureGroup) => necessaryFaults(systemNamed(systems, group.signature.system), group);
   const kept = await keepFailures(finished, await diagnoseGroups(groups, necessaryOf, signal));
   const keptCanary = await keepFailures(finished, (canary?.groups ?? []).slice(0, 1).map(undiagnosed));
+  // The run for a page can be the first one that differs.
+  const addNotes = (score: Score, system: string): Score => {
+    const notes = kept.shown.flatMap(({ run, result }) =>
+      result.system !== system || run.unreplayable === undefined || unreplayable.has(caseName(result))
+        ? []
+        : [`seed ${result.seed}: ${run.unreplayable}`],
+    );
+    return notes.length === 0 ? score : { ...score, caveats: [...(score.caveats ?? []), ...notes] };
+  };
   const broken = [...tally.broken, ...kept.broken, ...keptCanary.broken];
   const canaryReport = canary === undefined || directory === null ? null : reportCanary(canary, keptCanary.groups);
   const tested = new Set(tally.systems.map(({ of }) => of.system));
@@ -105,10 +118,18 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
   const report = isReported
     ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete)
     : null;
-  const settings = tally.settings.map(({ setting, tally: own }) => scoreSetting(setting, own, kept.groups, incomplete));
+  const settings = tally.settings.map(({ setting, tally: own }) =>
+    scoreSetting(
+      setting,
+      own,
+      addNotes(partialScore(own.score(), incomplete), setting.system),
+      kept.groups,
+      unreplayable,
+    ),
+  );
   const scores = tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
     const { cap } = systemNamed(systems, system).claim;
-    const score = partialScore(own.score(), incomplete);
+    const score = addNotes(partialScore(own.score(), incomplete), system);
     return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score };
   });
   const [expected = null, another] = new Set(
@@ -159,21 +180,21 @@ function undiagnosed(group: FailureGroup): DiagnosedGroup {
 function scoreSetting(
   setting: Setting,
   tally: SettingTally,
+  score: Score,
   kept: readonly KeptGroup[],
-  incomplete: string | undefined,
+  unreplayable: ReadonlyMap<string, string>,
 ): SettingScore {
   return {
     setting,
     seeds: tally.seeds,
-    score: partialScore(tally.score(), incomplete),
+    score,
     marks: tally.marks(),
     failures: tally.failures.map(({ seed, guarantees }) => {
       const request = { ...setting, seed };
-      const caseFile = kept.find(
-        ({ fastest }) => fastest.seed === seed && nameSetting(fastest) === nameSetting(setting),
-      );
-      const reproduce = caseFile?.reproduce ?? replayCommand(request);
-      return { seed, guarantees, caseFile: caseFile?.caseFile ?? null, reproduce };
+      const group = kept.find(({ fastest }) => fastest.seed === seed && nameSetting(fastest) === nameSetting(setting));
+      const caseFile = group?.caseFile ?? unreplayable.get(caseName(request)) ?? null;
+      const reproduce = caseFile === null ? replayCommand(request) : caseCommand('replay', caseFile);
+      return { seed, guarantees, caseFile, reproduce };
     }),
   };
 }

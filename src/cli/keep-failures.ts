@@ -9,14 +9,15 @@ import { caseOf, readCaseFile, writeCase } from '../search/case-file.ts';
 import type { Catalog } from '../search/catalog.ts';
 import type { CheckedRun } from '../search/check-run.ts';
 import { codeVersion } from '../search/code-version.ts';
+import { confirmFailure, unpackRun } from '../search/confirm-failure.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { findDivergence } from '../search/replay.ts';
 import type { BrokenRun, SeedResult } from '../search/run-batch.ts';
 import { runPlan } from '../search/run-plan.ts';
-import { CASE_FILE, readSavedRun } from '../search/saved-run.ts';
+import { CASE_FILE, readSavedRun, saveRun } from '../search/saved-run.ts';
 import { withSkippedFaults } from '../search/skipped-faults.ts';
 import { makeFolderFor } from '../support/write-atomically.ts';
-import { isExact, systemNamed } from '../system/look-up.ts';
+import { isExact, systemNamed, usesSupervisor } from '../system/look-up.ts';
 import { requestOf } from '../system/plan.ts';
 import type { System } from '../system/system.ts';
 import { caseCommand } from '../text/plain-text.ts';
@@ -30,33 +31,38 @@ export interface KeptFailures {
   readonly broken: readonly BrokenRun[];
 }
 
+/** Options of `keepFailures`. */
+export interface KeepOptions extends Pick<Catalog, 'systems'> {
+  /** Folder for cases of failures; null to write none. */
+  readonly directory: string | null;
+  /** The last run, if runs were saved. */
+  readonly lastRun?: CheckedRun | undefined;
+  /** Called before each run that takes seconds. */
+  readonly onProgress?: (message: string) => void;
+}
+
+type SavedCase = CheckedRun & { readonly caseFile: string };
+
 /** Writes a case file for the fastest run of each group, if a directory is given. */
-export async function keepFailures(
-  {
-    systems,
-    directory,
-    lastRun,
-  }: Pick<Catalog, 'systems'> & { readonly directory: string | null; readonly lastRun?: CheckedRun | undefined },
-  groups: readonly DiagnosedGroup[],
-): Promise<KeptFailures> {
+export async function keepFailures(options: KeepOptions, groups: readonly DiagnosedGroup[]): Promise<KeptFailures> {
   const broken: BrokenRun[] = [];
   const cases = new Map<string, FailureCase>();
   const kept: KeptGroup[] = [];
   for (const group of groups) {
     const { fastest, signature } = group;
-    const system = systemNamed(systems, signature.system);
-    const caseFile = directory === null ? undefined : chooseCaseFile(system, fastest, directory);
-    if (caseFile === undefined) {
-      kept.push({ ...group, caseFile: null, reproduce: replayCommand(requestOf(fastest)) });
-      continue;
+    const system = systemNamed(options.systems, signature.system);
+    const name = caseName(fastest);
+    if (!cases.has(name)) {
+      const saved = await recoverCase(system, fastest, options);
+      if (saved === undefined) {
+        kept.push({ ...group, caseFile: null, reproduce: replayCommand(requestOf(fastest)) });
+        continue;
+      }
+      cases.set(name, withDiagnosis(system, { ...saved, codeVersion: codeVersion() }, groups));
+      if (saved.result.digest !== fastest.digest) broken.push(describeDivergence(fastest, saved));
     }
-    if (!cases.has(caseFile)) {
-      const { run, result } = await recoverRun(system, fastest, caseFile, lastRun);
-      const failure = { caseFile, codeVersion: codeVersion(), run, result };
-      cases.set(caseFile, withDiagnosis(system, failure, groups));
-      if (result.digest !== fastest.digest) broken.push(describeDivergence(fastest, failure));
-    }
-    const failure = cases.get(caseFile)!;
+    const failure = cases.get(name)!;
+    const { caseFile } = failure;
     const isOnPage = witnessOf(failure, system)?.guarantee === signature.guarantee;
     const reproduce = caseCommand('replay', caseFile);
     kept.push({ ...group, caseFile, ...(isOnPage && { headline: failureHeadline(failure, system) }), reproduce });
@@ -64,30 +70,41 @@ export async function keepFailures(
   return { groups: kept, shown: [...cases.values()], broken };
 }
 
-/** A run that cannot be repeated has its case already, unless it could not be saved. */
-function chooseCaseFile(system: System, result: SeedResult, directory: string): string | undefined {
-  if (isExact(system)) return join(directory, 'cases', caseName(result));
-  return result.directory === undefined ? undefined : join(result.directory, CASE_FILE);
-}
-
-/** Engines return no histories. So an exact run is repeated, which also confirms its digest; any other is read again. */
-async function recoverRun(
+/**
+ * Engines return no traces. So an exact run is repeated, which also confirms its digest. Any other has its case already,
+ * unless it could not be saved.
+ */
+async function recoverCase(
   system: System,
   result: SeedResult,
-  caseFile: string,
-  lastRun: CheckedRun | undefined,
-): Promise<CheckedRun> {
-  if (!isExact(system))
-    return lastRun !== undefined && lastRun.result.directory === result.directory
-      ? lastRun
-      : withSkippedFaults(system, await readSavedRun(system, caseFile, readCaseFile(caseFile).plan));
-  const checked = withSkippedFaults(
-    system,
-    await runPlan(system, drawPlan(system, requestOf(result)), { trace: true }),
-  );
+  { directory, lastRun, onProgress }: KeepOptions,
+): Promise<SavedCase | undefined> {
+  if (directory === null) return undefined;
+  const { original, seed } = result;
+  if (isExact(system)) {
+    if (original?.isReplayable === true) onProgress?.(`tracing seed ${seed} for its page`);
+    const traced = await (original === undefined
+      ? runPlan(system, drawPlan(system, requestOf(result)), { trace: true })
+      : confirmFailure(system, unpackRun(system, original), { trace: true }));
+    const checked = withSkippedFaults(system, traced);
+    return { ...checked, caseFile: await keepCase(system, directory, checked) };
+  }
+  if (result.directory === undefined) return undefined;
+  const caseFile = join(result.directory, CASE_FILE);
+  if (lastRun?.result.directory === result.directory) return { ...lastRun, caseFile };
+  return { ...withSkippedFaults(system, await readSavedRun(system, caseFile, readCaseFile(caseFile).plan)), caseFile };
+}
+
+/** Writes the case of a run into a directory of results, and returns its path. */
+export async function keepCase(system: System, directory: string, checked: CheckedRun): Promise<string> {
+  const { run, result } = checked;
+  // A later run of the same seed must not overwrite the only copy of a history.
+  const suffix = run.unreplayable === undefined ? '' : `-${run.digest}`;
+  const caseFile = join(directory, 'cases', caseName(result).replace(/\.json$/, `${suffix}.json`));
   makeFolderFor(caseFile);
-  writeCase(caseFile, caseOf(checked));
-  return checked;
+  if (usesSupervisor(system)) await saveRun(system, caseFile, checked);
+  else writeCase(caseFile, caseOf(checked));
+  return caseFile;
 }
 
 /**
@@ -101,7 +118,7 @@ function withDiagnosis(system: System, failure: FailureCase, groups: readonly Di
   return necessary === null ? failure : { ...failure, neededKinds: necessary };
 }
 
-function describeDivergence(result: SeedResult, again: FailureCase): BrokenRun {
+function describeDivergence(result: SeedResult, again: CheckedRun): BrokenRun {
   const { firstEvent, lastEvent } = findDivergence(result, again.result) ?? { firstEvent: 0, lastEvent: 0 };
   const digests = `digest ${again.result.digest}, not ${result.digest}`;
   const message = `the run diverged when repeated (${digests}): the first difference is among events ${firstEvent} to ${lastEvent}.`;

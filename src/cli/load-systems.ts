@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Catalog, Module } from '../search/catalog.ts';
-import { STORE_NAMES, storeFile } from '../stores/catalogue.ts';
+import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../stores/catalogue.ts';
 import { program } from '../system/nodes/program.ts';
 import type { Plan, RecordedOptions } from '../system/plan.ts';
 import type { TestDefinition, TestOverrides } from '../system/test-definition.ts';
@@ -55,13 +55,14 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
   if (other !== undefined) throw new UsageError(`only one file can be loaded, but found ${module} and ${other}.`);
   if (bin !== undefined && module !== undefined)
     throw new UsageError(`--bin and ${module} both name a system; remove one.`);
-  if (module !== undefined) process.env['CAPCHECK_MODULE'] = module;
+  const store = module !== undefined && SIMULATED_STORES.has(module) ? [module] : [];
+  if (module !== undefined && store.length === 0) process.env['CAPCHECK_MODULE'] = module;
   const catalogs = new Map<string, Catalog>();
   return async (changes = { flags: {} }) => {
     const recorded = 'plan' in changes ? changes : undefined;
     const options =
       'flags' in changes ? recordFlags({ ...typed, ...changes.flags }) : readRecorded(changes.path, changes.plan);
-    const names = recorded === undefined ? code.names : [recorded.plan.system];
+    const names = recorded === undefined ? [...code.names, ...store] : [recorded.plan.system];
     // Without its code, the catalog lacks the system of the case, and `validateCase` says what to do.
     const hasCode = recorded === undefined || (options['workload'] !== undefined) === (bin !== undefined);
     const modules = hasCode ? chooseModules(options, bin, { ...code, names }, recorded === undefined) : [];
@@ -130,8 +131,14 @@ function chooseModules(
   // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
   if (file && code.names.length > 0 && code.names.every(isSourceFile)) return [{ ...changes, file }];
   if (file) return [code.bundled.href, { ...changes, file }];
-  if (!isLive) return [code.bundled.href];
-  const [name, another] = new Set(code.names.map((given) => given.split('/')[0]!));
+  const names = [...new Set(code.names.map((given) => given.split('/')[0]!))];
+  const stores = names.flatMap((name) => {
+    const store = SIMULATED_STORES.get(name);
+    return store === undefined ? [] : [{ ...changes, file: storeFile(store), name }];
+  });
+  if (names.length === 1 && stores.length === 1) return stores;
+  if (!isLive) return [code.bundled.href, ...stores];
+  const [name, another] = names;
   if (name === undefined || another !== undefined)
     throw new UsageError(`a live run needs one test: a file, or one of ${STORE_NAMES.join(', ')}.`);
   if (!isTyped && !STORE_NAMES.includes(name)) return [];

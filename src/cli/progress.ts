@@ -3,6 +3,8 @@ import { faultText } from '../report/faults.ts';
 import type { SaveOptions } from '../search/saved-run.ts';
 import type { Topology } from '../simulation/topology.ts';
 import { NANOS_PER_MILLI } from '../support/units.ts';
+import { usesSupervisor } from '../system/look-up.ts';
+import type { System } from '../system/system.ts';
 import { countOf, durationText, instantText } from '../text/plain-text.ts';
 import type { Terminal } from './terminal.ts';
 import cliProgress from 'cli-progress';
@@ -12,6 +14,11 @@ export interface Progress {
   /** Adds numbers of finished and of failed runs. */
   advance(runs: number, failed: number): void;
   stop(): void;
+}
+
+/** Maximum number of runs between two lines of progress in a search of unknown length. */
+export function runsPerLine(system: System): number {
+  return usesSupervisor(system) ? 5 : 100;
 }
 
 const MILLIS_BETWEEN_LINES = 10_000;
@@ -115,7 +122,7 @@ class Pace {
     const rate = (this.#done - this.#from.done) / seconds;
     if (seconds < 1 || rate === 0) return '';
     const rest = this.#total - this.#done;
-    return `, ${rate.toFixed(1)} runs/s${rest > 0 ? `, ${describeSeconds(rest / rate)} left` : ''}`;
+    return `, ${rate.toFixed(rate < 0.5 ? 2 : 1)} runs/s${rest > 0 ? `, ${describeSeconds(rest / rate)} left` : ''}`;
   }
 }
 

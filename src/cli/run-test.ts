@@ -15,7 +15,7 @@ export interface TestOptions {
   readonly variant?: string;
   /** Runs the nodes as real processes. */
   readonly live?: boolean;
-  /** First and last seed, inclusive. Default: 1 to 30; for a live run, only 1. */
+  /** First and last seed, inclusive. Default: 1 to 30; with simulated commands, 1 to 10; for a live run, only 1. */
   readonly seeds?: readonly [first: number, last: number];
   /** A preset, or kinds of faults. An empty list disables faults. Default: the test's. */
   readonly faults?: readonly string[];
@@ -50,7 +50,7 @@ const OPTIONS = {
  * Runs a test until its first violation, as `capcheck run --bail` does. It uses a child process, so that runs don't block
  * the caller. A violation is part of the result, and not an error.
  *
- * @param source the path or URL of a test file; or the name of a reference system or, with `live`, of a bundled store
+ * @param source the path or URL of a test file; or the name of a reference system or of a bundled store
  * @throws Error with the command's message, for an invalid file or option and for a run that has no verdict
  */
 export async function runTest(source: string | URL, options: TestOptions = {}): Promise<TestResult> {

@@ -48,7 +48,7 @@ export interface FailureCase {
   readonly neededKinds?: readonly string[];
   /** Result of `capcheck explain`, if there is one. */
   readonly explanation?: Explanation;
-  readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated'>;
+  readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated' | 'unreplayable'>;
 }
 
 /** A checked history from a file. */

@@ -51,6 +51,8 @@ export interface CaseFile extends Partial<Recording> {
   readonly plan: Plan;
   /** The anomaly that the plan should cause. */
   readonly expected?: Signature;
+  /** Set if runs of the plan have differed, although its runner is exact. Commands then treat it like a run in real time. */
+  readonly isUnreplayable?: true;
   /** Record of how the case was shrunk. */
   readonly shrunk?: ShrunkFrom;
 }

@@ -15,6 +15,8 @@ export interface TestModule {
   readonly file: string;
   /** The test of a program that flags define, instead of the file's exports. */
   readonly definition?: TestDefinition;
+  /** Replaces the `name` of its tests. */
+  readonly name?: string;
   /** Whether its tests run with real processes. */
   readonly isLive?: boolean;
   readonly overrides?: TestOverrides;
@@ -110,8 +112,8 @@ function isDefinedSystem(value: unknown): value is System {
 /** Chooses the runner of a test. Runners are loaded on demand, since most commands need none or one. */
 async function openTest(definition: TestDefinition, exportName: string, module: TestModule): Promise<System> {
   const { asServiceTest, completeTest } = await import('../system/load-test.ts');
-  const { file, isLive = false, overrides = {}, options = {} } = module;
-  const test = completeTest(definition, { file: resolve(file), exportName, overrides });
+  const { file, name, isLive = false, overrides = {}, options = {} } = module;
+  const test = completeTest({ ...definition, ...(name && { name }) }, { file: resolve(file), exportName, overrides });
   if (!hasPrograms(test)) {
     const describe = isLive
       ? (await import('../live/live-system.ts')).liveSystem

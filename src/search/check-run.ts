@@ -30,6 +30,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
     ...(checked.caveats ?? []),
     ...(ending?.type === 'not-recovered' || ending?.type === 'failed' ? [ending.message] : []),
     ...(run.isSimulated || checked.verdict !== 'holds' ? [] : describeAssumptions(checked)),
+    ...(run.unreplayable === undefined ? [] : [run.unreplayable]),
   ];
   const claimResult = {
     ...(whyUntested === undefined ? checked : untestedResult(checked, whyUntested)),

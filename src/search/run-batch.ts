@@ -7,6 +7,7 @@ import { systemNamed } from '../system/look-up.ts';
 import { type PlanRequest, requestOf } from '../system/plan.ts';
 import type { System } from '../system/system.ts';
 import type { CheckedRun } from './check-run.ts';
+import { confirmFailure, needsConfirmation, type PackedRun, packRun } from './confirm-failure.ts';
 import { drawPlan } from './draw-plan.ts';
 import { runPlan } from './run-plan.ts';
 import type { RunResult } from './run-result.ts';
@@ -16,6 +17,8 @@ import { withSkippedFaults } from './skipped-faults.ts';
 /** The result of a run that was drawn from a request, with all fields of the request. */
 export interface SeedResult extends RunResult {
   readonly operations: number;
+  /** For a failure of supervised processes: the run itself, which its seed might not give again. */
+  readonly original?: PackedRun;
 }
 
 /** A run without verdict, since the code under test or the harness failed. */
@@ -53,9 +56,15 @@ export async function runBatch(
   const outcomes: RunOutcome[] = [];
   for (const request of requests)
     try {
-      const { result } = await runRequest(systemNamed(systems, request.system), request, saving);
+      const system = systemNamed(systems, request.system);
+      const { run, result } = await runRequest(system, request, saving);
       outcomes.push({
-        result: { ...result, operations: request.operations, claimResult: shortenResult(result.claimResult) },
+        result: {
+          ...result,
+          operations: request.operations,
+          claimResult: shortenResult(result.claimResult),
+          ...(needsConfirmation(system, { run, result }) && { original: packRun(run) }),
+        },
       });
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
@@ -68,7 +77,7 @@ export async function runBatch(
 
 async function runRequest(system: System, request: PlanRequest, saving: SaveOptions | undefined): Promise<CheckedRun> {
   const plan = drawPlan(system, request);
-  if (saving === undefined) return withSkippedFaults(system, await runPlan(system, plan));
+  if (saving === undefined) return confirmFailure(system, withSkippedFaults(system, await runPlan(system, plan)));
   const isLong = (plan.durationMicros ?? 0) > LONG_RUN_MICROS;
   const monitored = isLong ? system.claim.guarantees.map(({ name }) => name) : [];
   return runAndSave(system, plan, { ...saving, monitored, isDrawn: true });

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
 
 /** The result of a process that has exited. */
 export interface EndedProcess {
@@ -12,6 +13,8 @@ export interface ProcessOptions {
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Content of its standard input. */
   readonly input?: string;
+  /** Receives each line of its standard output, which is then not part of the result. */
+  readonly onLine?: (line: string) => void;
   /** Sends it SIGTERM. Its result is still awaited. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -24,13 +27,14 @@ export interface ProcessOptions {
 export function runProcess(
   program: string,
   args: readonly string[],
-  { environment, input, signal }: ProcessOptions = {},
+  { environment, input, onLine, signal }: ProcessOptions = {},
 ): Promise<EndedProcess> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env: { ...process.env, ...environment } });
     const out: Buffer[] = [];
     const err: Buffer[] = [];
-    child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
+    if (onLine) createInterface(child.stdout).on('line', onLine);
+    else child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => err.push(chunk));
     const stop = (): void => void child.kill();
     if (signal?.aborted === true) stop();

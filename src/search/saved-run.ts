@@ -10,7 +10,7 @@ import { writeHistory } from '../history/write.ts';
 import { groupBy } from '../support/group-by.ts';
 import { InvalidTestError } from '../support/module-error.ts';
 import { writeAtomically } from '../support/write-atomically.ts';
-import { isExact, runnerOf } from '../system/look-up.ts';
+import { isExact, runnerOf, usesSupervisor } from '../system/look-up.ts';
 import type { Plan } from '../system/plan.ts';
 import type { Run, RunOptions, RunOutput } from '../system/run.ts';
 import type { System } from '../system/system.ts';
@@ -18,6 +18,7 @@ import { formatLogLine, outputOf } from '../text/output-lines.ts';
 import { countOf, fileNameOf } from '../text/plain-text.ts';
 import { caseOf, readJson, writeCase } from './case-file.ts';
 import { type CheckedRun, checkRun } from './check-run.ts';
+import { confirmFailure } from './confirm-failure.ts';
 import { completeRun } from './run-plan.ts';
 import type { ShrunkFrom } from './shrink/shrunk-from.ts';
 import { withSkippedFaults } from './skipped-faults.ts';
@@ -62,7 +63,7 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
     checks.set(output, options.isDrawn === true ? withSkippedFaults(system, checked) : checked);
     return checks.get(output)!;
   };
-  const { run, result } = check(
+  const first = check(
     await runnerOf(system).run(plan, {
       system,
       trace: true,
@@ -79,6 +80,7 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
       isViolated: (output) => check(output).result.claimResult.verdict === 'violated',
     }),
   );
+  const { run, result } = await confirmFailure(system, first);
   const directory = await saveAnywhere(system, reserved, { run, result }, onProgress);
   const saved = { run, result: { ...result, ...(directory !== undefined && { directory }) } };
   options.onSaved?.(saved);
@@ -171,7 +173,7 @@ export function fileBeside(caseFile: string, name: string): string {
     : `${caseFile.replace(/\.json$/, '')}.${name}`;
 }
 
-/** Writes the case and the history of a run. If the run cannot be repeated, `run.json` gets the rest of it. */
+/** Writes the case and the history of a run. If the run might not repeat, `run.json` gets the rest of it. */
 export async function saveRun(
   system: System,
   caseFile: string,
@@ -180,12 +182,14 @@ export async function saveRun(
 ): Promise<void> {
   const { plan: _, history, invokedAt: __, stacks: ___, ...rest } = checked.run;
   await writeHistory(fileBeside(caseFile, 'history.jsonl'), history);
-  if (!isExact(system)) writeAtomically(fileBeside(caseFile, 'run.json'), JSON.stringify(rest));
-  writeCase(caseFile, { ...caseOf(checked), ...(shrunk && { shrunk }) });
+  if (!isExact(system) || usesSupervisor(system))
+    writeAtomically(fileBeside(caseFile, 'run.json'), JSON.stringify(rest));
+  const isUnreplayable = usesSupervisor(system) && (!isExact(system) || rest.unreplayable !== undefined);
+  writeCase(caseFile, { ...caseOf(checked), ...(isUnreplayable && { isUnreplayable }), ...(shrunk && { shrunk }) });
 }
 
 /**
- * Reads a run that cannot be repeated from the files of `saveRun`, and checks it again.
+ * Reads a run that might not repeat from the files of `saveRun`, and checks it again.
  *
  * @throws CaseError or HistoryError if they are missing or invalid
  */

@@ -15,6 +15,11 @@ export const STORE_NAMES: readonly string[] = [
   'nats',
 ];
 
+/** The stores by their names in a simulation, where `kafka` is a reference system. Live runs accept both names. */
+export const SIMULATED_STORES: ReadonlyMap<string, string> = new Map(
+  STORE_NAMES.map((store) => [store === 'kafka' ? 'kafka-cluster' : store, store]),
+);
+
 /** A store's test file as an entry point of the build. */
 export function storeEntry(name: string): string {
   return `stores/${name}/tests`;

@@ -41,6 +41,11 @@ export function isExact(system: System): boolean {
   return runnerOf(system).replay === 'exact';
 }
 
+/** See `Runner.isSupervised`. */
+export function usesSupervisor(system: System): boolean {
+  return runnerOf(system).isSupervised === true;
+}
+
 /** The name of the preset that has a test's own `faults`. */
 export const DEFAULT_PRESET = 'default';
 

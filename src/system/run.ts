@@ -41,6 +41,8 @@ export interface Run extends Pick<ClaimResult, 'faultEffects' | 'clientErrors'> 
   readonly ending?: Ending;
   /** For a simulated service that may hang: sentences about what each process waits for at the end. */
   readonly waits?: readonly string[];
+  /** Set if another run of the plan should have been equal, but was not: a note with the first difference. */
+  readonly unreplayable?: string;
   /** Why the run is no evidence that a guarantee holds. */
   readonly whyUntested?: string;
   /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */

@@ -157,6 +157,11 @@ export interface Runner {
    * don't overlap, and replay and shrinking make several attempts.
    */
   readonly replay: 'exact' | 'repeat';
+  /**
+   * Set if it runs real servers in virtual time. A run then takes seconds, so commands make fewer by default. It may
+   * also fail to be exact, so each failure is run twice, and the first history is kept.
+   */
+  readonly isSupervised?: boolean;
   /** True if it can inject this kind of fault, otherwise the reason why not. Plans have only supported kinds. */
   supports(kind: FaultKind): true | string;
   /**

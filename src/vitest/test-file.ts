@@ -7,7 +7,7 @@ import { pathOfTest, runTest, type TestOptions } from '../cli/run-test.ts';
  * FILE`. It passes if the verdict is the file's `expect`, by default `holds`. A failure has the command's output, which
  * names the page and the case. Skipped faults and other limits of the verdict are annotations.
  *
- * @param source a URL, a path from the working directory, or with `live` the name of a bundled store
+ * @param source a URL, a path from the working directory, or the name of a bundled store
  */
 export function testFile(source: string | URL, options: Omit<TestOptions, 'signal'> = {}): void {
   const { variant, live, seeds } = options;

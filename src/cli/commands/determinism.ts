@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { describeNondeterminism } from '../../reporters/text/determinism-text.ts';
+import { describeNondeterminism, describePair } from '../../reporters/text/determinism-text.ts';
 import { replayCommand } from '../../reporters/text/reproduce.ts';
-import { type Nondeterminism, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
+import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { isExact, systemNamed } from '../../system/look-up.ts';
+import { isExact, systemNamed, usesSupervisor } from '../../system/look-up.ts';
 import type { PlanRequest } from '../../system/plan.ts';
 import { UsageError } from '../arguments.ts';
-import type { CommandDefinition, CommandInput } from '../command.ts';
+import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { optionNames } from '../options/option.ts';
 import { PLAN_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
@@ -21,42 +21,54 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
   description:
     'Runs each plan in two fresh processes that differ in time zone, locale, V8 seeds and plan order, and compares ' +
     'digests of all events. A difference is an internal error (exit 255); the first differing event is shown with its ' +
-    "context in both processes. The default faults are a test's own, or the preset `everything`.",
-  argument: ['[system...]', 'the path of a test file, or names of systems (default: all)'],
+    "context in both processes. The default faults are a test's own, or the preset `everything`. Simulated commands " +
+    'are also compared at every system call, and the second process interrupts them at random real times.',
+  argument: ['[system...]', 'the path of a test file, or names of systems or stores (default: all systems)'],
   options: [...optionNames(SEED_OPTIONS), ...optionNames(PLAN_OPTIONS), 'nodeBinary', 'json', ...TEST_NAMES],
   defaults: { seeds: '1..20' },
-  examples: ['capcheck determinism SYSTEM --seeds 1..5'],
+  supervisedDefaults: { seeds: '1..4' },
+  examples: ['capcheck determinism SYSTEM --seeds 1..5', 'capcheck determinism etcd --seeds 1..30'],
   run: prove,
 };
 
 async function prove(input: CommandInput<'seeds'>): Promise<number> {
   const { args, flags, load, terminal } = input;
-  const { first, last } = chooseSeeds(input);
   const catalog = await load();
   const hasFaults =
     (flags.scenario ?? flags.pastContract ?? flags.variant ?? catalog.defaults[0]?.defaults) !== undefined;
   const settings = chooseSettings(catalog, args, hasFaults ? flags : { faults: 'everything', ...flags });
   const inexact = settings.find(({ system }) => !isExact(systemNamed(catalog.systems, system)));
   if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);
+  const systems = settings.map(({ system }) => systemNamed(catalog.systems, system));
+  const isSupervised = systems.some(usesSupervisor);
+  const { first, last } = chooseSeeds(forSystems(input, systems));
   const requests = settings.flatMap((setting) =>
     Array.from({ length: last - first + 1 }, (_, i) => ({ ...setting, seed: first + i })),
   );
-  const others = flags.nodeBinary === undefined ? findOtherNodes(process.env['PATH'] ?? '') : [];
+  const others = flags.nodeBinary === undefined && !isSupervised ? findOtherNodes(process.env['PATH'] ?? '') : [];
   const found: Nondeterminism[] = [];
+  const pairs: Pair[] = [];
+  const onPair = (pair: Pair): void => {
+    pairs.push(pair);
+    terminal.err(`${pairs.length} of ${requests.length}: ${describePair(pair)}\n`);
+  };
   for (const other of [flags.nodeBinary ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;
     const differing = await proveDeterminism(requests, {
       modules: catalog.modules,
       nodes,
       nodeFlags: process.execArgv,
+      ...(isSupervised && { isSupervised, onPair }),
     });
     found.push(...differing);
     if (flags.json !== true) print(requests, differing, others.includes(other) ? other : undefined, terminal);
   }
   const tried = flags.nodeBinary === undefined ? others : [flags.nodeBinary];
   if (flags.json === true)
-    terminal.out(`${JSON.stringify({ runs: requests.length, otherNodes: tried, found }, undefined, 2)}\n`);
-  else if (tried.length === 0)
+    terminal.out(
+      `${JSON.stringify({ runs: requests.length, otherNodes: tried, found, ...(isSupervised && { pairs }) }, undefined, 2)}\n`,
+    );
+  else if (tried.length === 0 && !isSupervised)
     terminal.out(`no other Node found on the PATH (${OTHER_NODES.join(', ')}): tested with ${process.version} only\n`);
   return found.length === 0 ? 0 : EXIT_INTERNAL;
 }

@@ -17,12 +17,11 @@ import { writeAtomically } from '../../support/write-atomically.ts';
 import { isExact } from '../../system/look-up.ts';
 import { clipped, instantText } from '../../text/plain-text.ts';
 import { UsageError } from '../arguments.ts';
-import type { CommandDefinition, CommandInput } from '../command.ts';
+import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseProber } from '../engine-options.ts';
 import { canExplain, chooseFailure, loadFailureCase, openCase } from '../failing-case.ts';
+import { runsPerLine } from '../progress.ts';
 import { exitCodeOf } from '../terminal.ts';
-
-const RUNS_PER_LINE = 100;
 
 export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   description:
@@ -32,6 +31,7 @@ export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   argument: ['<case>', 'path of a case file'],
   options: ['guarantee', 'futures', 'rerunSteps', 'explanation', 'workers', 'json', 'module', 'bin'],
   defaults: { futures: String(DEFAULT_LIKELIHOOD.futures), rerunSteps: String(DEFAULT_LIKELIHOOD.steps) },
+  supervisedDefaults: { futures: '4', rerunSteps: '6' },
   examples: ['capcheck explain reports/cases/CASE.shrunk.json'],
   run: explain,
 };
@@ -39,11 +39,11 @@ export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
 async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<number> {
   const {
     args: [path = ''],
-    flags,
     terminal,
   } = input;
   const opened = await openCase(input, path);
   const { system, catalog, recorded } = opened;
+  const { flags } = forSystems(input, [system]);
   const failure = isExact(system) ? await loadFailureCase(opened) : undefined;
   if (failure === undefined || !canExplain(system, failure.run))
     throw new UsageError(
@@ -52,7 +52,7 @@ async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<n
   const signature = await chooseFailure(opened, flags);
   const prober = chooseProber(catalog, system, flags);
   const onRun = (runs: number): void => {
-    if (runs % RUNS_PER_LINE === 0) terminal.err(`${runs} runs\n`);
+    if (runs % runsPerLine(system) === 0) terminal.err(`${runs} runs\n`);
   };
   const options = {
     signature,

@@ -4,6 +4,7 @@ import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import { withCap } from '../../reporters/text/words.ts';
+import { SIMULATED_STORES } from '../../stores/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { presetsOf, systemNamed, whyUnsupported } from '../../system/look-up.ts';
 import type { System } from '../../system/system.ts';
@@ -14,9 +15,9 @@ import { isSourceFile } from '../load-systems.ts';
 
 export const LIST: CommandDefinition = {
   description:
-    'Lists the available systems, faults and incidents. For a named system, shows its guarantees, the faults it ' +
+    'Lists the available systems, stores, faults and incidents. For a named system, shows its guarantees, the faults it ' +
     'tolerates and its variants; for a preset, a kind of fault or an incident, shows what it does.',
-  argument: ['[system...]', 'show details of these systems, test files, faults or incidents'],
+  argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],
   examples: [
     'capcheck list SYSTEM',
@@ -27,7 +28,11 @@ export const LIST: CommandDefinition = {
   async run({ args, flags, load, terminal }) {
     const { systems: all, defaults, variants } = await load();
     const exported = [...new Set([...defaults, ...variants.values()])];
-    const names = args.flatMap((name) => (isSourceFile(name) ? exported.map((system) => system.name) : [name]));
+    const names = args.flatMap((name) => {
+      if (isSourceFile(name)) return exported.map((system) => system.name);
+      const settings = SIMULATED_STORES.has(name) ? all.filter((system) => system.name.startsWith(`${name}/`)) : [];
+      return [name, ...settings.map((system) => system.name)];
+    });
     const known = [...[...all, ...allPresets(all), ...allIncidents(all)].map(({ name }) => name), ...FAULT_NAMES];
     for (const name of names) parseName('system, fault or incident', name, [...new Set(known)]);
     const systems = names.length === 0 ? exported : all.filter(({ name }) => names.includes(name));
@@ -70,6 +75,10 @@ function formatOverview(systems: readonly System[]): string {
   return [
     'Systems (in a partition, CP rejects requests; AP serves them, converges later)',
     ...formatTable(rows, '  ', SCREEN_COLUMNS),
+    ...names(
+      'Real stores',
+      [...SIMULATED_STORES.keys()].map((name) => ({ name })),
+    ),
     ...names('--faults', allPresets(systems)),
     ...names('--scenario', allIncidents(systems)),
     'For details: capcheck list NAME. For all kinds of faults: list everything',

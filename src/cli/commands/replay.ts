@@ -11,17 +11,18 @@ import { formatScore } from '../../reporters/text/scorecard.ts';
 import { CaseError, type CaseFile, caseOf, hasRecording, isEdited, writeCase } from '../../search/case-file.ts';
 import type { CheckedRun } from '../../search/check-run.ts';
 import { codeVersion } from '../../search/code-version.ts';
+import { compareWith, confirmFailure, needsConfirmation } from '../../search/confirm-failure.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
 import { countMarks } from '../../search/mark-counts.ts';
 import { findDivergence, type Trail } from '../../search/replay.ts';
 import { runPlan } from '../../search/run-plan.ts';
 import type { RunResult } from '../../search/run-result.ts';
-import { runAndSave, saveRun } from '../../search/saved-run.ts';
+import { fileBeside, runAndSave, saveRun } from '../../search/saved-run.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
 import { withSkippedFaults } from '../../search/skipped-faults.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { isExact, systemNamed } from '../../system/look-up.ts';
+import { isExact, systemNamed, usesSupervisor } from '../../system/look-up.ts';
 import type { Plan } from '../../system/plan.ts';
 import type { Run, SimulateOptions } from '../../system/run.ts';
 import type { System } from '../../system/system.ts';
@@ -29,6 +30,7 @@ import { caseCommand, countOf } from '../../text/plain-text.ts';
 import { UsageError } from '../arguments.ts';
 import { ATTEMPTS_FOLDER, type CommandDefinition, DEFAULT_DIRECTORY, type CommandInput } from '../command.ts';
 import { canExplain, changedEngines, openCase, type OpenedCase, runCase } from '../failing-case.ts';
+import { keepCase } from '../keep-failures.ts';
 import { isSourceFile } from '../load-systems.ts';
 import { optionNames } from '../options/option.ts';
 import { PLAN_OPTIONS } from '../options/run-options.ts';
@@ -96,7 +98,7 @@ async function replay(input: ReplayInput): Promise<number> {
   if (replayed === undefined) return EXIT_INTERRUPTED;
   const { shown } = replayed;
   const { expected, shrunk } = opened?.recorded ?? {};
-  if (flags.case !== undefined && isExact(system))
+  if (flags.case !== undefined && isExact(system) && !usesSupervisor(system))
     writeCase(flags.case, { ...caseOf(shown), ...(shrunk && { shrunk }) });
   else if (flags.case !== undefined) await saveRun(system, flags.case, shown, shrunk);
   if (flags.history !== undefined) await writeHistory(flags.history, shown.run.history);
@@ -137,15 +139,25 @@ async function fromSeed({ args, flags, load }: CommandInput, seed: number): Prom
 /** Compares a run with the recording or, without one, with another run. */
 async function replayExactly(
   { system, plan, opened }: Subject,
-  { flags, given, terminal }: CommandInput,
+  { flags, given, terminal }: ReplayInput,
 ): Promise<Replayed> {
-  refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
+  refuseFlags(given, usesSupervisor(system) ? ['attempts'] : ['attempts', 'out'], 'applies only to runs in real time');
   const perform = async (options: SimulateOptions): Promise<CheckedRun> =>
     opened ? runCase(opened, options) : withSkippedFaults(system, await runPlan(system, plan, options));
   const recording = opened && hasRecording(opened.recorded) ? opened.recorded : undefined;
-  const expected: Trail = recording ?? (await perform({})).run;
+  const first = recording ? undefined : await perform({});
+  const expected: Trail = recording ?? first!.run;
   const breakpoint = flags.inspect === undefined ? undefined : { atMicros: flags.inspect, port: process.debugPort };
-  const shown = await perform({ trace: flags.trace !== undefined, ...(breakpoint && { breakpoint }) });
+  const options = { trace: flags.trace !== undefined, ...(breakpoint && { breakpoint }) };
+  let shown = await (first && needsConfirmation(system, first)
+    ? confirmFailure(system, first, options)
+    : perform(options));
+  if (needsConfirmation(system, shown) && findDivergence(expected, shown.run) !== undefined)
+    shown = first ? compareWith(shown, first.run) : await confirmFailure(system, shown);
+  if (shown.run.unreplayable !== undefined) {
+    const history = fileBeside(await keepCase(system, flags.out, shown), 'history.jsonl');
+    return { runs: [shown.result], shown, isSame: false, conclusion: `history: ${history}` };
+  }
   const { digest, events, isSimulated } = shown.run;
   if (breakpoint !== undefined && !isSimulated) throw new UsageError('--inspect applies only to simulated runs.');
   const divergence = findDivergence(expected, shown.run);

@@ -7,6 +7,7 @@ import { explanationBeside, explanationPath } from '../../search/explain/explana
 import { CASE_FILE, fileBeside } from '../../search/saved-run.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../search/schemas.ts';
 import { readResults, RESULTS_FILE, type StoredResults } from '../../search/stored-results.ts';
+import { usesSupervisor } from '../../system/look-up.ts';
 import { UsageError } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
 import { type CommandDefinition, type CommandInput, RUNS_FOLDER } from '../command.ts';
@@ -57,6 +58,13 @@ async function report(input: CommandInput): Promise<number> {
   for (const path of caseFilesIn(directory, stored))
     await unlessDamaged(path, async () => {
       const opened = await openCase(input, path);
+      // With --save, a run of supervised processes is saved twice.
+      if (
+        usesSupervisor(opened.system) &&
+        basename(path) === CASE_FILE &&
+        failures.some(({ result }) => result.digest === opened.recorded.digest)
+      )
+        return;
       const failure = await loadFailureCase(
         opened,
         (await unlessDamaged(explanationPath(path), () => explanationBeside(path))) ?? {},

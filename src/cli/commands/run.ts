@@ -10,7 +10,7 @@ import { inPlaceEngine, tuneV8 } from '../../search/engine/engine.ts';
 import { isExact, systemNamed } from '../../system/look-up.ts';
 import { composeHead, confirmResults, openResults, prepareDirectory } from '../campaign-options.ts';
 import { settingsThatClaim } from '../choose-guarantees.ts';
-import { type CommandDefinition, type CommandInput, DEFAULT_DIRECTORY, RUNS_FOLDER } from '../command.ts';
+import { type CommandDefinition, type CommandInput, DEFAULT_DIRECTORY, forSystems, RUNS_FOLDER } from '../command.ts';
 import { chooseQueue, chooseWorkers, localEngine } from '../engine-options.ts';
 import { finish } from '../finish.ts';
 import type { Loaded } from '../live-counterpart.ts';
@@ -43,12 +43,14 @@ export const RUN: CommandDefinition<'seeds'> = {
     'Runs each test or system (default: all reference systems) with each seed under faults, and checks every history. ' +
     `For each kind of failure, saves the shortest run as a case with a page, in --out or ${DEFAULT_DIRECTORY}, and prints ` +
     'a command that reproduces it.',
-  argument: ['[system...]', 'the path of a test file, or names of systems (see `capcheck list`)'],
+  argument: ['[system...]', 'the path of a test file, or names of systems or stores (see `capcheck list`)'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'exhaustive', 'maxFaults'],
   defaults: { seeds: '1..30' },
+  supervisedDefaults: { seeds: '1..10' },
   examples: [
     'capcheck run ./shop.ts --seeds 1..300              test your own services',
     'capcheck run ./shop.ts --variant read-committed    another export of the file',
+    'capcheck run etcd --variant serializable           a real cluster in virtual time',
     'capcheck run SYSTEM --faults partition,crash',
     'capcheck run SYSTEM --faults split-brain --variant NAME',
   ],
@@ -70,7 +72,8 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const results = openResults(input, () => {
     const chosen = chooseSettings(catalog, args, flags, scenario, seeds.first);
     const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
-    return composeHead(catalog, settings, seeds, flags);
+    const systems = settings.map(({ system }) => systemNamed(catalog.systems, system));
+    return composeHead(catalog, settings, chooseSeeds(forSystems(input, systems)), flags);
   });
   try {
     if (results instanceof ResultsFile && results.wasTorn)

@@ -8,7 +8,7 @@ import { countOfFaults } from '../../report/faults.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { noteLines } from '../../reporters/text/scorecard.ts';
 import { count } from '../../reporters/text/words.ts';
-import { readCaseFile } from '../../search/case-file.ts';
+import { readCaseFile, writeCase } from '../../search/case-file.ts';
 import type { CheckedRun } from '../../search/check-run.ts';
 import { codeVersion } from '../../search/code-version.ts';
 import { runPlan } from '../../search/run-plan.ts';
@@ -17,16 +17,23 @@ import { Journal } from '../../search/shrink/journal.ts';
 import { repeatingProber } from '../../search/shrink/prober.ts';
 import { DEFAULT_BUDGET, shrinkPlan, type ShrinkProgress } from '../../search/shrink/shrink-plan.ts';
 import { type PlanSize, type Shrunk, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
-import { type Signature, signatureOf } from '../../search/shrink/signature.ts';
+import { findAnomaly, type Signature, signatureOf } from '../../search/shrink/signature.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { isExact } from '../../system/look-up.ts';
+import { isExact, usesSupervisor } from '../../system/look-up.ts';
+import type { System } from '../../system/system.ts';
 import { caseCommand } from '../../text/plain-text.ts';
 import { UsageError } from '../arguments.ts';
-import { ATTEMPTS_FOLDER, type CommandDefinition, type CommandInput, DEFAULT_DIRECTORY } from '../command.ts';
+import {
+  ATTEMPTS_FOLDER,
+  type CommandDefinition,
+  type CommandInput,
+  DEFAULT_DIRECTORY,
+  forSystems,
+} from '../command.ts';
 import { chooseProber } from '../engine-options.ts';
 import { canExplain, chooseFailure, loadFailureCase, openCase, type OpenedCase } from '../failing-case.ts';
 import { refuseFlags } from '../options/table.ts';
-import { narrateRuns } from '../progress.ts';
+import { narrateRuns, runsPerLine } from '../progress.ts';
 import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
 
 /** The default of `--max-time` for runs that take real time. */
@@ -45,6 +52,7 @@ export const SHRINK: CommandDefinition<Defaulted> = {
   argument: ['<case>', 'path of a case file'],
   options: ['guarantee', 'case', 'maxRuns', 'maxTime', 'attempts', 'workers', 'out', 'json', 'module', 'bin'],
   defaults: { maxRuns: String(DEFAULT_BUDGET), attempts: '3', out: DEFAULT_DIRECTORY },
+  supervisedDefaults: { maxRuns: '100' },
   examples: ['capcheck shrink reports/cases/CASE.json', 'capcheck shrink reports/cases/CASE.json --bin ./my-node'],
   run: shrink,
 };
@@ -62,19 +70,21 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
   else if (flags.workers !== 1) refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');
   const signature = await chooseFailure(opened, flags);
   const caseFile = flags.case ?? `${path.replace(/(\.case)?\.json$/, '')}.shrunk.json`;
-  const how = await search(input, opened, signature, caseFile);
+  const how = await search(forSystems(input, [system]), opened, signature, caseFile);
   if (how === undefined) {
     if (terminal.signal.aborted) return EXIT_INTERRUPTED;
-    if (isExact(system))
+    if (isExact(system) && !usesSupervisor(system))
       throw new UsageError(
         `${path} also shows a ${signature.kind} without the bug of ${String(recorded.plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
       );
-    terminal.err(
-      `capcheck: ${path} did not violate ${signature.guarantee} again; raise --attempts or --max-time, unless the bug is fixed.\n`,
-    );
+    const advice = isExact(system)
+      ? 'runs of one plan differ, and `capcheck determinism` shows where'
+      : 'raise --attempts or --max-time, unless the bug is fixed';
+    terminal.err(`capcheck: ${path} did not violate ${signature.guarantee} again; ${advice}.\n`);
     return EXIT_INCOMPLETE;
   }
   const reported = await loadFailureCase({ system, path: caseFile, recorded: readCaseFile(caseFile) });
+  if (reported.run.unreplayable !== undefined) await saveRun(system, caseFile, reported, how);
   const { verdict, caveats } = reported.result.claimResult;
   const scenarioFile = `${caseFile.replace(/\.json$/, '')}.txt`;
   const scenario = describeEvents(caseViewOf(reported, system), how.signature);
@@ -103,7 +113,7 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
 
 /**
  * Searches for a smaller plan, and keeps the smallest case so far in `caseFile`. With exact runs, it resumes from a
- * journal. Undefined if the original plan does not fail.
+ * journal. Undefined if the original plan, or the smallest one, does not fail again.
  */
 async function search(
   { flags, terminal }: CommandInput<Defaulted>,
@@ -115,9 +125,10 @@ async function search(
   const signal = AbortSignal.any([terminal.signal, ...(maxTime === undefined ? [] : [AbortSignal.timeout(maxTime)])]);
   /** For runs that cannot be repeated: that of the smallest plan so far. */
   let failing: CheckedRun | undefined;
-  const save = async (shrunk: Shrunk): Promise<ShrunkFrom> => {
+  const save = async (shrunk: Shrunk): Promise<ShrunkFrom | undefined> => {
     const checked = failing ?? (await runPlan(system, shrunk.plan));
     const found = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);
+    if (findAnomaly(checked.result.claimResult, found ?? signature) === undefined) return undefined;
     const how = shrunkFrom(plan, shrunk, found ?? signature);
     await saveRun(system, caseFile, checked, how);
     return how;
@@ -137,14 +148,18 @@ async function search(
           if (isFailing) failing = checked;
         },
       });
-  const reporter = reportShrinking(journal ? terminal : { ...terminal, isInteractive: false });
+  const reporter = reportShrinking(journal ? terminal : { ...terminal, isInteractive: false }, system);
   try {
     const shrunk = await shrinkPlan(system, plan, {
       ...{ signature, budget, prober, signal },
       ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
       async onDecision(progress, isSmaller) {
         reporter.report(progress);
-        if (isSmaller) await save({ ...progress, end: 'interrupted' });
+        if (!isSmaller) return;
+        // A recording would take another slow run.
+        if (journal && usesSupervisor(system))
+          writeCase(caseFile, { format: 'capcheck-case/1', plan: progress.plan, expected: signature });
+        else await save({ ...progress, end: 'interrupted' });
       },
     });
     if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();
@@ -218,8 +233,6 @@ function describeSize({ faults, operations, clients, servers }: PlanSize): strin
   ].join(', ');
 }
 
-/** Maximum number of runs between two lines of progress in a log. */
-const RUNS_PER_LINE = 100;
 const CLEAR_LINE = '\r\u001B[K';
 
 /** Reports the progress of a search on standard error. */
@@ -229,7 +242,7 @@ interface ShrinkReporter {
 }
 
 /** On a terminal, updates one line. In a log, writes a line for each successful pass. */
-function reportShrinking(terminal: Terminal): ShrinkReporter {
+function reportShrinking(terminal: Terminal, system: System): ShrinkReporter {
   let reportedSize = '';
   let reportedPass = '';
   return {
@@ -240,7 +253,7 @@ function reportShrinking(terminal: Terminal): ShrinkReporter {
         terminal.err(`${CLEAR_LINE}${line}`);
         return;
       }
-      if ((pass === reportedPass || size === reportedSize) && runs % RUNS_PER_LINE !== 0) return;
+      if ((pass === reportedPass || size === reportedSize) && runs % runsPerLine(system) !== 0) return;
       terminal.err(`${line}\n`);
       [reportedPass, reportedSize] = [pass, size];
     },

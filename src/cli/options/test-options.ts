@@ -13,7 +13,7 @@ export interface CodeFlags {
 }
 
 export const CODE_OPTIONS: Table<CodeFlags> = inGroup('Test:', {
-  module: text('--module <file>', 'a JavaScript or TypeScript file that exports tests or systems'),
+  module: text('--module <file>', 'a JavaScript or TypeScript file that exports tests or systems, or a bundled store'),
   bin: text(
     '--bin <path>',
     "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or the folder of a Go package; its arguments follow --",

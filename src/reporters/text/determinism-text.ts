@@ -1,8 +1,15 @@
 import type { LoggedEvent } from '../../simulation/digest.ts';
-import type { Nondeterminism } from '../../search/determinism/prove-determinism.ts';
+import type { Nondeterminism, Pair } from '../../search/determinism/prove-determinism.ts';
 import { nameSetting } from './reproduce.ts';
 
-const WIDEST = 200;
+/** Enough for the registers at a stop of a supervised thread. */
+const WIDEST = 400;
+
+/** One line, such as `shop under default, seed 3: identical, holds`. */
+export function describePair({ request, isSame, verdicts }: Pair): string {
+  const outcomes = [...new Set(verdicts)].map((verdict) => verdict ?? 'error').join(' and ');
+  return `${nameSetting(request)}, seed ${request.seed}: ${isSame ? 'identical' : 'NOT identical'}, ${outcomes}`;
+}
 
 /** Describes a plan whose runs differ between two processes, with the events around the first difference. */
 export function describeNondeterminism({ request, errors, divergence, first }: Nondeterminism): string {

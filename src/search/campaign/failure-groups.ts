@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Anomaly } from '../../checkers/verdict.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { isExact } from '../../system/look-up.ts';
+import { isExact, usesSupervisor } from '../../system/look-up.ts';
 import { type Plan, requestOf } from '../../system/plan.ts';
 import type { System } from '../../system/system.ts';
 import { formatWitness } from '../../text/part.ts';
@@ -15,7 +15,7 @@ import { probe } from '../shrink/probe.ts';
 export interface FailureGroup {
   readonly signature: Signature;
   readonly runs: number;
-  /** The failing run with the fewest events. */
+  /** The failing run with the fewest events, if possible among those that can be replayed. */
   readonly fastest: SeedResult;
   readonly message: string;
 }
@@ -63,9 +63,14 @@ function addTo(alike: Map<string, Cluster>, violation: Violation, result: SeedRe
     return;
   }
   cluster.runs++;
-  if (result.events >= cluster.fastest.events) return;
+  if (!isBetter(result, cluster.fastest)) return;
   cluster.fastest = result;
   cluster.message = formatWitness(violation.anomaly);
+}
+
+function isBetter(one: SeedResult, other: SeedResult): boolean {
+  const rank = ({ original }: SeedResult): number => Number(original?.isReplayable === false);
+  return (rank(one) - rank(other) || one.events - other.events) < 0;
 }
 
 /** A mutable group. */
@@ -104,7 +109,7 @@ function mergeByCommonFaults(clusters: readonly Cluster[]): readonly FailureGrou
 function join(draft: Draft, common: readonly FaultKind[], { runs, fastest, message }: Cluster): void {
   draft.common = common;
   draft.runs += runs;
-  if (fastest.events >= draft.fastest.events) return;
+  if (!isBetter(fastest, draft.fastest)) return;
   draft.fastest = fastest;
   draft.message = message;
 }
@@ -167,20 +172,20 @@ function keyOf({ signature, necessary }: DiagnosedGroup): string {
 
 function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {
   const faults = one.signature.faults.filter((kind) => other.signature.faults.includes(kind));
-  const { fastest, message, necessary } = other.fastest.events < one.fastest.events ? other : one;
+  const { fastest, message, necessary } = isBetter(other.fastest, one.fastest) ? other : one;
   return { signature: { ...one.signature, faults }, runs: one.runs + other.runs, fastest, message, necessary };
 }
 
 /**
  * The kinds of faults that the fastest run of a group needs for this failure, sorted. Removes kinds from its plan one
  * at a time until none can be removed. Each removal can enable others, since faults can hide each other's effects.
- * Null if runs cannot be repeated.
+ * Null if runs cannot be repeated, or take so long that this is left to `shrink`.
  */
 export async function necessaryFaults(
   system: System,
   { signature, fastest }: FailureGroup,
 ): Promise<readonly FaultKind[] | null> {
-  if (!isExact(system)) return null;
+  if (!isExact(system) || usesSupervisor(system)) return null;
   const { guarantee, anomaly: kind } = signature;
   let enough = drawPlan(system, requestOf(fastest));
   for (let before: Plan | undefined; before !== enough;) {

@@ -6,4 +6,9 @@ import { loadCatalog } from '../catalog.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
 const { systems } = await loadCatalog(job.modules);
-await runJob(systems, job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));
+// A run blocks the event loop, so each line must be written before the next run begins.
+await runJob(
+  systems,
+  job,
+  (ran) => new Promise((resolve) => process.stdout.write(`${JSON.stringify(ran)}\n`, resolve)),
+);

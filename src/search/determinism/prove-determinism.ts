@@ -4,6 +4,7 @@ import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { PlanRequest } from '../../system/plan.ts';
 import { type Divergence, findDivergence } from '../replay.ts';
 import { runProcess } from '../run-process.ts';
+import { unpackDifference, unpackLog } from './packed-log.ts';
 import { SECOND_ENVIRONMENT, FIRST_ENVIRONMENT, type Job, type JobResult, type ProcessEnvironment } from './run-job.ts';
 
 /** A plan whose runs differ between two processes, or use a source of nondeterminism. */
@@ -26,73 +27,83 @@ export interface ProofOptions extends Pick<Job, 'modules'> {
   readonly nodes: readonly [string, string];
   /** Node flags for both processes. */
   readonly nodeFlags: readonly string[];
+  /** See `Job.isSupervised`. The complete event logs are then compared too, since digests lack the stops of processes. */
+  readonly isSupervised?: boolean;
+  /** Called as soon as both runs of a plan have ended. */
+  readonly onPair?: (pair: Pair) => void;
+}
+
+/** Two runs of one plan. */
+export interface Pair {
+  readonly request: PlanRequest;
+  readonly isSame: boolean;
+  /** Null for a run that ended in an error, or was not checked. */
+  readonly verdicts: readonly JobResult['verdict'][];
 }
 
 /** Number of differing plans for which the first different event is determined. */
 const MAX_LOCATED = 3;
 
 /**
- * Runs each plan in two new processes, with different environments and in opposite order, and compares the digests.
+ * Runs each plan in two new processes, with different environments and in different order, and compares the digests.
  * Returns the plans that differ.
  */
 export async function proveDeterminism(
   requests: readonly PlanRequest[],
   options: ProofOptions,
 ): Promise<readonly Nondeterminism[]> {
-  const [ones, others] = await runTwice(requests, options, []);
-  const found = requests.flatMap((request, i) => compare(i, request, ones[i], others[i]) ?? []);
-  return found.length === 0 ? [] : locateDifferences(found, requests, options);
+  const { isSupervised = false } = options;
+  const found = await runTwice(requests, options, isSupervised ? [...requests.keys()] : []);
+  if (isSupervised || found.size === 0) return [...found.values()];
+  // Logs slow the runs down, so only a difference pays for them. It may depend on earlier runs, so all run again.
+  const located = await runTwice(requests, options, [...found.keys()].slice(0, MAX_LOCATED));
+  return [...found].map(([index, problem]) => ({ ...problem, first: located.get(index)?.first ?? null }));
 }
 
-/**
- * Runs all plans again, since a difference may depend on earlier runs, and compares the event logs of the first few
- * that differ.
- */
-async function locateDifferences(
-  found: readonly Found[],
+/** Returns the plans that differ, in order and by their index. Compares each pair at once, since logs are large. */
+async function runTwice(
   requests: readonly PlanRequest[],
-  options: ProofOptions,
-): Promise<readonly Nondeterminism[]> {
-  const logged = found.slice(0, MAX_LOCATED).map(({ index }) => index);
-  const [ones, others] = await runTwice(requests, options, logged);
-  return found.map(({ index, ...problem }) => {
-    const [one, other] = [ones[index], others[index]];
-    return { ...problem, first: (one && other && compareLogs(one, other)) ?? null };
-  });
-}
-
-function compareLogs({ log: one, failedIn }: JobResult, { log: other }: JobResult): FirstDifference | undefined {
-  if (one === null || other === null) return undefined;
-  return findFirstDifference(one, other) ?? (failedIn === null ? undefined : contextOf(failedIn, one, other));
-}
-
-function runTwice(
-  requests: readonly PlanRequest[],
-  { modules, nodes, nodeFlags }: ProofOptions,
+  { modules, nodes, nodeFlags, isSupervised = false, onPair }: ProofOptions,
   logged: readonly number[],
-): Promise<[readonly JobResult[], readonly JobResult[]]> {
-  const job: Omit<Job, 'isBackwards'> = { modules, requests, logged };
-  return Promise.all([
-    spawnJob(job, FIRST_ENVIRONMENT, nodes[0], nodeFlags),
-    spawnJob(job, SECOND_ENVIRONMENT, nodes[1], nodeFlags),
-  ]);
+): Promise<ReadonlyMap<number, Nondeterminism>> {
+  const open = new Map(requests.map((_, index): [number, JobResult[]] => [index, []]));
+  const found: [number, Nondeterminism][] = [];
+  const receive = (side: number, result: JobResult): void => {
+    const { index } = result;
+    const pair = open.get(index)!;
+    pair[side] = result;
+    const [one, other] = pair;
+    if (one === undefined || other === undefined) return;
+    open.delete(index);
+    const request = requests[index]!;
+    const problem = compare(request, one, other);
+    if (problem !== undefined) found.push([index, problem]);
+    onPair?.({ request, isSame: problem === undefined, verdicts: [one.verdict, other.verdict] });
+  };
+  const job = { modules, requests, logged, isSupervised };
+  await Promise.all(
+    [FIRST_ENVIRONMENT, SECOND_ENVIRONMENT].map((environment, side) =>
+      spawnJob(job, environment, [nodes[side]!, ...nodeFlags], (result) => receive(side, result)),
+    ),
+  );
+  if (open.size > 0) throw new Error('a child process skipped one of its plans');
+  return new Map(found.sort(([a], [b]) => a - b));
 }
 
-interface Found extends Omit<Nondeterminism, 'first'> {
-  readonly index: number;
-}
-
-function compare(
-  index: number,
-  request: PlanRequest,
-  one: JobResult | undefined,
-  other: JobResult | undefined,
-): Found | undefined {
-  if (one === undefined || other === undefined) throw new Error('a child process skipped one of its plans');
+function compare(request: PlanRequest, one: JobResult, other: JobResult): Nondeterminism | undefined {
   const isBroken = one.error !== null || other.error !== null;
-  const divergence = one.trail && other.trail ? findDivergence(one.trail, other.trail) : undefined;
-  if (!isBroken && divergence === undefined) return undefined;
-  return { index, request, errors: [one.error, other.error], divergence: divergence ?? null };
+  const divergence = (one.trail && other.trail && findDivergence(one.trail, other.trail)) ?? null;
+  const first = compareLogs(one, other) ?? null;
+  if (!isBroken && divergence === null && first === null) return undefined;
+  return { request, errors: [one.error, other.error], divergence, first };
+}
+
+function compareLogs({ log, failedIn }: JobResult, other: JobResult): FirstDifference | undefined {
+  const parts = unpackDifference(log, other.log);
+  if (parts !== undefined) return findFirstDifference(...parts);
+  if (failedIn === null) return undefined;
+  const entries = unpackLog(log);
+  return contextOf(failedIn, entries, entries);
 }
 
 /** The first difference between two event logs, or an error at the same event in both, with the events around it. */
@@ -145,25 +156,23 @@ function isSame(a: LoggedEvent | undefined, b: LoggedEvent | undefined): boolean
 const ENTRY: string = fileURLToPath(entryFile(PROGRAMS.determinismJob));
 
 /**
- * Runs a job in a new process. Returns the results in the order of its requests.
+ * Runs a job in a new process.
  *
  * @throws Error when the process fails, with its standard error
  */
 async function spawnJob(
-  job: Omit<Job, 'isBackwards'>,
-  { environment, flags, isBackwards }: ProcessEnvironment,
-  node: string,
-  nodeFlags: readonly string[],
-): Promise<readonly JobResult[]> {
-  const { code, out, err } = await runProcess(node, [...nodeFlags, ...flags, '--enable-source-maps', ENTRY], {
+  job: Omit<Job, 'isSecond'>,
+  { environment, flags, isSecond }: ProcessEnvironment,
+  [node, ...nodeFlags]: readonly [string, ...string[]],
+  onResult: (result: JobResult) => void,
+): Promise<void> {
+  const { code, err } = await runProcess(node, [...nodeFlags, ...flags, '--enable-source-maps', ENTRY], {
     environment,
-    input: JSON.stringify({ ...job, isBackwards } satisfies Job),
+    input: JSON.stringify({ ...job, isSecond } satisfies Job),
+    onLine(line) {
+      // A test file may print lines of its own.
+      if (line.startsWith('{"index":')) onResult(JSON.parse(line) as JobResult);
+    },
   });
   if (code !== 0) throw new Error(`a child process exited with ${code}: ${err}`);
-  return parseLines(out);
-}
-
-function parseLines(text: string): readonly JobResult[] {
-  const lines = text.split('\n').filter((line) => line !== '');
-  return lines.map((line) => JSON.parse(line) as JobResult).sort((a, b) => a.index - b.index);
 }

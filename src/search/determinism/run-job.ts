@@ -1,22 +1,26 @@
-import { EventLog, type LoggedEvent } from '../../simulation/digest.ts';
+import type { VerdictKind } from '../../checkers/verdict.ts';
+import { EventLog } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
 import { systemNamed } from '../../system/look-up.ts';
 import type { PlanRequest } from '../../system/plan.ts';
 import type { System } from '../../system/system.ts';
 import type { Module } from '../catalog.ts';
+import { checkRun } from '../check-run.ts';
 import { drawPlan } from '../draw-plan.ts';
 import type { Trail } from '../replay.ts';
 import { execute } from '../run-plan.ts';
+import { withSkippedFaults } from '../skipped-faults.ts';
+import { type PackedLog, packLog } from './packed-log.ts';
 
 /** The job of a process. Plain data. */
 export interface Job {
   /** The modules that export the systems. */
   readonly modules: readonly Module[];
   readonly requests: readonly PlanRequest[];
-  /**
-   * Whether to run the requests in reverse order, after an additional run. This reveals state that leaks between runs.
-   */
-  readonly isBackwards: boolean;
+  /** Whether to run the requests in another order. This reveals state that leaks between runs. */
+  readonly isSecond: boolean;
+  /** Whether the runs have supervised processes. They are then checked, and those of the second process interrupted. */
+  readonly isSupervised: boolean;
   /** Indices of the requests whose events must be logged. */
   readonly logged: readonly number[];
 }
@@ -26,42 +30,52 @@ export interface JobResult {
   /** Index of the request. */
   readonly index: number;
   readonly trail: Trail | null;
+  readonly verdict: VerdictKind | null;
   readonly error: string | null;
   /** The event in which the run failed; null if it succeeded, or if the event is unknown. */
   readonly failedIn: number | null;
-  /** The log of its events, if requested. */
-  readonly log: readonly LoggedEvent[] | null;
+  /** The log of its events; empty unless it was requested. */
+  readonly log: PackedLog;
 }
 
 const WARM_UP_SEEDS_AWAY = 1_000_003;
 
 /** Runs the plans of a job in its order, and emits each result. */
-export async function runJob(systems: readonly System[], job: Job, emit: (ran: JobResult) => void): Promise<void> {
+export async function runJob(
+  systems: readonly System[],
+  job: Job,
+  emit: (ran: JobResult) => Promise<unknown>,
+): Promise<void> {
   const order = [...job.requests.entries()];
-  if (job.isBackwards) order.reverse();
-  const [[, first] = []] = order;
-  if (job.isBackwards && first !== undefined)
-    await runOne(systems, { ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, false);
+  const last = job.requests.at(-1);
+  // Swapping neighbors also gives each plan another predecessor, and both processes finish it at about the same time.
+  if (job.isSecond && job.isSupervised) order.sort(([a], [b]) => (a ^ 1) - (b ^ 1));
+  else if (job.isSecond && last !== undefined) {
+    order.reverse();
+    await runOne(systems, job, { ...last, seed: last.seed + WARM_UP_SEEDS_AWAY }, false);
+  }
   for (const [index, request] of order)
-    emit({ index, ...(await runOne(systems, request, job.logged.includes(index))) });
+    await emit({ index, ...(await runOne(systems, job, request, job.logged.includes(index))) });
 }
 
 async function runOne(
   systems: readonly System[],
+  { isSecond, isSupervised }: Job,
   request: PlanRequest,
   isLogged: boolean,
 ): Promise<Omit<JobResult, 'index'>> {
   const log = new EventLog();
-  const kept = isLogged ? log.entries : null;
   try {
     const system = systemNamed(systems, request.system);
-    const run = await execute(system, drawPlan(system, request), isLogged ? { log } : {});
+    const options = { ...(isLogged && { log }), ...(isSupervised && isSecond && { interrupt: true }) };
+    const run = await execute(system, drawPlan(system, request), options);
     const { digest, checkpoints, events } = run;
-    return { trail: { digest, checkpoints, events }, error: null, failedIn: null, log: kept };
+    const verdict = isSupervised ? withSkippedFaults(system, checkRun(system, run)).result.claimResult.verdict : null;
+    return { trail: { digest, checkpoints, events }, verdict, error: null, failedIn: null, log: packLog(log.entries) };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    const failedIn = eventOf(error) ?? kept?.at(-1)?.event ?? null;
-    return { trail: null, error: message, failedIn, log: kept };
+    const failedIn = isLogged ? (eventOf(error) ?? log.entries.at(-1)?.event ?? null) : null;
+    return { trail: null, verdict: null, error: message, failedIn, log: packLog(log.entries) };
   }
 }
 
@@ -75,19 +89,19 @@ export interface ProcessEnvironment {
   readonly environment: Readonly<Record<string, string>>;
   /** Flags for Node. */
   readonly flags: readonly string[];
-  /** See `Job.isBackwards`. */
-  readonly isBackwards: boolean;
+  /** See `Job.isSecond`. */
+  readonly isSecond: boolean;
 }
 
 export const FIRST_ENVIRONMENT: ProcessEnvironment = {
   environment: { TZ: 'UTC', LANG: 'C', LC_ALL: 'C' },
   flags: ['--hash-seed=1', '--random-seed=1'],
-  isBackwards: false,
+  isSecond: false,
 };
 
 /** A time zone with a fractional offset, a locale in which `I` lowercases differently, and different V8 seeds. */
 export const SECOND_ENVIRONMENT: ProcessEnvironment = {
   environment: { TZ: 'Pacific/Chatham', LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8', NODE_ENV: 'production' },
   flags: ['--hash-seed=271828', '--random-seed=314159'],
-  isBackwards: true,
+  isSecond: true,
 };

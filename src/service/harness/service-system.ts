@@ -3,7 +3,7 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { defineSystem } from '../../system/define-system.ts';
 import { buildTestTopology, describeTest, withAllGuarantees } from '../../system/describe-test.ts';
 import type { System } from '../../system/system.ts';
-import type { ServiceTest } from '../../system/test-definition.ts';
+import { isSupervised, type ServiceTest } from '../../system/test-definition.ts';
 import type { Random } from '../../workloads/random.ts';
 import { RunThread } from './run-thread.ts';
 import { describeFaults, supportsFault } from './service-faults.ts';
@@ -41,6 +41,7 @@ export function serviceSystem(test: ServiceTest): System {
       name: 'service',
       replay: 'exact',
       supports: (kind) => supportsFault(test, kind),
+      isSupervised: Object.values(test.nodes).some(isSupervised),
       run: (plan, options) => trial.run(plan, options),
       tryOut: (plan, _, drawFirst) => trial.check(plan, drawFirst?.()),
     },
