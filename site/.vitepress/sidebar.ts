@@ -4,7 +4,11 @@ import type { DefaultTheme } from 'vitepress';
 /** The folders of each sidebar, with the pages that come first. Other pages follow in alphabetical order. */
 const SIDEBARS = [
   [
-    { folder: 'tutorials', text: 'Tutorials', first: ['getting-started', 'services', 'cluster', 'check-a-history'] },
+    {
+      folder: 'tutorials',
+      text: 'Tutorials',
+      first: ['getting-started', 'services', 'any-language', 'cluster', 'check-a-history'],
+    },
     {
       folder: 'how-to',
       text: 'How-to guides',

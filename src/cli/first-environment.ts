@@ -6,6 +6,10 @@ import { parseEnv } from 'node:util';
 /** A store, as variables name it. */
 export interface StoreAddress {
   readonly role: string;
+  /** The first host of a cluster. Default: the role. */
+  readonly host?: string;
+  /** Set if it has only this database. */
+  readonly database?: string;
   readonly port: number;
   /** The usual variable, and its value. */
   readonly url: readonly [name: string, value: string];
@@ -28,25 +32,31 @@ export function composeEnvironment(
   const { NODE_ENV: _, ...template } = read(TEMPLATES.find(exists));
   const names = Object.keys({ ...read(['.env'].find(exists)), ...template });
   const ports = names.filter((name) => /^(APP|SERVER|HTTP)_PORT$/.test(name));
+  const namesOf = (store: StoreAddress): readonly string[] =>
+    names.filter((name) => stores.find(({ settings }) => settings.test(name)) === store);
+  const variables = stores.flatMap((store) => variablesFor(store, namesOf(store), template));
   return Object.fromEntries([
     ...Object.entries(template).filter(([, value]) => value !== ''),
     ...['PORT', ...ports].map((name) => [name, String(port)] as const),
-    ...stores.flatMap((store) => variablesFor(store, names, template)),
+    // A name such as DATABASE_URL can fit several stores. The first one gets it.
+    ...variables.filter(([name], i) => variables.findIndex(([other]) => other === name) === i),
   ]);
 }
 
 /** Entries that point the service to a store: for the variables that it uses, or else the usual one. */
 function variablesFor(
-  { role, port, url, settings }: StoreAddress,
+  { role, host = role, port, url, database }: StoreAddress,
   names: readonly string[],
   template: Readonly<Record<string, string>>,
 ): readonly (readonly [string, string])[] {
   const valueOf = (name: string): string => {
-    if (name.endsWith('HOST')) return role;
+    if (name.endsWith('HOST')) return host;
     if (name.endsWith('PORT')) return String(port);
-    return /^[\w.-]+:\d+$/.test(template[name] ?? '') ? `${role}:${port}` : url[1];
+    return /^[\w.-]+:\d+$/.test(template[name] ?? '') ? `${host}:${port}` : url[1];
   };
-  const used = names.filter((name) => settings.test(name) && /(HOST|PORT|URL|URI)$/.test(name));
+  const used = names.filter((name) => /(HOST|PORT|URL|URI)$/.test(name));
   const entries = used.map((name) => [name, valueOf(name)] as const);
+  if (database !== undefined)
+    for (const name of names) if (/(^DB_NAME|DATABASE_NAME|_DATABASE|_DB)$/.test(name)) entries.push([name, database]);
   return used.some((name) => !name.endsWith('PORT')) ? entries : [...entries, url];
 }

@@ -1,9 +1,17 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { UsageError } from './arguments.ts';
-import { composeEnvironment } from './first-environment.ts';
+import { composeEnvironment, type StoreAddress } from './first-environment.ts';
 import { isSourceFile } from './load-systems.ts';
-import { frameworkProgram, type Manifest, notesOn, prismaOf, readJson, replacementsFor } from './project-stack.ts';
+import {
+  frameworkProgram,
+  type Manifest,
+  notesOn,
+  otherStoresOf,
+  prismaOf,
+  readJson,
+  replacementsFor,
+} from './project-stack.ts';
 
 /** The service for which `init` writes a test. */
 export interface FirstTest {
@@ -14,14 +22,21 @@ export interface FirstTest {
   readonly path: string;
 }
 
-/** Stores by the packages that connect to them. */
-const STORES = [
+interface OfferedStore extends StoreAddress {
+  readonly factory: string;
+  /** Its clients, unless `otherStoresOf` knows them. */
+  readonly packages?: readonly string[];
+  readonly options?: string;
+  readonly comment?: string;
+}
+
+const STORES: readonly OfferedStore[] = [
   {
     packages: ['pg', 'postgres', 'pg-promise', '@prisma/adapter-pg', '@mikro-orm/postgresql'],
     factory: 'postgres',
     role: 'db',
     port: 5432,
-    comment: " // To create tables first: postgres({ schema: './schema.sql' })",
+    comment: "To create tables first: postgres({ schema: './schema.sql' })",
     url: ['DATABASE_URL', 'postgres://postgres@db/app'],
     settings: /^(PG|POSTGRES|DB|DATABASE)/,
   },
@@ -30,11 +45,35 @@ const STORES = [
     factory: 'redis',
     role: 'redis',
     port: 6379,
-    comment: '',
     url: ['REDIS_URL', 'redis://redis'],
     settings: /^(REDIS|CACHE)/,
   },
-] as const;
+  {
+    factory: 'mariadb',
+    role: 'mysql',
+    port: 3306,
+    comment: 'It accepts any user and password, and has the empty database "test".',
+    url: ['DATABASE_URL', 'mysql://root@mysql/test'],
+    settings: /^(MYSQL|MARIA|DB|DATABASE)/,
+    database: 'test',
+  },
+  {
+    factory: 'mongodb',
+    options: '{ count: 1 }',
+    role: 'mongo',
+    port: 27017,
+    url: ['MONGODB_URI', 'mongodb://mongo/app'],
+    settings: /^(MONGO|DB|DATABASE)/,
+  },
+  {
+    factory: 'nats',
+    role: 'nats',
+    host: 'nats1',
+    port: 4222,
+    url: ['NATS_URL', 'nats://nats1:4222'],
+    settings: /^NATS/,
+  },
+];
 
 const MAX_INLINE_VARIABLES = 3;
 const MIGRATION_FOLDERS = ['./migrations', './db/migrations', './database/migrations', './drizzle'];
@@ -59,19 +98,23 @@ export function composeFirstTest(
   const entry = findEntry(folder, manifest, given ?? program?.entry);
   const prisma = prismaOf(folder, manifest);
   const clients = { ...manifest.dependencies, ...(prisma?.provider === 'postgresql' && { pg: '' }) };
-  const stores = STORES.filter(({ packages }) => packages.some((name) => name in clients));
+  const others = otherStoresOf(manifest, prisma).map(({ store }) => store.factory);
+  const stores = STORES.filter(
+    ({ packages, factory }) => packages?.some((name) => name in clients) ?? others.includes(factory),
+  );
+  const factories = stores.map(({ factory }) => factory);
   const migrations = prisma?.migrations ?? findMigrations(folder);
-  const storeLines = stores.map(({ role, factory, comment }) =>
+  const storeLines = stores.map(({ role, factory, options = '', comment = '' }) =>
     factory === 'postgres' && migrations !== undefined
       ? `    ${role}: postgres({ schema: ${quote(migrations)} }),\n`
-      : `    ${role}: ${factory}(),${comment}\n`,
+      : `    ${role}: ${factory}(${options}),${comment && ` // ${comment}`}\n`,
   );
   const replace = replacementsFor(manifest).map((pair) => pair.map(quote).join(': '));
   const options = [
     ...(program?.args === undefined ? [] : [`args: [${program.args.map(quote).join(', ')}]`]),
     ...(replace.length === 0 ? [] : [`replace: { ${replace.join(', ')} }`]),
   ];
-  const imports = ['defineTest', 'healthCheck', 'node', ...stores.map(({ factory }) => factory)];
+  const imports = ['defineTest', 'healthCheck', 'node', ...factories];
   const env = Object.entries(composeEnvironment(folder, port, stores)).map(
     ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quote(key)}: ${quote(value)}`,
   );
@@ -109,7 +152,7 @@ ${options.map((option) => `      ${option},\n`).join('')}    }),
   }),
 });
 `;
-  return { text, notes: notesOn(resolve(folder), manifest, entry) };
+  return { text, notes: notesOn(resolve(folder), manifest, entry, factories) };
 }
 
 /** A folder of SQL migrations with a usual name. */

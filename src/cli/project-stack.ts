@@ -4,7 +4,14 @@ import { join, posix } from 'node:path';
 import { usesProjectCompiler } from '../support/modules/project-compiler.ts';
 import { isTypeScript, tsconfigOf } from '../support/modules/project.ts';
 import { TYPESCRIPT_HOOK } from '../support/modules/resolve.ts';
-import { describeMissingStore, MISSING_STORES, OTHER_ADD_ONS, PURE_REPLACEMENTS } from '../system/known-packages.ts';
+import {
+  adviseOnStore,
+  OTHER_STORES,
+  OTHER_ADD_ONS,
+  type OtherStore,
+  PURE_REPLACEMENTS,
+  USE_COMMAND,
+} from '../system/known-packages.ts';
 import { UsageError } from './arguments.ts';
 
 export interface Manifest {
@@ -82,26 +89,43 @@ export function replacementsFor({ dependencies = {} }: Manifest): readonly (read
   return Object.entries(PURE_REPLACEMENTS).filter(([name]) => name in dependencies);
 }
 
-/** Sentences about what the written test cannot provide, and what the user must do. */
-export function notesOn(folder: string, manifest: Manifest, entry: string): readonly string[] {
+/** The stores besides PostgreSQL and Redis that a project uses, each with the package that shows it. */
+export function otherStoresOf(
+  { dependencies = {} }: Manifest,
+  prisma: Prisma | undefined,
+): readonly { readonly store: OtherStore; readonly client: string }[] {
+  return OTHER_STORES.flatMap((store) => {
+    const isProvider = store.name.replace(' ', '').toLowerCase() === prisma?.provider;
+    const client = isProvider ? '@prisma/client' : store.packages.find((name) => name in dependencies);
+    return client === undefined ? [] : [{ store, client }];
+  });
+}
+
+/**
+ * Sentences about what the written test cannot provide, and what the user must do.
+ *
+ * @param provided the functions of the stores in the test
+ */
+export function notesOn(
+  folder: string,
+  manifest: Manifest,
+  entry: string,
+  provided: readonly string[],
+): readonly string[] {
   const { dependencies = {}, scripts = {} } = manifest;
   const prisma = prismaOf(folder, manifest);
   const notes: string[] = [];
-  for (const store of MISSING_STORES) {
-    const isProvider = store.name.replace(' ', '').toLowerCase() === prisma?.provider;
-    const client = isProvider ? '@prisma/client' : store.packages.find((name) => name in dependencies);
-    if (client !== undefined) notes.push(`The project depends on ${client}. ${describeMissingStore(store)}`);
-  }
+  for (const { store, client } of otherStoresOf(manifest, prisma))
+    if (!provided.includes(store.factory ?? ''))
+      notes.push(`The project depends on ${client}. ${adviseOnStore(store)}`);
   for (const [name, substitute] of replacementsFor(manifest))
     notes.push(`${name} is a native add-on, so the simulation loads ${substitute} in its place.`);
   for (const name of OTHER_ADD_ONS.filter((each) => each in dependencies))
     notes.push(
-      `${name} is a native add-on. If the service loads it, name a substitute in the option replace of node().`,
+      `${name} is a native add-on. If the service loads it, name a substitute in the option replace of node(), or ${USE_COMMAND}.`,
     );
   if (prisma?.provider === 'postgresql' && !('@prisma/adapter-pg' in dependencies))
-    notes.push(
-      `Prisma's native engine cannot be simulated. Use the driver adapter @prisma/adapter-pg: see ${RECIPES}.`,
-    );
+    notes.push(`node() cannot load Prisma's native engine. Use the driver adapter @prisma/adapter-pg: see ${RECIPES}.`);
   if (prisma?.provider === 'postgresql' && prisma.migrations === undefined)
     notes.push(`Prisma has no migrations, so the database has no tables: see ${RECIPES}.`);
   if ('typeorm' in dependencies && 'pg' in dependencies)

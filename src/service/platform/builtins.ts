@@ -1,4 +1,5 @@
 import { createRequire } from 'node:module';
+import { USE_COMMAND } from '../../system/known-packages.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
 import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
@@ -70,29 +71,21 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   child_process: refusing(
     'child_process',
     ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork'],
-    'Make the other program a node of the test, or run the test with capcheck live',
+    `Make the other program a node of the test, or ${USE_COMMAND}`,
   ),
-  cluster: refusing('cluster', ['fork'], 'Start one worker directly, and give its node a count', {
+  cluster: refusing('cluster', ['fork'], `Start one worker directly and give its node a count, or ${USE_COMMAND}`, {
     on: () => undefined,
   }),
   dgram: refusing('dgram', ['createSocket', 'Socket'], 'Only TCP is simulated: turn off UDP clients such as StatsD'),
-  http2: refusing(
-    'http2',
-    ['connect', 'createServer', 'createSecureServer'],
-    'Use HTTP/1.1, or run the test with capcheck live',
-  ),
+  http2: refusing('http2', ['connect', 'createServer', 'createSecureServer'], `Use HTTP/1.1, or ${USE_COMMAND}`),
   inspector: refusing('inspector', ['open', 'Session'], 'Debug with capcheck replay --inspect'),
-  sqlite: refusing(
-    'sqlite',
-    ['DatabaseSync'],
-    'It writes to the real disk: use postgres(), or run the test with capcheck live',
-  ),
-  wasi: refusing('wasi', ['WASI'], 'It uses the real clock and disk: run the test with capcheck live'),
+  sqlite: refusing('sqlite', ['DatabaseSync'], `It writes to the real disk: use postgres(), or ${USE_COMMAND}`),
+  wasi: refusing('wasi', ['WASI'], `It uses the real clock and disk: ${USE_COMMAND}`),
   // The run itself may be in a worker thread.
   worker_threads: refusing(
     'worker_threads',
     ['Worker'],
-    'Do the work in the main thread: for example, log without a transport, and give BullMQ a function as its processor',
+    `Do the work in the main thread (log without a transport; give BullMQ a function as its processor), or ${USE_COMMAND}`,
     { isMainThread: true, threadId: 0, parentPort: null, workerData: null },
   ),
 };

@@ -1,10 +1,11 @@
 // Web Crypto on the synchronous functions of `node:crypto`. The real one works in the thread pool.
 import real, { type webcrypto } from 'node:crypto';
+import { USE_COMMAND } from '../../system/known-packages.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
 import { type AnyFunction, refusals, withPromise } from './patch.ts';
 
 export const KEY_ADVICE = 'OpenSSL has its own random numbers. Pass a fixed key in a file or in the environment';
-const ADVICE = 'Use the synchronous functions of node:crypto, or run the test with capcheck live';
+const ADVICE = `Use the synchronous functions of node:crypto, or ${USE_COMMAND}`;
 const SIGNATURES = ['HMAC', 'RSASSA-PKCS1-V1_5', 'RSA-PSS', 'ECDSA', 'ED25519', 'ED448'];
 
 type Bytes = ArrayBufferView | ArrayBuffer;

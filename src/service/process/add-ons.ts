@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PURE_REPLACEMENTS } from '../../system/known-packages.ts';
+import { PURE_REPLACEMENTS, USE_COMMAND } from '../../system/known-packages.ts';
 
 /** The folder and the name of the installed package that contains a file. */
 const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
@@ -23,8 +23,8 @@ export function addOnAdvice(files: readonly string[]): string | undefined {
     if (!file.endsWith('.node') && (folder === undefined || !hasAddOn(folder))) continue;
     const key = name.replaceAll('\\', '/');
     return (
-      `${key} is a native add-on, which cannot be simulated. Replace it with a JavaScript or WebAssembly module: ` +
-      `node(…, { replace: { '${key}': '${PURE_REPLACEMENTS[key] ?? './substitute.js'}' } }), or use capcheck live.`
+      `${key} is a native add-on, which node() cannot load. Replace it with a JavaScript or WebAssembly module: ` +
+      `node(…, { replace: { '${key}': '${PURE_REPLACEMENTS[key] ?? './substitute.js'}' } }), or ${USE_COMMAND}.`
     );
   }
   return undefined;

@@ -3,6 +3,7 @@ import type * as Fs from 'node:fs';
 import RealModule from 'node:module';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { USE_COMMAND } from '../../system/known-packages.ts';
 import { memoized } from '../../support/memoized.ts';
 import { isPath, resolveModule, TYPESCRIPT_HOOK } from '../../support/modules/resolve.ts';
 import { File } from '../../simulation/volume.ts';
@@ -139,7 +140,9 @@ export function createModuleClass(
       },
       // Packages catch this error to fall back to JavaScript, so it fails the run only if it is uncaught.
       '.node'(_: Module, file: string) {
-        throw new ServiceError(`a native add-on cannot be simulated: ${file}. Use the option replace of node().`);
+        throw new ServiceError(
+          `a native add-on cannot be simulated: ${file}. Use the option replace, or ${USE_COMMAND}.`,
+        );
       },
     }),
     _nodeModulePaths: (folder) => [...standardPaths(resolve(folder))],

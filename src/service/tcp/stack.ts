@@ -1,4 +1,4 @@
-import { describeMissingStore, MISSING_STORES } from '../../system/known-packages.ts';
+import { adviseOnStore, OTHER_STORES } from '../../system/known-packages.ts';
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Node } from '../../simulation/node.ts';
@@ -86,8 +86,8 @@ export class TcpStack implements EndpointOwner {
     return [...this.#refused]
       .filter(([port]) => !this.#everListened.has(port))
       .map(([port, peer]) => {
-        const store = MISSING_STORES.find((each) => each.port === port);
-        const advice = store && `That is the port of ${store.name}. ${describeMissingStore(store)}`;
+        const store = OTHER_STORES.find((each) => each.port === port);
+        const advice = store && `That is the port of ${store.name}. ${adviseOnStore(store)}`;
         return peer === name
           ? `${name} connects to localhost:${port}, where nothing listens. ${advice ?? "Give it the other node's host name in env."}`
           : `Connections to ${name}:${port} are refused: ${hint}${advice === undefined ? '' : ` ${advice}`}`;

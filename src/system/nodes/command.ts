@@ -37,7 +37,7 @@ const OPTIONS = {
 };
 
 /**
- * A program in any language, for `capcheck live` only. It must stay in the foreground, and restarts half a second after
+ * A program in any language, simulated or live. It must stay in the foreground, and restarts half a second after
  * it exits.
  *
  * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host

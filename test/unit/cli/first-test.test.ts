@@ -36,14 +36,21 @@ test("gives Prisma a database with its migrations, and points to the adapter if 
   expect(init(['@prisma/client', '@prisma/adapter-pg'], prisma('postgresql')).notes).toEqual([]);
 });
 
-test('names the stores that cannot be simulated', () => {
-  const { text, notes } = init(['@prisma/client', 'mongoose', 'amqplib'], prisma('sqlite'));
+test('says how to add the stores that the test lacks', () => {
+  const { text, notes } = init(['@prisma/client', 'amqplib'], prisma('sqlite'));
   expect(text).not.toContain('postgres');
-  expect(notes.map((note) => /\. (.*) cannot be simulated/.exec(note)?.[1])).toEqual([
-    'MongoDB',
-    'SQLite',
-    'RabbitMQ (AMQP)',
+  expect(notes).toEqual([
+    expect.stringMatching(/SQLite.*command\(\['node'/),
+    expect.stringMatching(/RabbitMQ.*command\(\)/),
   ]);
+});
+
+test('adds MariaDB and MongoDB, and gives general variables only to the first', () => {
+  const template = 'DB_HOST=localhost\nDB_NAME=shop\nDB_USERNAME=me\n';
+  const { text, notes } = init(['mongoose', 'mysql2'], { 'server.js': '', '.env.example': template });
+  const variables = ["DB_HOST: 'mysql'", "DB_NAME: 'test'", "DB_USERNAME: 'me'", "MONGODB_URI: 'mongodb://mongo/app'"];
+  for (const part of ['mysql: mariadb()', 'mongo: mongodb({ count: 1 })', ...variables]) expect(text).toContain(part);
+  expect(notes).toEqual([]);
 });
 
 test('notes a preloaded module, unless the platform does its work', () => {

@@ -43,5 +43,5 @@ it('traces file operations, and the changes that did not survive', async () => {
 
 it('names the store of a well-known port on which nothing listens', async () => {
   const { wrongPorts } = await runPrograms({ 'app.cjs': `require('net').connect(27017).on('error', () => {})` });
-  expect(wrongPorts).toEqual([expect.stringMatching(/MongoDB cannot be simulated.*mongodb\(\).*capcheck live/)]);
+  expect(wrongPorts).toEqual([expect.stringMatching(/MongoDB needs a node mongodb\(\).*host name/)]);
 });

@@ -146,7 +146,7 @@ describe('code that cannot be simulated', () => {
     const run = (program: string) => runPrograms({ 'app.cjs': program, 'lib/fast.node': '' });
     expect((await run(`try { ${load} } catch { console.log('fallback') }`)).output['app']).toEqual(['fallback']);
     await expect(run(`setTimeout(() => ${load}, 2000)`)).rejects.toThrow(
-      /fast\.node is a native add-on, which cannot be simulated.*replace/,
+      /fast\.node is a native add-on, which node\(\) cannot load.*replace.*command\(\['node'/,
     );
   });
 });
