@@ -2,6 +2,7 @@
  * The import rules of the design, one way only:
  *   cli, vitest → search, report, reporters → claims → checkers → text → history
  *   search → service, program, live → system → nemesis, workloads → simulation → history
+ *   service, program → supervisor
  *   cli → stores → system
  *   models → the public entries
  *
@@ -15,6 +16,7 @@ const entries = '^src/(checkers|simulation|search|models/parts)/index\\.ts$';
 const belowRunners = ['system', 'claims', 'checkers', 'nemesis', 'workloads', 'simulation', 'text', 'history'];
 const layers = {
   history: [],
+  supervisor: [],
   text: ['history'],
   runtime: ['history'],
   checkers: ['text', 'history'],
@@ -25,8 +27,8 @@ const layers = {
   claims: ['checkers', 'text', 'history'],
   report: ['claims', 'checkers', 'text', 'history'],
   // The runners and the stores know neither each other nor what is above the interface `Runner`.
-  service: belowRunners,
-  program: belowRunners,
+  service: ['supervisor', ...belowRunners],
+  program: ['supervisor', ...belowRunners],
   live: belowRunners,
   stores: belowRunners,
   search: belowRunners,

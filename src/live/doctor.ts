@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
-import { dirname } from 'node:path';
 import type { FaultKind } from '../nemesis/faults/catalogue.ts';
-import { failureInNamespaces, findPackage, hasProgram, rights, whyNoNamespaces } from '../support/machine.ts';
+import { failureInNamespaces, rights, whyNoNamespaces } from '../support/machine.ts';
 import type { Requirement } from '../system/live-role.ts';
+import { describeMissing, missingRequirements } from '../system/requirements.ts';
 import type { Test } from '../system/test-definition.ts';
 
 /** The kinds of faults in live runs. */
@@ -44,7 +44,7 @@ export function missingFor({ nodes, file }: Test): readonly string[] {
     ...(live?.requires ?? []),
     ...(aliases ? [OPENSSL] : []),
   ]);
-  return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
+  return missingRequirements(requirements, file);
 }
 
 /** Whether links are cut with loopback proxies instead of network namespaces. */
@@ -76,13 +76,6 @@ export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>):
   if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
     return 'no role has "promote"';
   return undefined;
-}
-
-function describeMissing(requirement: Requirement, directory?: string): string | undefined {
-  if ('program' in requirement)
-    return hasProgram(requirement.program, directory) ? undefined : `${requirement.program} (${requirement.install})`;
-  const isFound = [directory, process.cwd()].some((place) => findPackage(requirement.package, place) !== undefined);
-  return isFound ? undefined : `package ${requirement.package} (${requirement.install})`;
 }
 
 /**

@@ -7,12 +7,14 @@ import { installPlatform } from './platform/install.ts';
 import { saveCompiledModules } from './process/compile.ts';
 import { assertCanDrain } from './process/drain.ts';
 import { BootedMachine, type Chassis } from './process/machine.ts';
-import { Supervisor } from './process/supervisor.ts';
+import { ProcessManager } from './process/process-manager.ts';
 import { TcpStack } from './tcp/stack.ts';
 
 export interface ClusterOptions {
   /** Whether a program that never starts is a possible result of faults, and so no error of the test. */
   readonly mayNeverStart?: boolean;
+  /** See `SimulateOptions.interrupt`. */
+  readonly isInterrupted?: boolean;
   /** Receives the output of all hosts as it is written. */
   readonly onOutput?: Chassis['onOutput'];
   /** The hosts that fake outside services, by their further names in lower case. */
@@ -113,7 +115,7 @@ export class Cluster {
     try {
       const result = simulate();
       if (this.#options.mayNeverStart !== true)
-        for (const { supervisor } of this.#chassis.values()) supervisor.assertStarted();
+        for (const { processes } of this.#chassis.values()) processes.assertStarted();
       return result;
     } finally {
       try {
@@ -137,13 +139,21 @@ export class Cluster {
     if (known !== undefined) return known;
     const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
     const { kernel } = this.#simulation;
-    const { onOutput } = this.#options;
-    const chassis = { kernel, node, tcp, supervisor: new Supervisor(), usedKeys: this.#usedKeys, onOutput };
+    const { onOutput, isInterrupted = false } = this.#options;
+    const chassis = {
+      kernel,
+      node,
+      tcp,
+      processes: new ProcessManager(),
+      isInterrupted,
+      usedKeys: this.#usedKeys,
+      onOutput,
+    };
     this.#stacks.set(node.name, tcp);
     this.#chassis.set(node, chassis);
     node.os = {
       graceMicros,
-      terminate: (onEnded) => chassis.supervisor.terminate(onEnded),
+      terminate: (onEnded) => chassis.processes.terminate(onEnded),
       sessions: () => (node.isRunning ? this.#stores.get(node)?.sessions : undefined),
       receive: (from, segment) => tcp.receive(from, segment),
       kill: () => {

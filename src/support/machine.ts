@@ -9,16 +9,22 @@ export const SEARCH_PATH: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin
 
 /** Whether there is a program with this name, or a file at this path from `directory`. A path may name a library, which is not executable. */
 export function hasProgram(name: string, directory = '.'): boolean {
-  if (name.includes('/')) return existsSync(resolve(directory, name));
-  return SEARCH_PATH.split(delimiter).some((folder) => {
-    const path = join(folder, name);
-    try {
-      accessSync(path, constants.X_OK);
-      return statSync(path).isFile();
-    } catch {
-      return false;
-    }
-  });
+  return name.includes('/') ? existsSync(resolve(directory, name)) : findProgram(name) !== undefined;
+}
+
+/** The path of the first executable file with this name in a list of folders like the PATH. */
+export function findProgram(name: string, searchPath: string = SEARCH_PATH): string | undefined {
+  return searchPath
+    .split(delimiter)
+    .map((folder) => join(folder, name))
+    .find((path) => {
+      try {
+        accessSync(path, constants.X_OK);
+        return statSync(path).isFile();
+      } catch {
+        return false;
+      }
+    });
 }
 
 /** URL of an npm package's module. Searches the project in `directory`, then this package. */

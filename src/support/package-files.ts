@@ -12,6 +12,7 @@ export const PROGRAMS = {
   probeWorker: 'search/shrink/probe-worker',
   recallWorker: 'search/recall/recall-worker',
   serviceWorker: 'service/harness/service-worker',
+  prepareMain: 'service/commands/prepare-main',
   wasiWorker: 'program/engines/wasi/wasi-worker',
   processWorker: 'program/engines/real-time/process-worker',
   liveDriver: 'live/driver/main',

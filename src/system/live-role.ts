@@ -1,4 +1,7 @@
-/** A host of a live run. */
+/** The default size of a host's disk. */
+export const DISK_MEBIBYTES = 1_024;
+
+/** A host that runs real processes, live or under the supervisor. */
 export interface LiveHost {
   /** Such as `db` or `api1`. It resolves to `address`, for nodes and clients. */
   readonly name: string;
@@ -45,8 +48,9 @@ export type Argv = readonly (string | number)[];
 /** One process of a host. */
 export interface ProcessCommand {
   readonly argv: Argv;
-  /** The whole environment. */
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** Set if `env` is added to the environment of capcheck, or in the simulation to the part of it that locates runtimes. */
+  readonly inheritsEnv?: true;
   /** The working directory: the folder of the test file, or the host's `data`. */
   readonly cwd: 'test' | 'data';
   readonly refusesRoot?: boolean;

@@ -64,6 +64,8 @@ export interface PreparedNode {
   readonly graceMicros?: number;
   /** Called before each run. With `isMigrated`, the run begins with the data that `keepMigrated` has kept. */
   reset?(seed: number, isMigrated: boolean): void;
+  /** Makes all writes so far durable. Called when the setup of a run has ended. */
+  syncDisks?(): void;
   /** Keeps the data that the first start of the services has left, for later runs. Called at most once, between runs. */
   keepMigrated?(): void;
   /** Called when the thread has finished its runs. */

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { basename, join, resolve } from 'node:path';
 import type { TestContext } from 'vitest';
-import { whyNoSupervisor } from '../../src/program/engines/supervisor/supervisor-engine.ts';
+import { whyNoSupervisor } from '../../src/supervisor/availability.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 type Skippable = Pick<TestContext, 'skip'>;

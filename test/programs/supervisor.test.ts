@@ -2,10 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import {
-  openSupervisorEngine,
-  type SupervisorOptions,
-} from '../../src/program/engines/supervisor/supervisor-engine.ts';
+import { openSupervisorEngine } from '../../src/program/engines/supervisor-engine.ts';
+import type { SessionOptions } from '../../src/supervisor/session.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { START_WALL_SECONDS, SteppedProcess } from '../helpers/stepped-process.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -17,7 +15,7 @@ beforeEach((context) => {
   if (!existsSync(CALLS)) execFileSync('cc', ['-w', '-pthread', '-o', CALLS, 'test/fixtures/programs/calls.c']);
 });
 
-function scenario(name: string, seed = 1, options: SupervisorOptions = {}): SteppedProcess {
+function scenario(name: string, seed = 1, options: SessionOptions = {}): SteppedProcess {
   return new SteppedProcess(openSupervisorEngine({ path: CALLS, args: [name] }, options), seed).run();
 }
 
@@ -126,7 +124,7 @@ describe('failures', () => {
   });
 
   test('too many processes', () => {
-    expect(() => shell('for i in $(seq 70); do sleep 1 & done; wait')).toThrow('more than 64 processes');
+    expect(() => shell('for i in $(seq 260); do sleep 1 & done; wait')).toThrow('more than 256 processes');
   });
 
   test('a file that cannot be executed', () => {

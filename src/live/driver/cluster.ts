@@ -4,7 +4,7 @@ import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { asNobody } from '../../support/machine.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { LiveHost, LiveRole, RoleContext } from '../../system/live-role.ts';
+import { DISK_MEBIBYTES, type LiveHost, type LiveRole, type RoleContext } from '../../system/live-role.ts';
 import type { Plan } from '../../system/plan.ts';
 import {
   describeReadyError,
@@ -28,7 +28,6 @@ import { NamespaceNetwork } from './namespace-network.ts';
 import type { Disturbance, Network } from './network.ts';
 import { ProxyNetwork } from './proxy-network.ts';
 
-const DISK_MEBIBYTES = 1_024;
 /** A program that has been found idle this often has started, and will not listen. */
 const IDLE_POLLS = 15;
 
@@ -203,7 +202,10 @@ export class Cluster {
     const context = { ...this.#contextOf(role), host: this.describe(name), isFirstStart, version };
     const { prefix, env: networkEnv } = this.network.launcherOf(name);
     const front = this.test.nodes[role]!.aliases === undefined ? [] : [tlsFront()];
-    return [...this.#liveOf(role).processes(context), ...front].map(({ argv, env, cwd, refusesRoot = false }) => ({
+    const processes = this.#liveOf(role)
+      .processes(context)
+      .map((one) => (one.inheritsEnv ? { ...one, env: { ...process.env, ...one.env } } : one));
+    return [...processes, ...front].map(({ argv, env, cwd, refusesRoot = false }) => ({
       argv: [
         ...prefix,
         ...(cwd === 'test' ? this.disks.enterView(name) : []),

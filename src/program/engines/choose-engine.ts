@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { extname, isAbsolute } from 'node:path';
+import { whyNoSupervisor } from '../../supervisor/availability.ts';
 import { type Engine, type EngineName, ProgramFailure, type ProgramSpec } from './engine.ts';
 import { openRealTimeEngine } from './real-time/real-time-engine.ts';
 import { resolveCommand } from './resolve-command.ts';
-import { openSupervisorEngine, whyNoSupervisor } from './supervisor/supervisor-engine.ts';
+import { openSupervisorEngine } from './supervisor-engine.ts';
 import { buildGoPackage } from './wasi/build-go-package.ts';
 import { openWasiEngine } from './wasi/wasi-engine.ts';
 

@@ -22,6 +22,7 @@ import { describeUnresolved } from '../../system/unresolved-names.ts';
 import { LastOutput } from '../../text/last-output.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
 import { Cluster } from '../cluster.ts';
+import { prepareSupervised } from '../commands/supervised-role.ts';
 import { decodeHttp } from './decode-http.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalQueries } from './final-queries.ts';
@@ -50,10 +51,9 @@ export async function prepareTest(origin: TestOrigin): Promise<PreparedTest> {
   process.on('exit', () => {
     for (const node of nodes.values()) node.close?.();
   });
+  const supervised = prepareSupervised(test);
   for (const [role, definition] of Object.entries(test.nodes)) {
-    if (definition.prepare === undefined)
-      throw new ServiceError(`${role} cannot be simulated, since it is a command. Run this test with "capcheck live".`);
-    nodes.set(role, await definition.prepare({ role, directory: dirname(test.file) }));
+    nodes.set(role, supervised.get(role) ?? (await definition.prepare!({ role, directory: dirname(test.file) })));
   }
   return new PreparedTest(test, nodes, await loadSharedModules(test));
 }
@@ -126,7 +126,7 @@ class PreparedTest {
     const { history, trace, ...run } = runPhases(plan, { ...options, system }, (simulation, phases) => {
       system.build(simulation, plan);
       simulation.hasRemoteClients = turnsOf(test) !== undefined;
-      const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, options.onEvent);
+      const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, options);
       const sharedModules = this.#sharedModules;
       const clients = plan.topology.clients.reduce((count, { name }) => Math.max(count, Number(name.slice(1))), 0);
       const listeners = operator === undefined ? survey!.first.listeners : undefined;
@@ -135,6 +135,7 @@ class PreparedTest {
         operator?.start(survey?.first.listeners);
         if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
         else setup.run();
+        for (const node of this.#nodes.values()) node.syncDisks?.();
         const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
         const makeClient = (host: Host): Client => {
           const machine = cluster.machineOf(host);
@@ -201,7 +202,7 @@ class PreparedTest {
 
   #measureStart(isMigrated: boolean, onEvent: () => void): Start {
     const simulation = new Simulation(0);
-    const { cluster, operator } = this.#assemble(simulation, { seed: 0 }, isMigrated, onEvent);
+    const { cluster, operator } = this.#assemble(simulation, { seed: 0 }, isMigrated, { onEvent });
     if (operator !== undefined) return cluster.run(() => operator.start());
     return cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, allHosts(this.#test), true)));
   }
@@ -221,12 +222,13 @@ class PreparedTest {
     simulation: Simulation,
     { seed, isColdStart }: Pick<Plan, 'seed' | 'isColdStart'>,
     isMigrated: boolean,
-    onEvent: () => void,
+    { onEvent, interrupt = false }: WatchedOptions,
   ): { cluster: Cluster; operator?: RoleOperator } {
     const test = this.#test;
     const output = supervisedRolesOf(test).length > 0 ? new LastOutput() : undefined;
     const cluster = new Cluster(simulation, {
       mayNeverStart: isColdStart === true,
+      isInterrupted: interrupt,
       aliases: aliasesOf(test),
       onOutput: output && ((host, _stream, text) => text.match(/.+/g)?.forEach((line) => output.add(host, line))),
     });

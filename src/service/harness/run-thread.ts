@@ -40,8 +40,13 @@ export class RunThread {
   }
 
   /** @throws ModuleError for an invalid test; Error if the run failed or made no progress */
-  simulate(plan: Plan, { log, trace, deviable, breakpoint }: SimulateOptions): RunOutput {
-    const options = { ...(trace && { trace }), ...(deviable && { deviable }), ...(breakpoint && { breakpoint }) };
+  simulate(plan: Plan, { log, trace, deviable, breakpoint, interrupt }: SimulateOptions): RunOutput {
+    const options = {
+      ...(trace && { trace }),
+      ...(deviable && { deviable }),
+      ...(breakpoint && { breakpoint }),
+      ...(interrupt && { interrupt }),
+    };
     const { operations, ...run } = this.#ask({ plan, options, isLogged: log !== undefined }, log) as PlainRun;
     return { ...run, history: new History(operations) };
   }

@@ -48,10 +48,11 @@ export class Trial {
 
   /** Runs a plan, unless `check` has just done so. */
   run(plan: Plan, options: SimulateOptions): RunOutput {
-    const { trace, log, deviable, breakpoint } = options;
+    const { trace, log, deviable, breakpoint, interrupt } = options;
     const first = this.#first;
     this.#first = undefined;
-    const isKnown = ![trace, log, deviable, breakpoint].some(Boolean) && isDeepStrictEqual(first?.plan, plan);
+    const isKnown =
+      ![trace, log, deviable, breakpoint, interrupt].some(Boolean) && isDeepStrictEqual(first?.plan, plan);
     return isKnown ? first!.output : this.#run(plan, options);
   }
 }

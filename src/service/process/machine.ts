@@ -17,14 +17,17 @@ import type {
 import type { TcpStack } from '../tcp/stack.ts';
 import type { Cancellable, Hardware } from './context.ts';
 import { drain } from './drain.ts';
-import type { Supervisor } from './supervisor.ts';
+import { NodeProcess } from './node-process.ts';
+import type { ProcessManager } from './process-manager.ts';
 
 /** The parts of a host that outlast a boot. */
 export interface Chassis {
   readonly kernel: Kernel;
   readonly node: Node;
   readonly tcp: TcpStack;
-  readonly supervisor: Supervisor;
+  readonly processes: ProcessManager;
+  /** See `SimulateOptions.interrupt`. */
+  readonly isInterrupted: boolean;
   /** Keys of the events of the run that have drawn random numbers. Shared by all hosts. */
   readonly usedKeys: Set<number>;
   readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
@@ -35,7 +38,11 @@ export class BootedMachine implements Hardware {
   readonly host: Host;
   readonly tcp: TcpStack;
   readonly disk: Disk;
+  readonly processes: ProcessManager;
   readonly isTraced: boolean;
+  /** Whether `logEvent` has an effect. */
+  readonly isLogged: boolean;
+  readonly isInterrupted: boolean;
   readonly #chassis: Chassis;
   /** Notifications of the TCP stack that wait for a paused or busy program. */
   readonly #inbox: (() => void)[] = [];
@@ -54,6 +61,9 @@ export class BootedMachine implements Hardware {
     this.tcp = chassis.tcp;
     this.disk = chassis.node.disk;
     this.isTraced = chassis.kernel.trace !== undefined;
+    this.isLogged = chassis.kernel.log !== undefined;
+    this.isInterrupted = chassis.isInterrupted;
+    this.processes = chassis.processes;
     this.#chassis = chassis;
     this.tcp.boot((action) => this.#notify(action));
   }
@@ -111,12 +121,18 @@ export class BootedMachine implements Hardware {
     const text = stripVTControlCharacters(written);
     this.host.annotate('log', () => ({ stream, text }));
     if (stream === 'stdout') this.#readEffects(text);
-    this.#chassis.supervisor.recordOutput(stream, text);
+    this.processes.recordOutput(stream, text);
     this.#chassis.onOutput?.(this.host.name, stream, text);
   }
 
+  /** Adds a line to the log by which two runs are compared. */
+  logEvent(describe: () => string): void {
+    const { log, digest } = this.#chassis.kernel;
+    log?.add(digest, `${this.host.name}: ${describe()}`);
+  }
+
   spawn(options: ProcessOptions): SimulatedProcess {
-    return this.#chassis.supervisor.spawn(this, options);
+    return this.processes.keepRunning(this, options, (pid, onExit) => new NodeProcess(this, options, pid, onExit));
   }
 
   fail(error: Error): void {

@@ -18,3 +18,12 @@ export function findHost(nodes: readonly Node[], from: Node, nameOrAddress: stri
   if (isLoopback(wanted)) return from;
   return nodes.find((node) => node.name.toLowerCase() === wanted || addressOf(node) === wanted);
 }
+
+/** An IPv4 address as a signed 32-bit integer. */
+export function parseAddress(address: string): number {
+  return address.split('.').reduce((bits, part) => (bits << 8) | Number(part), 0);
+}
+
+export function formatAddress(bits: number): string {
+  return [24, 16, 8, 0].map((shift) => (bits >>> shift) & 255).join('.');
+}

@@ -40,6 +40,8 @@ export class TcpStack implements EndpointOwner {
   readonly #aliases: ReadonlyMap<string, string>;
   /** The names that this host has failed to resolve. */
   readonly unresolved: Set<string> = new Set();
+  /** The ports on which a supervised program has listened only for its own host. */
+  readonly loopbackPorts: Set<number> = new Set();
   #program: ((action: () => void) => void) | undefined = undefined;
   #nextPort = FIRST_EPHEMERAL_PORT;
   #isPowered = true;
@@ -86,6 +88,8 @@ export class TcpStack implements EndpointOwner {
     return [...this.#refused]
       .filter(([port]) => !this.#everListened.has(port))
       .map(([port, peer]) => {
+        if (this.loopbackPorts.has(port))
+          return `Connections to ${name}:${port} are refused: it listens on 127.0.0.1. Make it listen on 0.0.0.0.`;
         const store = OTHER_STORES.find((each) => each.port === port);
         const advice = store && `That is the port of ${store.name}. ${adviseOnStore(store)}`;
         return peer === name

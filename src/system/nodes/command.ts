@@ -1,7 +1,6 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import type { Argv, HostContext, RoleHooks, StartContext } from '../live-role.ts';
+import { writeFiles } from '../../support/write-files.ts';
+import type { Argv, HostContext, RoleContext, RoleHooks, StartContext } from '../live-role.ts';
 import type { NodeDefinition } from '../node-definition.ts';
 import { graceOf } from './grace.ts';
 
@@ -11,7 +10,10 @@ type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
 export interface CommandOptions extends RoleHooks {
   /** Number of hosts that run the command. Default: 1. */
   readonly count?: number;
-  /** Added to the environment of `capcheck`, as are `HOSTNAME` and `CAPCHECK_DATA`, the host's data folder. */
+  /**
+   * Added to `HOSTNAME`, `CAPCHECK_DATA` (the host's data folder) and the inherited variables: all in a live run, and in
+   * the simulation only those that locate a runtime, such as `PATH`.
+   */
   readonly env?: Texts | ((context: StartContext) => Texts);
   /** Files to write into the host's data folder before `prepare`, by relative path. */
   readonly files?: Texts | ((context: HostContext) => Texts);
@@ -37,8 +39,8 @@ const OPTIONS = {
 };
 
 /**
- * A program in any language, simulated or live. It must stay in the foreground, and restarts half a second after
- * it exits.
+ * A program in any language, unmodified. It must stay in the foreground, and restarts half a second after it exits.
+ * docs/reference/commands.md describes how it is simulated.
  *
  * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host
  * @throws TypeError if `argv` or `upgrade` is neither; RangeError if `count`, `graceMillis` or `diskMebibytes` is not a
@@ -49,7 +51,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   const {
     count = 1,
     env = {},
-    files = {},
+    files,
     cwd = 'test',
     refusesRoot = false,
     graceMillis,
@@ -70,27 +72,21 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
     ...(upgrade !== undefined && { upgrade: typeof upgrade === 'function' ? 'the second command' : upgrade.join(' ') }),
     live: {
       ...hooks,
-      prepare(context) {
-        for (const host of context.hosts)
-          for (const [name, text] of Object.entries(evaluate(files, { ...context, host }))) {
-            mkdirSync(dirname(join(host.data, name)), { recursive: true });
-            writeFileSync(join(host.data, name), text);
-          }
-        return hooks.prepare?.(context);
-      },
+      ...(files && {
+        prepare(context: RoleContext) {
+          for (const host of context.hosts) writeFiles(host.data, evaluate(files, { ...context, host }));
+          return hooks.prepare?.(context);
+        },
+      }),
       processes(context) {
         const given = evaluate<Argv | readonly Argv[], StartContext>(versions[context.version - 1]!, context);
         const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
         // Python buffers output to a pipe, so its lines would get the wrong times.
-        const inherited = {
-          PYTHONUNBUFFERED: '1',
-          ...process.env,
-          HOSTNAME: context.host.name,
-          CAPCHECK_DATA: context.host.data,
-        };
+        const common = { PYTHONUNBUFFERED: '1', HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };
         return lists.map((list) => ({
           argv: list,
-          env: { ...inherited, ...evaluate(env, context) },
+          env: { ...common, ...evaluate(env, context) },
+          inheritsEnv: true,
           cwd,
           refusesRoot,
         }));

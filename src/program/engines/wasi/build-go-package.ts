@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { cacheFolder } from '../build-cache.ts';
+import { cacheFolder } from '../../../support/build-cache.ts';
 import { ProgramFailure } from '../engine.ts';
 
 type GoTarget = 'wasip1' | 'native';

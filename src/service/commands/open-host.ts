@@ -1,0 +1,49 @@
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { entriesOfTmp } from '../../supervisor/entries-of-tmp.ts';
+import { type Launch, Session, type SessionOptions } from '../../supervisor/session.ts';
+import { SupervisorError } from '../../supervisor/supervisor-error.ts';
+import { writeFiles } from '../../support/write-files.ts';
+import { ServiceError } from '../../system/service-error.ts';
+import { aliasesOf, allHosts, type Test } from '../../system/test-definition.ts';
+import { parseAddress } from '../tcp/addresses.ts';
+import { machineFiles } from './machine-files.ts';
+import { describeHost, HOST_FOLDER } from './role-context.ts';
+
+export const USE_LIVE = 'To test without the simulation, use "capcheck live".';
+
+interface HostOptions extends SessionOptions {
+  readonly diskMebibytes: number;
+  /** All that the host may run. */
+  readonly launches: readonly Launch[];
+}
+
+/** Starts the session of a host. `root` is the path at which this process finds the host's files. */
+export function openHost(test: Test, name: string, options: HostOptions): { session: Session; root: string } {
+  const addressOf = (host: string): string => describeHost(test, host).address;
+  const mentioned = options.launches.flatMap(({ argv, env }) => [...argv, ...Object.values(env).map(String)]);
+  const session = new Session(options);
+  const root = session.isolate({
+    name,
+    address: parseAddress(addressOf(name)),
+    diskMebibytes: options.diskMebibytes,
+    folder: realpathSync(dirname(test.file)),
+    visibleInTmp: entriesOfTmp([dirname(test.file), ...mentioned]),
+  });
+  const names = [...allHosts(test).map((host) => [host, host] as const), ...aliasesOf(test)];
+  const files = machineFiles(name, new Map(names.map(([alias, host]) => [alias, addressOf(host)])));
+  writeFiles(join(root, HOST_FOLDER), files);
+  return { session, root };
+}
+
+/** Turns a failure of the supervisor into an error of the test. `who` names the host. */
+export function withAdvice<T>(who: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    if (!(error instanceof SupervisorError)) throw error;
+    // A missing program would be missing in a live run too.
+    const advice = error.message.startsWith('cannot start') ? '' : ` ${USE_LIVE}`;
+    throw new ServiceError(`${who}: ${error.message}.${advice}`);
+  }
+}

@@ -1,0 +1,27 @@
+// Entry point of the process that calls the `prepare` hooks of a test. See `prepareData`.
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { describeError } from '../../system/client-errors.ts';
+import { loadTest } from '../../system/load-test.ts';
+import { roleContext } from './role-context.ts';
+
+const [environmentFile = '', file = '', exportName = '', ...roles] = process.argv.slice(2);
+
+// The test may depend on any variable, but the programs that its hooks start must see only constant ones.
+const { env } = process;
+process.env = JSON.parse(readFileSync(environmentFile, 'utf8')) as NodeJS.ProcessEnv;
+const test = await loadTest({ file, exportName, overrides: {} });
+process.env = env;
+
+// The time that loading takes depends on caches, so the hooks begin at a signal. Only a timer keeps Node waiting for it.
+setInterval(() => undefined, 2 ** 30);
+await once(process, 'SIGTERM');
+for (const role of roles) {
+  try {
+    await test.nodes[role]!.live!.prepare!(roleContext(test, role));
+  } catch (error) {
+    console.error(`"prepare" of ${role} threw ${describeError(error)}`);
+    process.exit(1);
+  }
+}
+process.exit(0);

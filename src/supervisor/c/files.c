@@ -1,0 +1,257 @@
+// Reads, writes and the standard streams. The streams are real pipes, so that they can be polled and inherited. But
+// output and data for the network are copied straight from the program's memory: they can have any size, and never block.
+#include "supervisor.h"
+
+#include <limits.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/sysmacros.h>
+#include <sys/uio.h>
+
+enum { MAX_SENDFILE_BYTES = 1 << 20 };
+
+Buffer input;
+int program_streams[3];
+
+static int input_pipe;
+static size_t fed;
+static const File *stream_files[3];
+
+void open_streams(void) {
+  for (int fd = 0; fd < 3; fd++) {
+    int ends[2];
+    struct stat status;
+    if (pipe2(ends, O_CLOEXEC) < 0 || fstat(ends[0], &status) < 0) fail("cannot create a pipe: %s", strerror(errno));
+    program_streams[fd] = ends[fd != STDIN_FILENO];
+    stream_files[fd] = file_of(&status);
+    if (fd == STDIN_FILENO) input_pipe = ends[1];
+  }
+  fcntl(input_pipe, F_SETFL, O_NONBLOCK);
+  // Servers get no input, as in a live run.
+  if (is_isolated) program_streams[STDIN_FILENO] = open("/dev/null", O_RDONLY | O_CLOEXEC);
+}
+
+// Moves as much input into the pipe as fits.
+void feed_input(void) {
+  if (input.length == 0) return;
+  ssize_t count = write(input_pipe, input.bytes + fed, input.length - fed);
+  if (count > 0) fed += count;
+  if (fed == input.length) fed = input.length = 0;
+}
+
+// Returns our own descriptor for the same open file, or -1.
+int copy_descriptor(const Process *process, int fd) { return syscall(SYS_pidfd_getfd, process->pidfd, fd, 0); }
+
+// Like copy_descriptor(), with the file's status. That is all zeros for an invalid descriptor.
+int inspect(const Thread *thread, int fd, struct stat *status) {
+  int copy = copy_descriptor(thread->process, fd);
+  if (copy < 0 || fstat(copy, status) < 0) *status = (struct stat){0};
+  return copy;
+}
+
+// Sets the value of an eventfd.
+void reset_counter(const Process *process, int fd, uint64_t value) {
+  struct pollfd copy = {copy_descriptor(process, fd), POLLIN, 0};
+  while (poll(&copy, 1, 0) < 0 && errno == EINTR) continue;
+  if (copy.revents & POLLIN) read_exactly(copy.fd, &(uint64_t){0}, sizeof value);
+  if (value) write_exactly(copy.fd, &value, sizeof value);
+  close(copy.fd);
+}
+
+// When a call on a descriptor gives up. The option is SO_RCVTIMEO or SO_SNDTIMEO.
+Deadline socket_deadline(int copy, int option) {
+  if (fcntl(copy, F_GETFL) & O_NONBLOCK) return deadline_in(0);
+  struct timeval time = {0};
+  getsockopt(copy, SOL_SOCKET, option, &time, &(socklen_t){sizeof time});
+  return time.tv_sec || time.tv_usec ? deadline_in(time.tv_sec * SECOND + time.tv_usec * MICROSECOND) : NO_DEADLINE;
+}
+
+// The arguments of any call that reads or writes, as those of sendmsg. The list of parts is valid until the next call.
+static struct msghdr arguments_of(const Thread *thread) {
+  static struct iovec parts[IOV_MAX];
+  const uint64_t *args = thread->args;
+  int call = thread->call;
+  struct msghdr header = {.msg_iov = (void *)args[1], .msg_iovlen = (uint32_t)args[2]};
+  if (call == SYS_sendmsg || call == SYS_recvmsg) {
+    peek(thread, args[1], &header, sizeof header);
+    header.msg_flags = args[2];
+  } else if (call != SYS_readv && call != SYS_writev && call != SYS_pwritev) {
+    parts[0] = (struct iovec){(void *)args[1], args[2]};
+    if (call != SYS_sendto && call != SYS_recvfrom) return (struct msghdr){.msg_iov = parts, .msg_iovlen = 1};
+    return (struct msghdr){(void *)args[4], args[5], .msg_iov = parts, .msg_iovlen = 1, .msg_flags = args[3]};
+  }
+  if (header.msg_iovlen > IOV_MAX || !peek(thread, (Address)header.msg_iov, parts, header.msg_iovlen * sizeof *parts))
+    header.msg_iovlen = 0;
+  header.msg_iov = parts;
+  return header;
+}
+
+static size_t length_of(const struct msghdr *header) {
+  size_t length = 0;
+  for (size_t i = 0; i < header->msg_iovlen; i++) length += header->msg_iov[i].iov_len;
+  return length;
+}
+
+// Replaces the contents of a buffer with the data of a write. Returns its length or a negative error number.
+static int64_t gather(const Thread *thread, const struct msghdr *header, Buffer *buffer) {
+  size_t length = length_of(header);
+  check_output_size(length);
+  buffer->length = 0;
+  struct iovec local = {extend(buffer, length), length};
+  if (process_vm_readv(thread->tid, &local, 1, header->msg_iov, header->msg_iovlen, 0) == (ssize_t)length) return length;
+  buffer->length = 0;
+  return -EFAULT;
+}
+
+static bool is_stream(int copy) {
+  int type = SOCK_STREAM;
+  getsockopt(copy, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
+  return type == SOCK_STREAM;
+}
+
+// For MSG_WAITALL, whose wait watches only for the end of the stream.
+static bool has_all_data(Thread *thread) {
+  struct msghdr header = arguments_of(thread);
+  int available = 0;
+  ioctl(thread->wait.files[0].fd, FIONREAD, &available);
+  return (size_t)available >= length_of(&header) || has_ready_file(thread);
+}
+
+static bool finish_read(Thread *thread, Outcome outcome) {
+  struct stat status;
+  int copy = thread->wait.files[0].fd;
+  if (outcome == TIMED_OUT) answer(thread, -EAGAIN);
+  else if (fstat(copy, &status) == 0) answer_socket_error(thread, file_of(&status)->socket, copy);
+  return true;
+}
+
+static bool is_random_device(const struct stat *status) {
+  return S_ISCHR(status->st_mode) && (status->st_rdev == makedev(1, 8) || status->st_rdev == makedev(1, 9));
+}
+
+// This and start_write() return whether a wait has taken over the copy.
+static bool start_read(Thread *thread, int copy, const struct stat *status) {
+  if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return false;
+  struct msghdr header = arguments_of(thread);
+  if (is_random_device(status)) return answer_random(thread, (Address)header.msg_iov->iov_base, header.msg_iov->iov_len), false;
+  if (answer_socket_error(thread, file_of(status)->socket, copy)) return false;
+  Wait wait = {has_ready_file, finish_read, socket_deadline(copy, SO_RCVTIMEO)};
+  if (is_signalfd(thread->process, thread->args[0])) wait.finish = finish_signalfd_read;
+  else if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
+  if (header.msg_flags & MSG_WAITALL && is_stream(copy)) wait.is_ready = has_all_data;
+  watch_file(&wait, copy, wait.is_ready == has_all_data ? POLLRDHUP : POLLIN);
+  wait_for(thread, wait);
+  return true;
+}
+
+// A writable pipe only promises room for PIPE_BUF bytes, so the supervisor performs a larger write itself, in parts.
+static bool finish_write(Thread *thread, Outcome outcome) {
+  Wait *wait = &thread->wait;
+  size_t left = wait->data.length - wait->written;
+  if (outcome == READY && left > 0) {
+    ssize_t count = write(wait->files[0].fd, wait->data.bytes + wait->written, left < PIPE_BUF ? left : PIPE_BUF);
+    if (count > 0 && (wait->written += count) < wait->data.length) return false;
+  }
+  // If nothing was written, the kernel makes the call, and reports the error or the signal.
+  if (wait->written > 0) answer(thread, wait->written);
+  else if (outcome == TIMED_OUT) answer(thread, -EAGAIN);
+  return true;
+}
+
+static bool start_write(Thread *thread, int copy, const struct stat *status) {
+  static Buffer data;
+  struct msghdr header = arguments_of(thread);
+  bool has_offset = thread->call == SYS_pwrite64 || thread->call == SYS_pwritev;
+  if (S_ISREG(status->st_mode) && is_isolated)
+    record_write(copy, status, has_offset ? (int64_t)thread->args[3] : lseek(copy, 0, SEEK_CUR), length_of(&header));
+  if (S_ISREG(status->st_mode) || has_offset) return false;
+
+  const File *file = file_of(status);
+  int stream = file == stream_files[STDOUT_FILENO] ? STDOUT_FILENO : file == stream_files[STDERR_FILENO] ? STDERR_FILENO : 0;
+  if (stream || leads_to_network(file->socket, copy)) {
+    answer(thread, gather(thread, &header, &data));
+    if (stream) emit((Message){OUTPUT, stream, .length = data.length}, data.bytes);
+    else send_to_network(file->socket, &data);
+    return false;
+  }
+  if (answer_socket_error(thread, file->socket, copy)) return false;
+  if (header.msg_name && refuse_destination(thread, (Address)header.msg_name, header.msg_namelen)) return false;
+  Wait wait = {has_ready_file, finish_write, socket_deadline(copy, SO_SNDTIMEO)};
+  if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
+  if (length_of(&header) > PIPE_BUF && !header.msg_controllen && is_stream(copy)) gather(thread, &header, &wait.data);
+  watch_file(&wait, copy, POLLOUT);
+  wait_for(thread, wait);
+  return true;
+}
+
+// Programs copy the data themselves after EINVAL, except for servers that send a file over TCP.
+static bool start_sendfile(Thread *thread, int copy, const struct stat *status) {
+  static char bytes[MAX_SENDFILE_BYTES];
+  struct Socket *socket = file_of(status)->socket;
+  if (S_ISREG(status->st_mode)) return execute(thread, SYS_sendfile, thread->args), false;
+  if (!socket) return answer(thread, -EINVAL), false;
+  if (!leads_to_network(socket, copy)) {
+    if (!answer_socket_error(thread, socket, copy)) execute(thread, SYS_sendfile, thread->args);
+    return false;
+  }
+  int source = copy_descriptor(thread->process, thread->args[1]);
+  size_t length = thread->args[3] < sizeof bytes ? thread->args[3] : sizeof bytes;
+  int64_t offset = 0;
+  ssize_t count = peek(thread, thread->args[2], &offset, sizeof offset) ? pread(source, bytes, length, offset)
+                                                                        : read(source, bytes, length);
+  answer(thread, count < 0 ? -errno : count);
+  close(source);
+  if (count <= 0) return false;
+  check_output_size(count);
+  poke(thread, thread->args[2], &(int64_t){offset + count}, sizeof offset);
+  send_to_network(socket, &(Buffer){bytes, count});
+  return false;
+}
+
+static void with_file(Thread *thread, bool (*start)(Thread *, int copy, const struct stat *)) {
+  struct stat status;
+  int copy = inspect(thread, thread->args[0], &status);
+  if (copy >= 0 && !start(thread, copy, &status)) close(copy);
+}
+
+static void on_read(Thread *thread) { with_file(thread, start_read); }
+
+static void on_write(Thread *thread) { with_file(thread, start_write); }
+
+static void on_sendfile(Thread *thread) { with_file(thread, start_sendfile); }
+
+static void on_splice(Thread *thread) { answer(thread, -EINVAL); }
+
+static void on_close(Thread *thread) {
+  close_timer(thread->process, thread->args[0]);
+  if (is_signalfd(thread->process, thread->args[0])) thread->process->signalfd.mask = 0;
+}
+
+// A signal would cut the listing short, and the watchdog sends none during execute().
+static void on_list_folder(Thread *thread) { execute(thread, thread->call, thread->args); }
+
+// No data needs to reach the real disk. An isolated session has the handler of disk.c instead.
+static void on_sync(Thread *thread) { answer(thread, 0); }
+
+const Call file_calls[] = {
+    {SYS_read, on_read},
+    {SYS_readv, on_read},
+    {SYS_recvfrom, on_read},
+    {SYS_recvmsg, on_read},
+    {SYS_accept, on_read},
+    {SYS_accept4, on_read},
+    {SYS_write, on_write},
+    {SYS_writev, on_write},
+    {SYS_pwrite64, on_write},
+    {SYS_pwritev, on_write},
+    {SYS_sendto, on_write},
+    {SYS_sendmsg, on_write},
+    {SYS_sendfile, on_sendfile},
+    {SYS_splice, on_splice},
+    {SYS_close, on_close},
+    {SYS_getdents, on_list_folder},
+    {SYS_getdents64, on_list_folder},
+    {SYS_fsync, on_sync},
+    {SYS_fdatasync, on_sync},
+    {0},
+};

@@ -1,0 +1,171 @@
+// Starts programs under ptrace and seccomp, with an address space that is the same in every run.
+#include "supervisor.h"
+
+#include <elf.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sched.h>
+#include <stddef.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+void (*handlers[MAX_CALL])(Thread *);
+
+enum { MAX_DESCRIPTORS = 1 << 16, STACK_BYTES = 8 << 20 };
+
+// Why a process has ended before it executed its program. In memory that is shared with it until then.
+static char *launch_error;
+
+static void register_handlers(const Call *const *lists) {
+  for (; *lists; lists++)
+    for (const Call *call = *lists; call->handle; call++) handlers[call->number] = call->handle;
+}
+
+#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define SKIP(test, value, if_true, if_false) BPF_JUMP(BPF_JMP | test | BPF_K, value, if_true, if_false)
+#define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
+
+// Stops the calls that have a handler, and all calls of 32-bit programs, which have other numbers.
+static int install_filter(void) {
+  static const struct sock_filter START[] = {
+      LOAD(arch),
+      SKIP(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
+      RETURN(SECCOMP_RET_TRACE),
+      LOAD(nr),
+      // Of mmap, only mappings of code.
+      SKIP(BPF_JEQ, SYS_mmap, 0, 2),
+      LOAD(args[2]),
+      SKIP(BPF_JSET, PROT_EXEC, 4, 5),
+      // Of fcntl, only waits for a lock.
+      SKIP(BPF_JEQ, SYS_fcntl, 0, 5),
+      LOAD(args[1]),
+      SKIP(BPF_JEQ, F_SETLKW, 1, 0),
+      SKIP(BPF_JEQ, F_OFD_SETLKW, 0, 1),
+      RETURN(SECCOMP_RET_TRACE),
+      RETURN(SECCOMP_RET_ALLOW),
+  };
+  unsigned short length = sizeof START / sizeof *START;
+  struct sock_filter filter[length + 2 * MAX_CALL + 1];
+  memcpy(filter, START, sizeof START);
+  for (int call = 0; call < MAX_CALL; call++) {
+    if (!handlers[call]) continue;
+    filter[length++] = (struct sock_filter)SKIP(BPF_JEQ, call, 0, 1);
+    filter[length++] = (struct sock_filter)RETURN(SECCOMP_RET_TRACE);
+  }
+  filter[length++] = (struct sock_filter)RETURN(SECCOMP_RET_ALLOW);
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) return -1;
+  return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){length, filter});
+}
+
+static void require(long result, const char *action, const char *object) {
+  if (result >= 0) return;
+  snprintf(launch_error, PAGE, "cannot %s%s: %s", action, object, strerror(errno));
+  _exit(127);
+}
+
+// Programs size their tables by these limits, which differ between shells.
+static void set_limit(int resource, rlim_t value) {
+  struct rlimit limit;
+  getrlimit(resource, &limit);
+  limit.rlim_cur = limit.rlim_max = value < limit.rlim_max ? value : limit.rlim_max;
+  setrlimit(resource, &limit);
+}
+
+static _Noreturn void become_program(const char *folder, char **argv, char **environment) {
+  for (int fd = 0; fd < 3; fd++) dup2(program_streams[fd], fd);
+  signal(SIGPIPE, SIG_DFL);
+  setpgid(0, 0);
+  set_limit(RLIMIT_CORE, 0);
+  set_limit(RLIMIT_NOFILE, MAX_DESCRIPTORS);
+  set_limit(RLIMIT_STACK, STACK_BYTES);
+  // Until the session has set PTRACE_O_EXITKILL.
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  require(chdir(folder), "enter ", folder);
+  require(personality(ADDR_NO_RANDOMIZE), "turn off address randomization", "");
+  require(ptrace(PTRACE_TRACEME, 0, 0, 0), "use ptrace", "");
+  raise(SIGSTOP);
+  require(prctl(PR_SET_TSC, PR_TSC_SIGSEGV), "trap the time stamp counter", "");
+  require(install_filter(), "use seccomp", "");
+  require(execve(argv[0], argv, environment), "start ", argv[0]);
+  abort();
+}
+
+// The session and the program never run at the same time, and switching is several times faster on one processor.
+static void stay_on_this_processor(void) {
+  cpu_set_t processors;
+  CPU_ZERO(&processors);
+  CPU_SET(sched_getcpu(), &processors);
+  sched_setaffinity(0, sizeof processors, &processors);
+}
+
+static void prepare_first_launch(void) {
+  launch_error = mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  register_handlers((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls,
+                                     process_calls, rdrand_calls, signal_calls, signalfd_calls, timer_calls, NULL});
+  if (is_isolated) register_handlers((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
+  else register_handlers((const Call *[]){no_network_calls, virtual_id_calls, NULL});
+  open_streams();
+  open_shared_memory();
+  stay_on_this_processor();
+  // Orphans of the program become our children, so none remains as a zombie.
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+}
+
+void launch(int command, const char *folder, char **argv, char **environment) {
+  if (!launch_error) prepare_first_launch();
+  pid_t pid = fork();
+  if (pid < 0) fail("cannot start a process: %s", strerror(errno));
+  if (pid == 0) become_program(folder, argv, environment);
+
+  Process *root = add_process(NULL, pid);
+  root->command = command;
+  Thread *thread = add_thread(root, pid);
+  while (waitpid(pid, &root->status, 0) < 0 && errno == EINTR) continue;
+  root->has_ended = !WIFSTOPPED(root->status);
+  if (root->has_ended) fail("%s", launch_error);
+  ptrace(PTRACE_SETOPTIONS, pid, 0,
+         PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK |
+             PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC);
+  int copy = copy_descriptor(root, STDIN_FILENO);
+  if (copy < 0) fail("cannot use pidfd_getfd, which needs Linux 5.6: %s", strerror(errno));
+  close(copy);
+  // Until the exec, the process has copies of our descriptors, which would keep sockets open.
+  resume(thread);
+  if (!root->has_executed) fail("%s", launch_error);
+}
+
+// The end of a command's first process ends its other processes, as in a container.
+void report_exits(void) {
+  for (Process *root = processes; root; root = root->next) {
+    if (root->parent || !root->has_ended || root->is_reaped) continue;
+    for (Process *process = processes; process; process = process->next) {
+      if (process->command != root->command) continue;
+      if (!process->has_ended) kill_process(process);
+      process->is_reaped = true;
+    }
+    while (waitpid(-1, NULL, __WALL | WNOHANG) > 0) continue;
+    emit((Message){EXIT, root->command, {WEXITSTATUS(root->status), WTERMSIG(root->status)}}, NULL);
+  }
+}
+
+// Replaces the clocks and the random bytes that the kernel gives to a program at its exec.
+void prepare_image(Thread *thread) {
+  // The stack holds argc, then argv and the environment, which each end with NULL, and then the vector.
+  Address address = thread->registers.rsp + sizeof(uint64_t);
+  for (int lists = 0; lists < 2; address += sizeof(Address)) {
+    Address pointer = 0;
+    peek(thread, address, &pointer, sizeof pointer);
+    if (!pointer) lists++;
+  }
+  Address vdso = 0;
+  for (Elf64_auxv_t entry; peek(thread, address, &entry, sizeof entry) && entry.a_type; address += sizeof entry) {
+    if (entry.a_type == AT_SYSINFO_EHDR) vdso = entry.a_un.a_val;
+    if (entry.a_type == AT_RANDOM) poke_random(thread, entry.a_un.a_val, 16);
+  }
+  redirect_vdso(thread, vdso);
+}

@@ -1,0 +1,48 @@
+// Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or none.
+#include "supervisor.h"
+
+#include <ctype.h>
+
+// Prefixes of the real files that are equal in all runs.
+static const char *const CONSTANT[] = {
+    "self/fd/",     "self/exe",    "self/maps", "self/cmdline", "self/environ",         "self/comm",
+    "self/limits",  "self/root/",  "self/cwd/", "version",      "sys/kernel/osrelease", "sys/kernel/hostname",
+    "sys/net/core", "filesystems", "sys/vm/",   NULL,
+};
+
+// Returns false unless the program has a complete path at this address.
+bool peek_path(const Thread *thread, Address address, char path[PAGE]) {
+  // The next page may not be mapped.
+  size_t first = PAGE - address % PAGE;
+  if (!peek(thread, address, path, first)) return false;
+  return memchr(path, 0, first) || (peek(thread, address + first, path + first, PAGE - first) && memchr(path, 0, PAGE));
+}
+
+// Makes a path that the program has given together with a descriptor or AT_FDCWD valid in the supervisor.
+bool resolve_path(const Thread *thread, int folder, const char *path, char resolved[PAGE]) {
+  if (path[0] == '/') return snprintf(resolved, PAGE, "%s", path) < PAGE;
+  if (folder == AT_FDCWD) return snprintf(resolved, PAGE, "/proc/%d/cwd/%s", thread->tid, path) < PAGE;
+  return snprintf(resolved, PAGE, "/proc/%d/fd/%d%s%s", thread->tid, folder, path[0] ? "/" : "", path) < PAGE;
+}
+
+static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
+
+static void on_open(Thread *thread) {
+  int index = thread->call == SYS_openat;
+  char path[PAGE], replacement[PAGE] = HOST_FOLDER "/proc/";
+  if (!peek_path(thread, thread->args[index], path) || !starts_with(path, "/proc/")) return;
+
+  // All processes and threads have the files of "self".
+  const char *rest = path + strlen("/proc/");
+  bool is_of_process = isdigit(rest[0]) || starts_with(rest, "self/") || starts_with(rest, "thread-self/");
+  if (is_of_process) rest = strchrnul(rest, '/');
+  if (starts_with(rest, "/task/")) rest = strchrnul(rest + strlen("/task/"), '/');
+  if (!rest[0] || strcmp(rest, "/fd") == 0 || strcmp(rest, "/task") == 0) return;
+  char *name = strchr(replacement, '\0');
+  snprintf(name, replacement + PAGE - name, "%s%.2000s", is_of_process ? "self" : "", rest);
+  for (const char *const *prefix = CONSTANT; *prefix; prefix++)
+    if (starts_with(name, *prefix)) return;
+  execute_with(thread, index, share(replacement, strlen(replacement) + 1));
+}
+
+const Call path_calls[] = {{SYS_open, on_open}, {SYS_openat, on_open}, {0}};

@@ -1,0 +1,93 @@
+// A session supervises the processes of one host. When its input closes, for whatever reason, it kills them.
+#include "supervisor.h"
+
+#include <math.h>
+
+static uint64_t seed;
+
+void end_session(void) {
+  kill_all();
+  _exit(0);
+}
+
+// Returns the strings of a message, which each end with NUL, as a list that ends with NULL. Valid until the next call.
+static char **strings_of(char *bytes, size_t length) {
+  static char **strings;
+  char **next = strings = realloc(strings, (length + 1) * sizeof *strings);
+  for (char *string = bytes; string < bytes + length; string += strlen(string) + 1) *next++ = string;
+  *next = NULL;
+  return strings;
+}
+
+// The strings are the arguments, the working directory and the environment.
+static void spawn(int command, int argc, char **strings) {
+  const char *folder = strings[argc];
+  strings[argc] = NULL;
+  launch(command, folder, strings, strings + argc + 1);
+}
+
+static void step(const char *bytes) {
+  struct {
+    double monotonic, wall;
+  } micros;
+  memcpy(&micros, bytes, sizeof micros);
+  int64_t start = (int64_t)micros.monotonic * MICROSECOND;
+  // The program's clock is ahead if it has polled.
+  if (start > now) now = start;
+  wall_offset = (int64_t)micros.wall * MICROSECOND - start;
+
+  start_watchdog();
+  int64_t wake = run_until_idle(seed, start);
+  stop_watchdog();
+  if (is_isolated) report_closed_sockets();
+  double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
+  emit((Message){IDLE, .length = sizeof wake_micros}, &wake_micros);
+}
+
+static void handle(Message message, char *bytes) {
+  const int32_t *values = message.values;
+  switch (message.type) {
+  case CONFIGURE:
+    is_traced = values[2];
+    return configure_watchdog(values[0] * MILLISECOND, values[1]);
+  case ISOLATE: {
+    char **strings = strings_of(bytes, message.length);
+    return isolate(values[0], values[1], strings[0], strings[1], strings + 2);
+  }
+  case SEED:
+    seed = (uint32_t)values[0];
+    seed_entropy(seed);
+    return seed_ids(seed);
+  case SPAWN:
+    return spawn(message.id, values[0], strings_of(bytes, message.length));
+  case INPUT:
+    memcpy(extend(&input, message.length), bytes, message.length);
+    return;
+  case TERMINATE:
+    for (Process *process = processes; process; process = process->next)
+      if (!process->parent && process->command == message.id && !process->has_ended) send_signal(process, SIGTERM);
+    return;
+  case KILL:
+    kill_all();
+    return report_closed_sockets();
+  case SYNC:
+    return sync_disk();
+  case LOSE_POWER:
+    return lose_power(seed);
+  case STEP:
+    return step(bytes);
+  default:
+    return receive_from_network(message, bytes);
+  }
+}
+
+void run_session(void) {
+  for (Buffer batch = {0}; receive_batch(&batch); send_batch()) {
+    Message message;
+    for (char *next = batch.bytes; next < batch.bytes + batch.length; next += sizeof message + message.length) {
+      memcpy(&message, next, sizeof message);
+      handle(message, next + sizeof message);
+    }
+  }
+  end_session();
+}

@@ -1,0 +1,62 @@
+// Signal descriptors. A real one shows the signals of the process that polls it, which would be the supervisor. So the
+// program gets an eventfd, which is kept readable while one of its signals is pending.
+#include "supervisor.h"
+
+#include <stddef.h>
+#include <sys/signalfd.h>
+
+bool is_signalfd(const Process *process, int fd) { return process->signalfd.mask && process->signalfd.fd == fd; }
+
+static void update(Process *process) {
+  bool is_readable = pending_signals(process) & process->signalfd.mask;
+  if (is_readable != process->signalfd.is_readable) reset_counter(process, process->signalfd.fd, is_readable);
+  process->signalfd.is_readable = is_readable;
+}
+
+void update_signalfds(void) {
+  for (Process *process = processes; process; process = process->next)
+    if (!process->has_ended && process->signalfd.mask) update(process);
+}
+
+// Reads one signal.
+bool finish_signalfd_read(Thread *thread, Outcome outcome) {
+  struct Arguments {
+    uint64_t mask;
+    struct timespec timeout;
+    siginfo_t info;
+  } arguments = {thread->process->signalfd.mask};
+  if (outcome == INTERRUPTED) return true;
+  if (thread->call != SYS_read || thread->args[2] < sizeof(struct signalfd_siginfo)) return answer(thread, -EINVAL), true;
+  Address mask = share(&arguments, sizeof arguments);
+  Address result = mask + offsetof(struct Arguments, info), timeout = mask + offsetof(struct Arguments, timeout);
+  if (execute(thread, SYS_rt_sigtimedwait, (uint64_t[ARGUMENTS]){mask, result, timeout, sizeof arguments.mask}) > 0) {
+    siginfo_t info;
+    peek(thread, result, &info, sizeof info);
+    clean_signal_info(&info);
+    struct signalfd_siginfo record = {.ssi_signo = info.si_signo,
+                                      .ssi_code = info.si_code,
+                                      .ssi_pid = info.si_pid,
+                                      .ssi_uid = info.si_uid,
+                                      .ssi_status = info.si_status};
+    answer(thread, poke(thread, thread->args[1], &record, sizeof record) ? (int64_t)sizeof record : -EFAULT);
+  }
+  update(thread->process);
+  return true;
+}
+
+static void on_signalfd(Thread *thread) {
+  Process *process = thread->process;
+  int fd = thread->args[0];
+  if (process->signalfd.mask && !is_signalfd(process, fd)) fail("a process uses several signalfds, which is not simulated");
+  if (fd >= 0) {
+    answer(thread, fd);
+  } else {
+    // SFD_CLOEXEC and SFD_NONBLOCK equal the flags of eventfd.
+    fd = execute(thread, SYS_eventfd2, (uint64_t[ARGUMENTS]){0, thread->call == SYS_signalfd4 ? thread->args[3] : 0});
+    process->signalfd.is_readable = false;
+  }
+  process->signalfd.fd = fd;
+  if (fd >= 0) peek(thread, thread->args[1], &process->signalfd.mask, sizeof process->signalfd.mask);
+}
+
+const Call signalfd_calls[] = {{SYS_signalfd, on_signalfd}, {SYS_signalfd4, on_signalfd}, {0}};

@@ -1,0 +1,177 @@
+// The calls that create, name and connect sockets. See sockets.h.
+#include "sockets.h"
+
+#include <linux/netlink.h>
+#include <sys/statvfs.h>
+#include <sys/un.h>
+
+enum { FIRST_PORT = 49152, PORT_COUNT = 16384, TYPE_MASK = 0xf, DNS_PORT = 53 };
+
+static uint16_t allocate_port(void) {
+  static unsigned count;
+  return FIRST_PORT + count++ % PORT_COUNT;
+}
+
+static bool is_local(uint32_t address) {
+  return address == INADDR_ANY || address == own_address || address >> 24 == IN_LOOPBACKNET;
+}
+
+static Socket **slot_of(const Thread *thread, int fd) {
+  struct stat status;
+  close(inspect(thread, fd, &status));
+  return &file_of(&status)->socket;
+}
+
+// The TCP socket in the call's first argument, or NULL.
+Socket *socket_of(const Thread *thread) { return *slot_of(thread, thread->args[0]); }
+
+static bool peek_endpoint(const Thread *thread, Address address, Endpoint *endpoint) {
+  struct sockaddr_in name;
+  if (!peek(thread, address, &name, sizeof name) || name.sin_family != AF_INET) return false;
+  *endpoint = (Endpoint){ntohl(name.sin_addr.s_addr), ntohs(name.sin_port)};
+  return true;
+}
+
+static struct sockaddr_in name_of(Endpoint endpoint) {
+  return (struct sockaddr_in){AF_INET, htons(endpoint.port), {htonl(endpoint.address)}};
+}
+
+// For the calls whose second and third arguments receive an address and its length.
+static void poke_endpoint(const Thread *thread, Endpoint endpoint) {
+  struct sockaddr_in name = name_of(endpoint);
+  socklen_t room, length = sizeof name;
+  if (!thread->args[1] || !peek(thread, thread->args[2], &room, sizeof room)) return;
+  poke(thread, thread->args[1], &name, room < length ? room : length);
+  poke(thread, thread->args[2], &length, sizeof length);
+}
+
+// UDP and netlink sockets are real, since programs list their interfaces with them. The machine has no IPv6.
+static void on_socket(Thread *thread) {
+  static int last_id;
+  int family = thread->args[0], type = thread->args[1] & TYPE_MASK, protocol = thread->args[2];
+  if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE) || (family == AF_INET && type == SOCK_DGRAM))
+    return;
+  if (family != AF_INET) return answer(thread, -EAFNOSUPPORT);
+  if (type != SOCK_STREAM || (protocol != 0 && protocol != IPPROTO_TCP)) return answer(thread, -EPROTONOSUPPORT);
+  int64_t fd = execute(thread, SYS_socket, (uint64_t[ARGUMENTS]){AF_UNIX, thread->args[1]});
+  if (fd < 0) return;
+  Socket *socket = *slot_of(thread, fd) = calloc(1, sizeof *socket);
+  socket->id = ++last_id;
+}
+
+static void on_bind(Thread *thread) {
+  Socket *socket = socket_of(thread);
+  Endpoint wanted;
+  if (!peek_endpoint(thread, thread->args[1], &wanted)) return;
+  if (!is_local(wanted.address)) return answer(thread, -EADDRNOTAVAIL);
+  if (!wanted.port) wanted.port = allocate_port();
+  if (!socket) {
+    // The kernel would choose a random port.
+    struct sockaddr_in name = name_of(wanted);
+    execute_with(thread, 1, share(&name, sizeof name));
+    return;
+  }
+  if (socket->local.port) return answer(thread, -EINVAL);
+  socket->local = wanted;
+  if (is_in_use(socket)) socket->local = (Endpoint){0};
+  answer(thread, socket->local.port ? 0 : -EADDRINUSE);
+}
+
+static void on_listen(Thread *thread) {
+  Socket *socket = socket_of(thread);
+  if (!socket) return;
+  if (!socket->local.port) socket->local.port = allocate_port();
+  int copy = copy_descriptor(thread->process, thread->args[0]);
+  answer(thread, start_listening(socket, copy));
+  close(copy);
+}
+
+static bool finish_accept(Thread *thread, Outcome outcome) {
+  Socket *listener = socket_of(thread);
+  if (outcome == TIMED_OUT) answer(thread, -EAGAIN);
+  if (outcome != READY || !listener) return true;
+  int64_t fd = execute_with(thread, 1, 0);
+  if (fd < 0) return true;
+  Socket *socket = *slot_of(thread, fd) = listener->next_to_accept;
+  listener->next_to_accept = socket->next_to_accept;
+  poke_endpoint(thread, socket->peer);
+  return true;
+}
+
+static void on_accept(Thread *thread) {
+  int copy = copy_descriptor(thread->process, thread->args[0]);
+  Wait wait = {has_ready_file, finish_accept, socket_deadline(copy, SO_RCVTIMEO)};
+  watch_file(&wait, copy, POLLIN);
+  wait_for(thread, wait);
+}
+
+// Fails a call that addresses a socket by UDP, or a Unix socket of the real machine. Returns whether it did.
+bool refuse_destination(Thread *thread, Address address, size_t length) {
+  Endpoint peer;
+  if (peek_endpoint(thread, address, &peer)) {
+    // The program reports a failed lookup itself. Resolvers also connect to port 0, to rank addresses.
+    if (peer.port != DNS_PORT && peer.port != 0) report_unavailable("UDP");
+    return answer(thread, -ENETUNREACH), true;
+  }
+  struct {
+    struct sockaddr_un name;
+    char end;
+  } target = {0};
+  char path[PAGE];
+  struct statvfs mount;
+  peek(thread, address, &target, length < sizeof target.name ? length : sizeof target.name);
+  if (target.name.sun_family != AF_UNIX || !target.name.sun_path[0]) return false;
+  resolve_path(thread, AT_FDCWD, target.name.sun_path, path);
+  if (statvfs(path, &mount) < 0 || !(mount.f_flag & ST_RDONLY)) return false;
+  return answer(thread, -ECONNREFUSED), true;
+}
+
+static bool finish_connect(Thread *thread, Outcome outcome) {
+  struct stat status;
+  int copy = thread->wait.files[0].fd;
+  fstat(copy, &status);
+  if (outcome == READY) answer(thread, -take_error(file_of(&status)->socket, copy));
+  else answer(thread, outcome == TIMED_OUT ? -EINPROGRESS : -EINTR);
+  return true;
+}
+
+// Returns the result of a connect that does not block.
+static int start_connect(const Thread *thread, Socket *socket, int copy) {
+  if (socket->state == CONNECTING) return -EALREADY;
+  if (socket->state == REFUSED) return socket->error ? -take_error(socket, copy) : -ECONNABORTED;
+  if (socket->state != UNUSED) return -EISCONN;
+  if (!peek_endpoint(thread, thread->args[1], &socket->peer)) return -EAFNOSUPPORT;
+  if (socket->peer.address == INADDR_ANY) socket->peer.address = INADDR_LOOPBACK;
+  socket->local.address = socket->peer.address >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : own_address;
+  if (!socket->local.port) socket->local.port = allocate_port();
+  if (!is_local(socket->peer.address)) return connect_to_network(socket, copy), -EINPROGRESS;
+  count_poll();
+  if (!reach_listener(copy, socket->local, socket->peer)) return -ECONNREFUSED;
+  socket->state = CONNECTED;
+  return 0;
+}
+
+static void on_connect(Thread *thread) {
+  Socket *socket = socket_of(thread);
+  if (!socket) return (void)refuse_destination(thread, thread->args[1], (socklen_t)thread->args[2]);
+  int copy = copy_descriptor(thread->process, thread->args[0]);
+  answer(thread, start_connect(thread, socket, copy));
+  Wait wait = {has_ready_file, finish_connect, socket_deadline(copy, SO_SNDTIMEO)};
+  if (socket->state != CONNECTING || time_left(wait.deadline) == 0) return (void)close(copy);
+  watch_file(&wait, copy, POLLOUT);
+  wait_for(thread, wait);
+}
+
+static void on_get_name(Thread *thread) {
+  const Socket *socket = socket_of(thread);
+  if (!socket) return;
+  if (thread->call == SYS_getpeername && socket->state != CONNECTED) return answer(thread, -ENOTCONN);
+  poke_endpoint(thread, thread->call == SYS_getpeername ? socket->peer : socket->local);
+  answer(thread, 0);
+}
+
+const Call socket_calls[] = {
+    {SYS_socket, on_socket},   {SYS_bind, on_bind},           {SYS_listen, on_listen},
+    {SYS_accept, on_accept},   {SYS_accept4, on_accept},      {SYS_connect, on_connect},
+    {SYS_getsockname, on_get_name}, {SYS_getpeername, on_get_name}, {0},
+};

@@ -1,0 +1,62 @@
+// TCP. Each TCP socket is really a Unix stream socket, so that reads, polling and inheritance remain the kernel's. Within
+// a host, two of them are connected directly. For a connection to another host, the supervisor holds the far end, and
+// capcheck's simulated TCP decides what arrives there, and when.
+#include "supervisor.h"
+
+#include <arpa/inet.h>
+#include <sys/socket.h>
+
+enum { MAX_OPTIONS = 24 };
+
+// In host byte order.
+typedef struct {
+  uint32_t address;
+  uint16_t port;
+} Endpoint;
+
+typedef struct {
+  int count;
+  struct {
+    int level, name, value;
+  } entries[MAX_OPTIONS];
+} Options;
+
+typedef struct Socket {
+  // In the list of listeners, or that of open connections to other hosts.
+  struct Socket *next;
+  // For a listener, the first connection that has not been accepted; for such a connection, the one after it.
+  struct Socket *next_to_accept;
+  enum { UNUSED, LISTENING, CONNECTING, CONNECTED, REFUSED } state;
+  Endpoint local, peer;
+  Options options;
+  // Negative for a connection that another host has opened.
+  int id;
+  // Our descriptor, or 0.
+  int far_end;
+  // The error that the next call reports.
+  int error;
+  // Data that has arrived but does not fit into the socket yet.
+  Buffer arrived;
+  size_t delivered;
+  bool has_peer_ended;
+} Socket;
+
+// sockets.c
+Socket *socket_of(const Thread *);
+
+// listeners.c
+int name_socket(int fd, int id);
+int connect_to_name(int fd, int id);
+int open_unix_socket(void);
+bool is_in_use(const Socket *);
+int start_listening(Socket *, int copy);
+Socket *reach_listener(int fd, Endpoint from, Endpoint to);
+void remove_closed_listeners(void);
+
+// connections.c
+void connect_to_network(Socket *, int copy);
+void report_keep_alive(const Socket *);
+int take_error(Socket *, int copy);
+
+// socket-options.c
+int option_of(const Socket *, int level, int name);

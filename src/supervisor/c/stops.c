@@ -1,0 +1,98 @@
+// Runs a thread to its next stop.
+#include "supervisor.h"
+
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+enum { CODE_SEGMENT_64 = 0x33 };
+
+// How long a thread that spins gives way to the others.
+#define SPIN_PAUSE (5 * MILLISECOND)
+
+bool is_traced;
+uint64_t stop_count;
+
+// The registers show a difference between two runs long before any output does.
+static void trace_stop(const Thread *thread, const char *kind) {
+  if (!is_traced) return;
+  const struct user_regs_struct *r = &thread->registers;
+  char text[512];
+  int length = snprintf(text, sizeof text,
+                        "%ld ns, thread %d, %s (%llx %llx %llx %llx %llx %llx) at %llx, stack %llx, "
+                        "saved %llx %llx %llx %llx %llx %llx",
+                        now, thread->virtual_tid, kind, r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9, r->rip, r->rsp,
+                        r->rbx, r->rbp, r->r12, r->r13, r->r14, r->r15);
+  emit((Message){STOP, .length = length}, text);
+}
+
+static void read_call(Thread *thread) {
+  const struct user_regs_struct *r = &thread->registers;
+  if (r->orig_rax >= MAX_CALL || !handlers[r->orig_rax]) fail("the program makes system calls of 32-bit Linux");
+  thread->call = r->orig_rax;
+  memcpy(thread->args, (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}, sizeof thread->args);
+  if (is_traced) {
+    char kind[32];
+    sprintf(kind, "system call %d", thread->call);
+    trace_stop(thread, kind);
+  }
+  thread->is_before_call = true;
+}
+
+static void handle_exec(Thread *thread) {
+  if (thread->registers.cs != CODE_SEGMENT_64) fail("the supervisor cannot run 32-bit programs; build for x86-64");
+  thread->process->has_executed = true;
+  thread->process->signalfd.mask = 0;
+  prepare_image(thread);
+}
+
+// Like continue_thread(), but hides the watchdog's interruptions. May also return SPINS.
+static int run_to_stop(Thread *thread, int signal) {
+  for (;; signal = 0) {
+    // If a signal of the watchdog is still pending, the thread has stopped by itself since, and so does not spin.
+    bool is_stale = thread->probe_steps > 0;
+    thread->may_be_probed = true;
+    int status = continue_thread(thread, PTRACE_CONT, signal);
+    thread->may_be_probed = false;
+    int steps = thread->probe_steps;
+    if (status == ENDED || !steps) return status;
+    if (status >> 16 == PTRACE_EVENT_SECCOMP) {
+      // The pending signal could interrupt the call, so the thread takes it first.
+      repeat_call(thread);
+      continue;
+    }
+    if (status >> 8 != SIGSTOP) return status;
+    thread->probe_steps = 0;
+    if (!is_stale && (status = find_spin(thread, steps)) != COMPUTES) return status;
+  }
+}
+
+// Runs a thread up to the next point at which another one may run instead.
+void resume(Thread *thread) {
+  stop_count++;
+  renew_clock_budget();
+  for (int signal = 0;;) {
+    int status = run_to_stop(thread, signal);
+    if (status == ENDED) return;
+    if (status == SPINS) {
+      trace_stop(thread, "spin");
+      return wait_for(thread, (Wait){.deadline = deadline_in(SPIN_PAUSE), .ignores_signals = true});
+    }
+    switch (status >> 16) {
+    case PTRACE_EVENT_SECCOMP:
+      return read_call(thread);
+    case PTRACE_EVENT_CLONE:
+    case PTRACE_EVENT_FORK:
+    case PTRACE_EVENT_VFORK:
+      trace_stop(thread, "clone");
+      return adopt_child(thread, status >> 16);
+    case PTRACE_EVENT_EXEC:
+      return handle_exec(thread);
+    default:
+      signal = WSTOPSIG(status);
+      if (signal == SIGSEGV && emulate_rdtsc(thread)) return trace_stop(thread, "rdtsc");
+      if (signal == SIGILL && emulate_rdrand(thread)) return trace_stop(thread, "rdrand");
+      trace_stop(thread, "signal");
+      signal = signal_to_deliver(thread, signal);
+    }
+  }
+}

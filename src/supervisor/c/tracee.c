@@ -1,0 +1,234 @@
+// Controls the program's threads through ptrace, and follows their starts and ends.
+#include "supervisor.h"
+
+#include <sys/ptrace.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+
+Thread *threads[MAX_THREADS];
+int thread_count;
+Process *processes;
+
+// A new thread can report its first stop before its parent reports the clone.
+static pid_t early_stop;
+
+Thread *add_thread(Process *process, pid_t tid) {
+  if (thread_count == MAX_THREADS) fail("the program has more than %d threads", MAX_THREADS);
+  Thread *thread = calloc(1, sizeof *thread);
+  thread->process = process;
+  thread->tid = tid;
+  thread->virtual_tid = tid == process->pid ? process->virtual_pid : next_virtual_id(tid);
+  process->live_threads++;
+  return threads[thread_count++] = thread;
+}
+
+Process *add_process(Process *parent, pid_t pid) {
+  Process *process = malloc(sizeof *process);
+  *process = (Process){.next = processes, .parent = parent, .pid = pid, .virtual_pid = next_virtual_id(pid)};
+  process->pidfd = syscall(SYS_pidfd_open, pid, 0);
+  if (parent) process->command = parent->command, process->signalfd = parent->signalfd;
+  processes = process;
+  int live = 0;
+  for (Process *other = processes; other; other = other->next) live += !other->has_ended;
+  if (live > MAX_PROCESSES) fail("the program has more than %d processes; check for a fork in a loop", MAX_PROCESSES);
+  return process;
+}
+
+// The structure stays valid until remove_ended_threads().
+static void end_thread(Thread *thread) {
+  if (thread->has_ended) return;
+  end_wait(thread);
+  thread->has_ended = true;
+  thread->process->live_threads--;
+}
+
+void remove_ended_threads(void) {
+  int kept = 0;
+  for (int i = 0; i < thread_count; i++) {
+    if (threads[i]->has_ended) free(threads[i]);
+    else threads[kept++] = threads[i];
+  }
+  thread_count = kept;
+}
+
+static void record_end(pid_t tid, int status) {
+  for (int i = 0; i < thread_count; i++) {
+    Thread *thread = threads[i];
+    if (thread->tid != tid || thread->has_ended) continue;
+    end_thread(thread);
+    // The kernel reports the main thread last.
+    Process *process = thread->process;
+    if (tid != process->pid) return;
+    process->has_ended = true;
+    process->status = status;
+    close(process->pidfd);
+    cancel_timers(process);
+    // The parent gets SIGCHLD, and a child may have asked for a signal with PR_SET_PDEATHSIG.
+    for (Process *other = processes; other; other = other->next)
+      if (other == process->parent || other->parent == process) other->may_have_signals = true;
+    return;
+  }
+}
+
+// Waits until any thread stops or ends, and returns its id.
+static pid_t await_event(Thread *running, int *status) {
+  for (;;) {
+    check_watchdog(running);
+    pid_t tid = waitpid(-1, status, __WALL);
+    if (tid > 0) {
+      if (!WIFSTOPPED(*status)) record_end(tid, *status);
+      return tid;
+    }
+    if (errno != EINTR) fail("the supervisor lost the program: %s", strerror(errno));
+  }
+}
+
+// Threads die in parallel, so nothing else may run until the last one has.
+static void await_end(const Process *process) {
+  for (int status; !process->has_ended;) await_event(NULL, &status);
+}
+
+void kill_process(Process *process) {
+  kill(process->pid, SIGKILL);
+  await_end(process);
+}
+
+void kill_all(void) {
+  for (Process *process = processes; process; process = process->next)
+    if (!process->has_ended) kill(process->pid, SIGKILL);
+  if (early_stop) kill(early_stop, SIGKILL);
+  int status;
+  for (pid_t tid; (tid = waitpid(-1, &status, __WALL)) > 0 || errno == EINTR;)
+    if (tid > 0 && WIFSTOPPED(status)) kill(tid, SIGKILL);
+  for (int i = 0; i < thread_count; i++) record_end(threads[i]->tid, SIGKILL);
+  processes = NULL;
+  early_stop = 0;
+}
+
+// Returns the status of the running thread's next stop, or ENDED.
+static int await_stop(Thread *thread) {
+  while (!thread->has_ended) {
+    int status;
+    pid_t tid = await_event(thread, &status);
+    if (!WIFSTOPPED(status)) continue;
+    // A thread that calls exec takes over the id of the main thread.
+    if (tid == thread->tid || status >> 16 == PTRACE_EVENT_EXEC) return status;
+    early_stop = tid;
+  }
+  if (thread->is_exiting) wake_joiners(thread->process);
+  else await_end(thread->process);
+  return ENDED;
+}
+
+// Runs a thread with a request of ptrace, and returns the status of its next stop, or ENDED.
+int continue_thread(Thread *thread, int request, int signal) {
+  if (thread->has_new_registers) ptrace(PTRACE_SETREGS, thread->tid, 0, &thread->registers);
+  thread->has_new_registers = false;
+  publish_time();
+  ptrace(request, thread->tid, 0, signal);
+  int status = await_stop(thread);
+  collect_time();
+  if (status == ENDED) return ENDED;
+  if (status >> 16 == PTRACE_EVENT_EXEC) {
+    for (int i = 0; i < thread_count; i++)
+      if (threads[i]->process == thread->process && threads[i] != thread) end_thread(threads[i]);
+    thread->tid = thread->process->pid;
+    thread->virtual_tid = thread->process->virtual_pid;
+  }
+  ptrace(PTRACE_GETREGS, thread->tid, 0, &thread->registers);
+  return status;
+}
+
+bool peek(const Thread *thread, Address address, void *to, size_t length) {
+  struct iovec local = {to, length}, remote = {(void *)address, length};
+  return process_vm_readv(thread->tid, &local, 1, &remote, 1, 0) == (ssize_t)length;
+}
+
+// Does nothing for a NULL address, which is how a call declines an optional result.
+bool poke(const Thread *thread, Address address, const void *from, size_t length) {
+  struct iovec local = {(void *)from, length}, remote = {(void *)address, length};
+  return address && process_vm_writev(thread->tid, &local, 1, &remote, 1, 0) == (ssize_t)length;
+}
+
+// Reads the start of a file in /proc as a string.
+void read_proc(const Thread *thread, const char *name, char *text, size_t size) {
+  snprintf(text, size, "/proc/%d/%s", thread->tid, name);
+  int file = open(text, O_RDONLY);
+  ssize_t length = read(file, text, size - 1);
+  text[length < 0 ? 0 : length] = '\0';
+  close(file);
+}
+
+// Sets the result of the call, or a negative error number. Unless the call has been executed, the kernel skips it.
+void answer(Thread *thread, int64_t result) {
+  thread->registers.orig_rax = -1;
+  thread->registers.rax = result;
+  thread->has_new_registers = true;
+}
+
+// Runs a call in place of the thread's own, which gets its result. At most once for each stop.
+int64_t execute(Thread *thread, int call, const uint64_t args[ARGUMENTS]) {
+  struct user_regs_struct original = thread->registers, *registers = &thread->registers;
+  registers->orig_rax = call;
+  registers->rdi = args[0];
+  registers->rsi = args[1];
+  registers->rdx = args[2];
+  registers->r10 = args[3];
+  registers->r8 = args[4];
+  registers->r9 = args[5];
+  thread->has_new_registers = true;
+  if (continue_thread(thread, PTRACE_SYSCALL, 0) == ENDED) return -ESRCH;
+  // Programs rely on a system call to preserve its arguments.
+  original.rax = registers->rax;
+  *registers = original;
+  thread->has_new_registers = true;
+  return registers->rax;
+}
+
+// Runs the thread's own call with one argument replaced.
+int64_t execute_with(Thread *thread, int index, uint64_t value) {
+  uint64_t args[ARGUMENTS];
+  memcpy(args, thread->args, sizeof args);
+  args[index] = value;
+  return execute(thread, thread->call, args);
+}
+
+// Makes the thread issue its call again when it continues.
+void repeat_call(Thread *thread) {
+  enum { SYSCALL_LENGTH = 2 };
+  answer(thread, thread->registers.orig_rax);
+  thread->registers.rip -= SYSCALL_LENGTH;
+}
+
+static bool has_child_left_memory(Thread *parent) {
+  return parent->wait.child->has_executed || parent->wait.child->has_ended;
+}
+
+static void return_from_fork(Thread *parent, const Process *child) {
+  if (continue_thread(parent, PTRACE_SYSCALL, 0) != ENDED) answer(parent, child->virtual_pid);
+}
+
+static bool finish_vfork(Thread *parent, Outcome outcome) {
+  return_from_fork(parent, parent->wait.child);
+  return true;
+}
+
+void adopt_child(Thread *parent, int event) {
+  unsigned long message;
+  ptrace(PTRACE_GETEVENTMSG, parent->tid, 0, &message);
+  pid_t tid = message;
+  while (early_stop != tid && waitpid(tid, NULL, __WALL) < 0 && errno == EINTR) continue;
+  // From here on, kill_all() must find it.
+  early_stop = tid;
+  bool is_thread = syscall(SYS_tgkill, parent->process->pid, tid, 0) == 0;
+  Process *process = is_thread ? parent->process : add_process(parent->process, tid);
+  add_thread(process, tid);
+  early_stop = 0;
+  if (is_thread) return;
+  if (event != PTRACE_EVENT_VFORK) return return_from_fork(parent, process);
+  wait_for(parent, (Wait){.is_ready = has_child_left_memory,
+                          .finish = finish_vfork,
+                          .deadline = NO_DEADLINE,
+                          .ignores_signals = true,
+                          .child = process});
+}

@@ -1,0 +1,136 @@
+// Clock readings without a stop. The functions of the vDSO jump to memory that all processes share with the supervisor,
+// and that holds the virtual time. Each reading takes a microsecond, as in clocks.c.
+#include "supervisor.h"
+
+#include <elf.h>
+#include <stddef.h>
+#include <sys/auxv.h>
+#include <sys/ptrace.h>
+#include <sys/shm.h>
+
+// After this many readings, the next one is a system call, so that a thread that watches the clock gives way.
+enum { BUDGET = 64 };
+
+// The lowest address that Linux maps by default. The code below repeats it, and the offsets of the first fields.
+enum { SHARED = 0x10000 };
+
+typedef struct {
+  int64_t now, wall_offset, budget;
+  // A write near running code would flush the processor's pipeline.
+  _Alignas(PAGE) char code[PAGE];
+  char arguments[PAGE];
+} Shared;
+
+static Shared *shared;
+static int segment;
+
+extern const char shared_clock_gettime[], shared_gettimeofday[], shared_time[], shared_end[];
+__asm__(".pushsection .rodata\n"
+        ".set NOW, 0x10000; .set WALL_OFFSET, NOW + 8; .set READINGS_LEFT, NOW + 16\n"
+        // Loads the monotonic time into rax, or makes the system call and returns.
+        ".macro read_or_call number\n"
+        "  mov $\\number, %eax; decq READINGS_LEFT; js 9f; addq $1000, NOW; mov NOW, %rax\n"
+        ".endm\n"
+        ".macro divide divisor\n"
+        "  xor %edx, %edx; mov $\\divisor, %ecx; div %rcx\n"
+        ".endm\n"
+
+        "shared_clock_gettime: read_or_call 228\n"
+        // The bits are the clocks of is_wall_clock().
+        "  cmp $31, %edi; ja 1f; mov $0x921, %ecx; bt %edi, %ecx; jnc 1f; add WALL_OFFSET, %rax\n"
+        "1: divide 1000000000; mov %rax, (%rsi); mov %rdx, 8(%rsi); xor %eax, %eax; ret\n"
+
+        "shared_gettimeofday: read_or_call 96; add WALL_OFFSET, %rax; divide 1000; divide 1000000\n"
+        "  test %rdi, %rdi; jz 1f; mov %rax, (%rdi); mov %rdx, 8(%rdi)\n"
+        "1: test %rsi, %rsi; jz 1f; movq $0, (%rsi)\n"
+        "1: xor %eax, %eax; ret\n"
+
+        "shared_time: read_or_call 201; add WALL_OFFSET, %rax; divide 1000000000\n"
+        "  test %rdi, %rdi; jz 1f; mov %rax, (%rdi)\n"
+        "1: ret\n"
+
+        "9: syscall; ret\n"
+        "shared_end: .popsection");
+
+void open_shared_memory(void) {
+  segment = shmget(IPC_PRIVATE, sizeof(Shared), 0700);
+  if (segment < 0 || (shared = shmat(segment, NULL, 0)) == (void *)-1) fail("cannot share memory: %s", strerror(errno));
+  // It now ends with its last user. Linux still lets processes attach it.
+  shmctl(segment, IPC_RMID, NULL);
+  memcpy(shared->code, shared_clock_gettime, shared_end - shared_clock_gettime);
+}
+
+// The watchdog's interruptions come at real times, and so must not cause a call of this.
+void renew_clock_budget(void) { shared->budget = BUDGET; }
+
+void publish_time(void) {
+  shared->now = now;
+  shared->wall_offset = wall_offset;
+}
+
+void collect_time(void) { now = shared->now; }
+
+// Copies up to a page into all processes, as an argument for execute(). Valid until the next call.
+Address share(const void *bytes, size_t length) {
+  memcpy(shared->arguments, bytes, length);
+  return SHARED + offsetof(Shared, arguments);
+}
+
+// The offset of a function in the vDSO, which is the same in all processes; 0 if it is missing.
+static Address find_function(const char *name) {
+  const char *image = (const char *)getauxval(AT_SYSINFO_EHDR);
+  if (!image) fail("the supervisor needs a kernel with a vDSO");
+  const Elf64_Ehdr *header = (const void *)image;
+  const Elf64_Shdr *sections = (const void *)(image + header->e_shoff);
+  for (const Elf64_Shdr *table = sections; table < sections + header->e_shnum; table++) {
+    if (table->sh_type != SHT_DYNSYM) continue;
+    const Elf64_Sym *symbols = (const void *)(image + table->sh_offset);
+    const char *names = image + sections[table->sh_link].sh_offset;
+    for (size_t i = 0; i < table->sh_size / sizeof *symbols; i++)
+      if (strcmp(names + symbols[i].st_name, name) == 0) return symbols[i].st_value;
+  }
+  return 0;
+}
+
+// Replaces the start of a function with "mov $value, %eax" and three more bytes. Returns its address, or 0 if it is missing.
+static Address patch(const Thread *thread, Address base, const char *name, uint32_t value, const char rest[3]) {
+  Address address = base + find_function(name);
+  if (address == base) return 0;
+  uint64_t code = 0xb8 | (uint64_t)value << 8;
+  memcpy((char *)&code + 5, rest, 3);
+  if (ptrace(PTRACE_POKETEXT, thread->tid, address, code) < 0) fail("cannot redirect the vDSO: %s", strerror(errno));
+  return address;
+}
+
+static void redirect(const Thread *thread, Address base, const char *name, const char *code) {
+  // jmp *%rax
+  patch(thread, base, name, SHARED + offsetof(Shared, code) + (code - shared_clock_gettime), "\xff\xe0");
+}
+
+// Makes a thread that is stopped in its exec attach the memory, with the SYSCALL instruction at the given address.
+static void attach(Thread *thread, Address instruction) {
+  continue_thread(thread, PTRACE_SYSCALL, 0);
+  struct user_regs_struct start = thread->registers;
+  thread->registers.rip = instruction;
+  answer(thread, SYS_shmat);
+  // Signals that were pending at the exec must wait. Only that of the watchdog cannot be blocked.
+  uint64_t mask;
+  ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
+  ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){UINT64_MAX});
+  while (continue_thread(thread, PTRACE_SYSCALL, 0) >> 8 == SIGSTOP) thread->probe_steps = 0;
+  int64_t address = execute(thread, SYS_shmat, (uint64_t[ARGUMENTS]){segment, SHARED, SHM_EXEC});
+  if (address != SHARED) fail("cannot share the clock with the program: %s", strerror(-address));
+  ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
+  thread->registers = start;
+}
+
+void redirect_vdso(Thread *thread, Address base) {
+  // syscall; ret
+  Address getcpu = patch(thread, base, "__vdso_getcpu", SYS_getcpu, "\x0f\x05\xc3");
+  // cltq; ret
+  patch(thread, base, "__vdso_getrandom", -ENOSYS, "\x48\x98\xc3");
+  redirect(thread, base, "__vdso_clock_gettime", shared_clock_gettime);
+  redirect(thread, base, "__vdso_gettimeofday", shared_gettimeofday);
+  redirect(thread, base, "__vdso_time", shared_time);
+  attach(thread, getcpu + 5);
+}

@@ -1,0 +1,100 @@
+// Blocking connections to the supervisor. The streams of a child process need the event loop, so these are plain pipes.
+import { execFileSync, spawn } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buildSupervisor } from './build-supervisor.ts';
+import { SupervisorError } from './supervisor-error.ts';
+
+const endedError = (): Error => new SupervisorError('the supervisor ended unexpectedly; it may have been killed');
+
+export class Channel {
+  readonly #to: number;
+  readonly #from: number;
+
+  constructor(to: number, from: number) {
+    this.#to = to;
+    this.#from = from;
+  }
+
+  write(bytes: Buffer): void {
+    try {
+      for (let done = 0; done < bytes.length;) done += writeSync(this.#to, bytes, done);
+    } catch (error) {
+      throw (error as NodeJS.ErrnoException).code === 'EPIPE' ? endedError() : error;
+    }
+  }
+
+  read(length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    for (let done = 0; done < length;) {
+      const count = readSync(this.#from, bytes, done, length - done, null);
+      if (count === 0) throw endedError();
+      done += count;
+    }
+    return bytes;
+  }
+
+  /** Returns when the other side has ended. */
+  close(): void {
+    closeSync(this.#to);
+    while (readSync(this.#from, Buffer.alloc(4096)) > 0);
+    closeSync(this.#from);
+  }
+}
+
+function openPipes(): { read: number; write: number }[] {
+  const folder = mkdtempSync(join(tmpdir(), 'capcheck-'));
+  try {
+    const paths = ['to', 'from'].map((name) => join(folder, name));
+    execFileSync('mkfifo', paths);
+    return paths.map((path) => {
+      // Opening one end of a named pipe blocks until the other is open.
+      const both = openSync(path, constants.O_RDWR);
+      const ends = { read: openSync(path, constants.O_RDONLY), write: openSync(path, constants.O_WRONLY) };
+      closeSync(both);
+      return ends;
+    });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** One for each thread. It ends when the thread does, since that closes its input. */
+let server: { readonly pid: number; readonly channel: Channel } | undefined;
+
+function startServer(): NonNullable<typeof server> {
+  const path = buildSupervisor();
+  const [to, from] = openPipes();
+  // Detached, so that Ctrl+C does not reach the programs before capcheck has handled it.
+  const child = spawn(path, { stdio: [to!.read, from!.write, 'ignore'], detached: true, cwd: '/' });
+  child.on('error', () => {}).unref();
+  closeSync(to!.read);
+  closeSync(from!.write);
+  const channel = new Channel(to!.write, from!.read);
+  if (child.pid !== undefined) return { pid: child.pid, channel };
+  channel.close();
+  throw new SupervisorError(`cannot execute ${path}. Set XDG_CACHE_HOME to a folder that allows it.`);
+}
+
+/**
+ * Starts a session of the supervisor; `main.c` describes the request. Closing the channel kills the session's programs.
+ *
+ * @throws Error if the supervisor cannot be built or started
+ */
+export function openChannel(): { readonly pid: number; readonly channel: Channel } {
+  const { pid, channel } = (server ??= startServer());
+  try {
+    channel.write(Buffer.alloc(1));
+    const reply = channel.read(12);
+    const open = (offset: number, flags: number): number =>
+      openSync(`/proc/${pid}/fd/${reply.readInt32LE(offset)}`, flags);
+    const session = new Channel(open(4, constants.O_WRONLY), open(8, constants.O_RDONLY));
+    channel.write(Buffer.alloc(1));
+    return { pid: reply.readInt32LE(), channel: session };
+  } catch (error) {
+    server = undefined;
+    channel.close();
+    throw error;
+  }
+}

@@ -1,0 +1,78 @@
+// The messages between capcheck and a session of the supervisor. `c/messages.h` has the same list. Each comment names
+// the id, the values and the bytes. Addresses are IPv4 as numbers, and each string ends with NUL.
+const TYPES = [
+  'configure', // values: CPU limit of a step in milliseconds, whether to interrupt, whether to report stops
+  'isolate', // values: address, size of the disk in MiB; strings: host name, test folder, visible names in /tmp
+  'seed', // values: the seed of random bytes, of the order of threads and of a power loss
+  'spawn', // command; values: number of arguments; strings: arguments, working directory, environment
+  'input', // bytes: for the standard input
+  'terminate', // command
+  'kill',
+  'sync',
+  'lose-power',
+  'accept', // connection, negative; values: remote address, remote port, local port
+  'open', // connection; values: local port
+  'error', // connection; values: errno
+  'step', // doubles: monotonic and wall time in microseconds
+
+  // In both directions.
+  'data', // connection; bytes
+  'end', // connection
+
+  // From the session.
+  'output', // 1 or 2; bytes
+  'exit', // command; values: exit code, signal or 0
+  'listen', // listener; values: address, port
+  'unlisten', // listener; values: address, port
+  'connect', // connection; values: address, port
+  'keep-alive', // connection; values: idle seconds, or 0
+  'close', // connection
+  'reset', // connection
+  'unavailable', // text: a feature whose call has failed
+  'stop', // text: the state of a thread
+  'failure', // text: why the session has ended
+  'idle', // double: monotonic time of the next step in microseconds
+] as const;
+
+const HEADER_BYTES = 24;
+const NO_BYTES = Buffer.alloc(0);
+
+export interface Message {
+  readonly type: (typeof TYPES)[number];
+  readonly id?: number;
+  /** Up to three 32-bit integers. */
+  readonly values?: readonly number[];
+  readonly bytes?: Buffer;
+}
+
+/** A message from the session. */
+export interface Report extends Required<Message> {
+  readonly values: readonly [number, number];
+}
+
+export function encodeStrings(strings: readonly string[]): Buffer {
+  return Buffer.from(strings.map((text) => `${text}\0`).join(''));
+}
+
+/** A batch, with its length in front. */
+export function encodeBatch(messages: readonly Message[]): Buffer {
+  const length = messages.reduce((sum, { bytes = NO_BYTES }) => sum + HEADER_BYTES + bytes.length, 0);
+  const batch = Buffer.allocUnsafe(4 + length);
+  let offset = batch.writeUInt32LE(length);
+  for (const { type, id = 0, values: [a = 0, b = 0, c = 0] = [], bytes = NO_BYTES } of messages) {
+    for (const field of [TYPES.indexOf(type), id, a, b, c, bytes.length])
+      offset = batch.writeInt32LE(field | 0, offset);
+    offset += bytes.copy(batch, offset);
+  }
+  return batch;
+}
+
+/** @param batch without its length */
+export function* decodeBatch(batch: Buffer): Generator<Report> {
+  for (let start = 0, end; start < batch.length; start = end) {
+    const field = (index: number): number => batch.readInt32LE(start + 4 * index);
+    end = start + HEADER_BYTES + field(5);
+    const bytes = batch.subarray(start + HEADER_BYTES, end);
+    yield { type: TYPES[field(0)]!, id: field(1), values: [field(2), field(3)], bytes };
+  }
+}

@@ -1,0 +1,108 @@
+import { StringDecoder } from 'node:string_decoder';
+import { type Channel, openChannel } from './channel.ts';
+import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
+import { SupervisorError } from './supervisor-error.ts';
+
+export interface SessionOptions {
+  /** The CPU time after which a step counts as an endless loop. Default: 10,000. */
+  readonly maxStepCpuMillis?: number;
+  /** Interrupts the running thread at random real times, which must change nothing. */
+  readonly interrupt?: boolean;
+  /** Reports each stop of a thread. */
+  readonly reportStops?: boolean;
+}
+
+/** The machine that an isolated session shows to its processes. See `c/isolation.c`. */
+export interface Isolation {
+  readonly name: string;
+  /** IPv4, as a number. */
+  readonly address: number;
+  readonly diskMebibytes: number;
+  /** An absolute path without links. The host sees its real files, and keeps its changes to itself. */
+  readonly folder: string;
+  /** The entries of the real /tmp that the host's own shows too. */
+  readonly visibleInTmp: readonly string[];
+}
+
+export interface Launch {
+  /** Begins with the path of the program. */
+  readonly argv: readonly string[];
+  readonly cwd: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+export interface StepListener {
+  /** The text may end inside a line, but not inside a character. */
+  onOutput(stream: 'stdout' | 'stderr', text: string): void;
+  onReport(report: Report): void;
+}
+
+/**
+ * The processes of one host under the supervisor: they run only during `step`, in virtual time, and one thread at a time
+ * in seeded order. `c/supervisor.h` explains how. All calls are synchronous, and throw SupervisorError.
+ */
+export class Session {
+  readonly #pid: number;
+  readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
+  readonly #unsent: Message[] = [];
+  #channel: Channel | undefined;
+
+  constructor({ maxStepCpuMillis = 10_000, interrupt = false, reportStops = false }: SessionOptions = {}) {
+    ({ pid: this.#pid, channel: this.#channel } = openChannel());
+    this.send({ type: 'configure', values: [maxStepCpuMillis, Number(interrupt), Number(reportStops)] });
+  }
+
+  /** Call it before anything else. Returns the path at which this process finds the host's root folder. */
+  isolate({ name, address, diskMebibytes, folder, visibleInTmp }: Isolation): string {
+    const bytes = encodeStrings([name, folder, ...visibleInTmp]);
+    this.send({ type: 'isolate', values: [address, diskMebibytes], bytes });
+    this.flush();
+    return `/proc/${this.#pid}/root`;
+  }
+
+  /** Adds a message to the next `step` or `flush`. */
+  send(message: Message): void {
+    this.#unsent.push(message);
+  }
+
+  /** Starts a program in the next step. The report of its exit has this id. */
+  spawn(id: number, { argv, cwd, env }: Launch): void {
+    const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]));
+    this.send({ type: 'spawn', id, values: [argv.length], bytes: encodeStrings([...argv, cwd, ...variables.sort()]) });
+  }
+
+  /** Runs until all threads wait. Returns the monotonic time of the next step if nothing arrives, or `Infinity`. */
+  step(monotonicMicros: number, wallMicros: number, listener: StepListener): number {
+    const bytes = Buffer.allocUnsafe(16);
+    bytes.writeDoubleLE(wallMicros, bytes.writeDoubleLE(monotonicMicros));
+    this.send({ type: 'step', bytes });
+    let wakeMicros = Infinity;
+    this.flush((report) => {
+      const stream = report.id === 1 ? 'stdout' : 'stderr';
+      if (report.type === 'output') listener.onOutput(stream, this.#decoders[stream].write(report.bytes));
+      else if (report.type === 'idle') wakeMicros = report.bytes.readDoubleLE();
+      else listener.onReport(report);
+    });
+    return wakeMicros;
+  }
+
+  /** Makes the session handle the messages so far. */
+  flush(onReport?: (report: Report) => void): void {
+    const channel = this.#channel;
+    if (channel === undefined) throw new Error('cannot use a session that has ended');
+    channel.write(encodeBatch(this.#unsent.splice(0)));
+    for (const report of decodeBatch(channel.read(channel.read(4).readUInt32LE()))) {
+      if (report.type === 'failure') {
+        this.close();
+        throw new SupervisorError(report.bytes.toString());
+      }
+      onReport?.(report);
+    }
+  }
+
+  /** Kills all processes, and returns when they have ended. May be called more than once. */
+  close(): void {
+    this.#channel?.close();
+    this.#channel = undefined;
+  }
+}
