@@ -1,13 +1,12 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { compileC } from '../support/compile-c.ts';
+import { hashOf } from '../support/disk-cache.ts';
 import { packageFile } from '../support/package-files.ts';
 import { cacheFolder } from '../support/build-cache.ts';
 
-const SOURCES = 'src/supervisor/c';
-const FLAGS = ['-std=gnu11', '-O1'];
+const SOURCES = 'src/supervisor';
 
 /**
  * Compiles the supervisor unless the cache has it, and returns its path.
@@ -15,17 +14,28 @@ const FLAGS = ['-std=gnu11', '-O1'];
  * @throws Error if there is no working C compiler, or the cache is not writable
  */
 export function buildSupervisor(): string {
-  const folder = fileURLToPath(packageFile(SOURCES));
-  const names = readdirSync(folder).sort();
-  const hash = createHash('sha256').update(FLAGS.join(' '));
-  for (const name of names) hash.update(readFileSync(join(folder, name)));
-  const path = join(cacheFolder(), `supervisor-${hash.digest('hex').slice(0, 16)}`);
+  const files = readdirSync(packageFile(`${SOURCES}/c`)).map((name) => `c/${name}`);
+  return build('supervisor', files.sort(), ['-std=gnu11', '-O1']);
+}
+
+/** The same for the library of `preload/mutex.c`. It names no C library, so that it works with the program's own. */
+export function buildPreload(): string {
+  return build('preload', ['preload/mutex.c', 'c/shared.h'], ['-std=gnu11', '-O2', '-shared', '-fPIC', '-nostdlib']);
+}
+
+function build(name: string, files: readonly string[], flags: readonly string[]): string {
+  const sources = files.map((file) => `${SOURCES}/${file}`);
+  const hash = hashOf([...flags, ...sources.map((source) => readFileSync(packageFile(source), 'utf8'))]);
+  const path = join(cacheFolder(), `${name}-${hash.slice(0, 16)}`);
   if (existsSync(path)) return path;
 
   // Other threads and processes may compile at the same time.
   const partial = `${path}.${randomUUID()}`;
-  const sources = names.filter((name) => name.endsWith('.c')).map((name) => `${SOURCES}/${name}`);
-  compileC(sources, FLAGS, partial);
+  compileC(
+    sources.filter((source) => source.endsWith('.c')),
+    flags,
+    partial,
+  );
   renameSync(partial, path);
   return path;
 }

@@ -1,7 +1,13 @@
+import { copyFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import { buildPreload } from './build-supervisor.ts';
 import { type Channel, openChannel } from './channel.ts';
 import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
 import { SupervisorError } from './supervisor-error.ts';
+
+/** The folder of an isolated host's own files, as in `c/supervisor.h`. */
+export const HOST_FOLDER = '/run/capcheck';
+const PRELOAD = `${HOST_FOLDER}/preload.so`;
 
 export interface SessionOptions {
   /** The CPU time after which a step counts as an endless loop. Default: 10,000. */
@@ -46,6 +52,7 @@ export class Session {
   readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   readonly #unsent: Message[] = [];
   #channel: Channel | undefined;
+  #isIsolated = false;
 
   constructor({ maxStepCpuMillis = 10_000, interrupt = false, reportStops = false }: SessionOptions = {}) {
     ({ pid: this.#pid, channel: this.#channel } = openChannel());
@@ -57,7 +64,10 @@ export class Session {
     const bytes = encodeStrings([name, folder, ...visibleInTmp]);
     this.send({ type: 'isolate', values: [address, diskMebibytes], bytes });
     this.flush();
-    return `/proc/${this.#pid}/root`;
+    this.#isIsolated = true;
+    const root = `/proc/${this.#pid}/root`;
+    copyFileSync(buildPreload(), root + PRELOAD);
+    return root;
   }
 
   /** Adds a message to the next `step` or `flush`. */
@@ -67,7 +77,10 @@ export class Session {
 
   /** Starts a program in the next step. The report of its exit has this id. */
   spawn(id: number, { argv, cwd, env }: Launch): void {
-    const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]));
+    const preload = this.#isIsolated && { LD_PRELOAD: [env['LD_PRELOAD'] ?? [], PRELOAD].flat().join(':') };
+    const variables = Object.entries({ ...env, ...preload }).flatMap(([name, value]) =>
+      value === undefined ? [] : [`${name}=${value}`],
+    );
     this.send({ type: 'spawn', id, values: [argv.length], bytes: encodeStrings([...argv, cwd, ...variables.sort()]) });
   }
 

@@ -1,14 +1,14 @@
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { entriesOfTmp } from '../../supervisor/entries-of-tmp.ts';
-import { type Launch, Session, type SessionOptions } from '../../supervisor/session.ts';
+import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../supervisor/session.ts';
 import { SupervisorError } from '../../supervisor/supervisor-error.ts';
 import { writeFiles } from '../../support/write-files.ts';
 import { ServiceError } from '../../system/service-error.ts';
 import { aliasesOf, allHosts, type Test } from '../../system/test-definition.ts';
 import { parseAddress } from '../tcp/addresses.ts';
 import { machineFiles } from './machine-files.ts';
-import { describeHost, HOST_FOLDER } from './role-context.ts';
+import { describeHost } from './role-context.ts';
 
 export const USE_LIVE = 'To test without the simulation, use "capcheck live".';
 

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
-import type { Session, StepListener } from '../../supervisor/session.ts';
+import { HOST_FOLDER, type Session, type StepListener } from '../../supervisor/session.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { nodeArgv } from '../../support/processes.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
@@ -12,7 +12,7 @@ import { hostsOf, isDependency, type Test } from '../../system/test-definition.t
 import { type Image, readImage } from './folder-image.ts';
 import { inheritedEnvironment } from './launches.ts';
 import { openHost, withAdvice } from './open-host.ts';
-import { describeHost, HOST_FOLDER } from './role-context.ts';
+import { describeHost } from './role-context.ts';
 
 /** As in a live run. The hooks begin this long before the runs, so that their timestamps lie in the past. */
 const TIMEOUT_MICROS = 120 * MICROS_PER_SECOND;

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { HOST_FOLDER } from '../../supervisor/session.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { LiveHost, RoleContext } from '../../system/live-role.ts';
 import { allHosts, hostsOf, type Test } from '../../system/test-definition.ts';
@@ -6,8 +7,6 @@ import { addressOf } from '../tcp/addresses.ts';
 
 type Nodes = Pick<Test, 'nodes' | 'file'>;
 
-/** The folder of a host's own files, as in `c/supervisor.h`. */
-export const HOST_FOLDER = '/run/capcheck';
 /** The folder that has the data folder of a host, as its processes see it. It is the same in every run. */
 export const DATA_ROOT: string = `${HOST_FOLDER}/data`;
 

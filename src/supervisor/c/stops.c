@@ -69,7 +69,7 @@ static int run_to_stop(Thread *thread, int signal) {
 // Runs a thread up to the next point at which another one may run instead.
 void resume(Thread *thread) {
   stop_count++;
-  renew_clock_budget();
+  renew_budgets();
   for (int signal = 0;;) {
     int status = run_to_stop(thread, signal);
     if (status == ENDED) return;

@@ -33,7 +33,7 @@
 #define SECOND INT64_C(1000000000)
 #define NEVER INT64_MAX
 
-enum { MAX_THREADS = 4096, MAX_PROCESSES = 256, MAX_CALL = 512, ARGUMENTS = 6, PAGE = 4096 };
+enum { MAX_THREADS = 4096, MAX_PROCESSES = 256, MAX_CALL = 512, ARGUMENTS = 6 };
 
 // An address in the program.
 typedef uint64_t Address;
@@ -44,6 +44,7 @@ typedef struct {
 } Buffer;
 
 #include "messages.h"
+#include "shared.h"
 
 // A deadline on the wall clock moves when that clock jumps.
 typedef struct {
@@ -197,7 +198,7 @@ void check_watchdog(Thread *running);
 // vdso.c
 void open_shared_memory(void);
 void redirect_vdso(Thread *, Address base);
-void renew_clock_budget(void);
+void renew_budgets(void);
 void publish_time(void);
 void collect_time(void);
 Address share(const void *bytes, size_t length);

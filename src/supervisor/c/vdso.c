@@ -8,18 +8,8 @@
 #include <sys/ptrace.h>
 #include <sys/shm.h>
 
-// After this many readings, the next one is a system call, so that a thread that watches the clock gives way.
-enum { BUDGET = 64 };
-
-// The lowest address that Linux maps by default. The code below repeats it, and the offsets of the first fields.
-enum { SHARED = 0x10000 };
-
-typedef struct {
-  int64_t now, wall_offset, budget;
-  // A write near running code would flush the processor's pipeline.
-  _Alignas(PAGE) char code[PAGE];
-  char arguments[PAGE];
-} Shared;
+// Between two stops, so that a thread that watches the clock or a mutex gives way.
+enum { MAX_READINGS = 64, MAX_UNLOCKS = 4096 };
 
 static Shared *shared;
 static int segment;
@@ -61,7 +51,10 @@ void open_shared_memory(void) {
 }
 
 // The watchdog's interruptions come at real times, and so must not cause a call of this.
-void renew_clock_budget(void) { shared->budget = BUDGET; }
+void renew_budgets(void) {
+  shared->readings_left = MAX_READINGS;
+  shared->unlocks_left = MAX_UNLOCKS;
+}
 
 void publish_time(void) {
   shared->now = now;
