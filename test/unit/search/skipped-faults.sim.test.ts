@@ -106,11 +106,8 @@ describe.each<[string, (kind: FaultKind) => Subject]>([
 });
 
 test.each<[string, RegExp, Subject]>([
-  ...(['sync-error', 'fail-over'] as const).map((kind): [string, RegExp, Subject] => [
-    kind,
-    /only `capcheck live`/,
-    service([kind], false),
-  ]),
+  ['sync-error', /only `capcheck live`/, service(['sync-error'], false)],
+  ['fail-over', /a role with "promote"/, service(['fail-over'], false)],
   ['crash', /no server is a possible target/, service(['crash'], true)],
   ['hot-key', /only models/, service(['hot-key'], false)],
   ['leader-transfer', /no server transferred/, service(['leader-transfer'], false)],
