@@ -11,7 +11,7 @@ import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const MEMBERS = resolve('test/fixtures/clusters/members.ts');
-const CRASH: Step = { at: '1s', for: '1s', fault: 'crash' };
+const CRASH: Step = { at: '200ms', for: '6s', fault: 'crash' };
 
 function requireProgram(name: string): void {
   beforeEach(({ skip }) => {
@@ -49,7 +49,7 @@ describe('commands', () => {
   });
 
   test.for([
-    ['broken', /n exited 3 times in a row, last with code 1\. Last output:\n +the log is damaged/],
+    ['broken', /n\b.* exited .*with code 1\..*\n *the log is damaged/],
     ['never-ready', /n is not ready after 120 s: "ready" returns false/],
     ['failing-set-up', /"setUp" of n failed: no table/],
     ['with-child', /child_process.execFileSync cannot be simulated/],

@@ -202,7 +202,7 @@ class PreparedTest {
 
   #measureStart(isMigrated: boolean, onEvent: () => void): Start {
     const simulation = new Simulation(0);
-    const { cluster, operator } = this.#assemble(simulation, { seed: 0 }, isMigrated, { onEvent });
+    const { cluster, operator } = this.#assemble(simulation, undefined, isMigrated, { onEvent });
     if (operator !== undefined) return cluster.run(() => operator.start());
     return cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, allHosts(this.#test), true)));
   }
@@ -217,22 +217,23 @@ class PreparedTest {
     }
   }
 
-  /** Adds the servers to a simulation. A test with supervised nodes also gets their operator. */
+  /** Adds the servers to the simulation of a plan, or of the survey. A test with supervised nodes also gets their operator. */
   #assemble(
     simulation: Simulation,
-    { seed, isColdStart }: Pick<Plan, 'seed' | 'isColdStart'>,
+    plan: Plan | undefined,
     isMigrated: boolean,
     { onEvent, interrupt = false }: WatchedOptions,
   ): { cluster: Cluster; operator?: RoleOperator } {
     const test = this.#test;
     const output = supervisedRolesOf(test).length > 0 ? new LastOutput() : undefined;
     const cluster = new Cluster(simulation, {
-      mayNeverStart: isColdStart === true,
+      // The operator has seen its hosts ready, however soon a fault follows.
+      mayNeverStart: plan !== undefined && (plan.isColdStart === true || output !== undefined),
       isInterrupted: interrupt,
       aliases: aliasesOf(test),
       onOutput: output && ((host, _stream, text) => text.match(/.+/g)?.forEach((line) => output.add(host, line))),
     });
-    this.#addServers(simulation, cluster, seed, isMigrated, onEvent);
+    this.#addServers(simulation, cluster, plan?.seed ?? 0, isMigrated, onEvent);
     if (output === undefined) return { cluster };
     return {
       cluster,

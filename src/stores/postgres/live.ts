@@ -20,6 +20,7 @@ const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
 const REPLICATION = { wal_retrieve_retry_interval: '200ms', wal_keep_size: '256MB' };
 /** The port behind the front under the supervisor. */
 const INNER_PORT = 5433;
+const TRUST_FRONT = 'host all all all trust\nhost replication all all trust\n';
 const CLIENT_SESSIONS = "backend_type = 'client backend' and pid <> pg_backend_pid()";
 const RECEIVER = 'select status from pg_stat_wal_receiver';
 
@@ -66,13 +67,13 @@ function serverOf({ data }: LiveHost, { count = 1, settings }: StoreOptions, fix
   };
 }
 
-/** Under the supervisor, the front is a part of the simulation, and reaches the server over the loopback interface. */
+/** Under the supervisor, the front is a part of the simulation, and reaches the server on a second port. */
 export function supervisedPostgres(options: StoreOptions): SupervisedRole {
   return {
     decoder: decodePostgres,
-    processes: ({ host }) => [serverOf(host, options, { listen_addresses: '127.0.0.1', port: INNER_PORT })],
+    processes: ({ host }) => [serverOf(host, options, { listen_addresses: host.bind, port: INNER_PORT })],
     front(machine) {
-      const relay = createRelay((handler) => machine.connect('127.0.0.1', INNER_PORT, handler));
+      const relay = createRelay((handler) => machine.connect(machine.host.name, INNER_PORT, handler));
       machine.listen(PORT, (connection) => handlerFor(connection, relay.accept(connection)));
     },
   };
@@ -89,6 +90,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     prepare({ hosts: [primary, ...standbys], directory }) {
       readSchema(schema, directory);
       initdb(join(primary!.data, 'postgres'));
+      appendFileSync(join(primary!.data, 'postgres', 'pg_hba.conf'), TRUST_FRONT);
       // A copy of the new, stopped primary replaces a base backup.
       for (const standby of standbys) {
         cpSync(primary!.data, standby.data, { recursive: true });
