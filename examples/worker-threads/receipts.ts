@@ -7,7 +7,7 @@ import { command, defineTest, post, uniqueIds } from 'capcheck';
 export const buggy = defineTest({
   nodes: { api: command(['node', 'server.js']) },
   workload: uniqueIds(),
-  operations: 40,
+  clients: 10,
   client: () => ({ generate: async () => (await post<{ id: string }>('http://api:8000/receipts')).id }),
 });
 export default buggy;

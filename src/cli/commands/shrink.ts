@@ -122,7 +122,9 @@ async function search(
   caseFile: string,
 ): Promise<ShrunkFrom | undefined> {
   const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = flags;
-  const signal = AbortSignal.any([terminal.signal, ...(maxTime === undefined ? [] : [AbortSignal.timeout(maxTime)])]);
+  // `AbortSignal.any` does not keep a timeout from being collected, so it must stay referenced until the end.
+  const timeout = maxTime === undefined ? undefined : AbortSignal.timeout(maxTime);
+  const signal = AbortSignal.any([terminal.signal, ...(timeout ? [timeout] : [])]);
   /** For runs that cannot be repeated: that of the smallest plan so far. */
   let failing: CheckedRun | undefined;
   const save = async (shrunk: Shrunk): Promise<ShrunkFrom | undefined> => {
@@ -163,7 +165,7 @@ async function search(
       },
     });
     if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();
-    const isOutOfTime = shrunk?.end === 'interrupted' && !terminal.signal.aborted;
+    const isOutOfTime = shrunk?.end === 'interrupted' && timeout?.aborted === true && !terminal.signal.aborted;
     return shrunk && (await save(isOutOfTime ? { ...shrunk, end: 'budget' } : shrunk));
   } finally {
     reporter.stop();
