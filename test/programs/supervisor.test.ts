@@ -116,7 +116,7 @@ describe('failures', () => {
   });
 
   test('a call that blocks in the kernel', () => {
-    expect(() => scenario('lock', 1, limit)).toThrow('blocked in system call 73');
+    expect(() => scenario('fifo', 1, limit)).toThrow('blocked in system call 257');
   });
 
   test('endless output', () => {

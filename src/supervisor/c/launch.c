@@ -5,7 +5,6 @@
 #include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
-#include <sched.h>
 #include <stddef.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
@@ -37,6 +36,11 @@ static int install_filter(void) {
       SKIP(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
       RETURN(SECCOMP_RET_TRACE),
       LOAD(nr),
+      // Of epoll_wait, only calls that may wait. An event loop that never waits stops when it reads the clock.
+      SKIP(BPF_JEQ, SYS_epoll_wait, 1, 0),
+      SKIP(BPF_JEQ, SYS_epoll_pwait, 0, 2),
+      LOAD(args[3]),
+      SKIP(BPF_JEQ, 0, 8, 7),
       // Of mmap, only mappings of code.
       SKIP(BPF_JEQ, SYS_mmap, 0, 2),
       LOAD(args[2]),
@@ -95,14 +99,6 @@ static _Noreturn void become_program(const char *folder, char **argv, char **env
   abort();
 }
 
-// The session and the program never run at the same time, and switching is several times faster on one processor.
-static void stay_on_this_processor(void) {
-  cpu_set_t processors;
-  CPU_ZERO(&processors);
-  CPU_SET(sched_getcpu(), &processors);
-  sched_setaffinity(0, sizeof processors, &processors);
-}
-
 static void prepare_first_launch(void) {
   launch_error = mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   register_handlers((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls,
@@ -111,7 +107,6 @@ static void prepare_first_launch(void) {
   else register_handlers((const Call *[]){no_network_calls, virtual_id_calls, NULL});
   open_streams();
   open_shared_memory();
-  stay_on_this_processor();
   // Orphans of the program become our children, so none remains as a zombie.
   prctl(PR_SET_CHILD_SUBREAPER, 1);
 }
