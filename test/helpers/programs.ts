@@ -2,7 +2,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { basename, join, resolve } from 'node:path';
 import type { TestContext } from 'vitest';
-import { whyNoSupervisor } from '../../src/supervisor/availability.ts';
+import { whyNoHosts, whyNoSupervisor } from '../../src/supervisor/availability.ts';
+import { hasProgram } from '../../src/support/machine.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 type Skippable = Pick<TestContext, 'skip'>;
@@ -20,6 +21,16 @@ export function requireSupervisor(context: Skippable): void {
   if (reason === undefined) return;
   if (!/needs Linux|is not installed|cannot (use|turn off|trap) /.test(reason)) throw new Error(reason);
   context.skip(reason);
+}
+
+/** Skips the test unless the machine can simulate commands, and has these programs. */
+export function requireHosts(context: Skippable, ...programs: readonly string[]): void {
+  requireSupervisor(context);
+  const reason = whyNoHosts();
+  if (reason !== undefined && !/user namespaces|in Docker|needs Linux/.test(reason)) throw new Error(reason);
+  context.skip(reason !== undefined, reason);
+  const missing = programs.filter((program) => !hasProgram(program));
+  context.skip(missing.length > 0, `needs ${missing.join(', ')}`);
 }
 
 /** The value of `--bin` for a node in `examples/maelstrom`. A Rust node is built in a folder that lasts for the test. */

@@ -115,6 +115,10 @@ describe('failures', () => {
     );
   });
 
+  test('a spin that no other thread ends', () => {
+    expect(() => scenario('spin')).toThrow('has spun for 10 s');
+  });
+
   test('a call that blocks in the kernel', () => {
     expect(() => scenario('fifo', 1, limit)).toThrow('blocked in system call 257');
   });

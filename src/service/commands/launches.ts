@@ -17,7 +17,9 @@ function stablePath(): string {
 
 /** The environment changes a program's addresses and calls, so a replay from another shell must not see much of it. */
 export function inheritedEnvironment(): Launch['env'] {
-  const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name));
+  const inherited = Object.entries(process.env)
+    .filter(([name]) => INHERITED.test(name))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
   return { ...Object.fromEntries(inherited), PATH: stablePath(), LANG: 'C.UTF-8', TZ: 'UTC' };
 }
 

@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { whyNoHosts } from '../../supervisor/availability.ts';
 import type { Launch, Session } from '../../supervisor/session.ts';
+import { hashOf } from '../../support/disk-cache.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { DISK_MEBIBYTES, type LiveRole } from '../../system/live-role.ts';
 import type { PreparedNode } from '../../system/node-definition.ts';
@@ -39,6 +40,8 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, PreparedNode>
 /** Each host has one session for the whole run, which holds its disk. */
 class SupervisedRole implements PreparedNode {
   readonly graceMicros?: number;
+  /** Lets a replay that differs name a changed command line or environment. */
+  readonly engine: string;
   readonly caveats: readonly string[];
   readonly #test: Test;
   readonly #role: string;
@@ -53,6 +56,8 @@ class SupervisedRole implements PreparedNode {
     this.#role = role;
     this.#live = live!;
     this.#data = data;
+    const launches = this.#launchesOf(hostsOf(test, role)[0]!, true, 1);
+    this.engine = `command with arguments, PATH and environment ${hashOf([JSON.stringify(launches)]).slice(0, 8)}`;
     this.caveats = this.#live.caveats ?? [];
     if (graceMillis !== undefined) this.graceMicros = graceMillis * MICROS_PER_MILLI;
   }

@@ -6,8 +6,9 @@
 
 enum { CODE_SEGMENT_64 = 0x33 };
 
-// How long a thread that spins gives way to the others.
-#define SPIN_PAUSE (5 * MILLISECOND)
+// A thread that spins gives way for this time, and for twice as long each time that it has made no progress since.
+#define FIRST_SPIN_PAUSE (5 * MILLISECOND)
+#define MAX_SPIN_SECONDS 10
 
 bool is_traced;
 uint64_t stop_count;
@@ -66,6 +67,14 @@ static int run_to_stop(Thread *thread, int signal) {
   }
 }
 
+static void pause_spin(Thread *thread) {
+  trace_stop(thread, "spin");
+  int64_t pause = FIRST_SPIN_PAUSE << thread->spins++;
+  if (pause > MAX_SPIN_SECONDS * SECOND)
+    fail("a thread has spun for %d s of virtual time without a system call; check for an endless loop", MAX_SPIN_SECONDS);
+  wait_for(thread, (Wait){.deadline = deadline_in(pause), .ignores_signals = true});
+}
+
 // Runs a thread up to the next point at which another one may run instead.
 void resume(Thread *thread) {
   stop_count++;
@@ -73,10 +82,8 @@ void resume(Thread *thread) {
   for (int signal = 0;;) {
     int status = run_to_stop(thread, signal);
     if (status == ENDED) return;
-    if (status == SPINS) {
-      trace_stop(thread, "spin");
-      return wait_for(thread, (Wait){.deadline = deadline_in(SPIN_PAUSE), .ignores_signals = true});
-    }
+    if (status == SPINS) return pause_spin(thread);
+    thread->spins = 0;
     switch (status >> 16) {
     case PTRACE_EVENT_SECCOMP:
       return read_call(thread);

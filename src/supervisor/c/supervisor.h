@@ -104,6 +104,8 @@ struct Thread {
   // Whether the watchdog may interrupt it now. While that signal is on its way: the longest loop to look for.
   bool may_be_probed;
   int probe_steps;
+  // How often in a row it was found to spin.
+  int spins;
   // The call at which the thread is stopped, and whether its handler has yet to run.
   bool is_before_call;
   int call;

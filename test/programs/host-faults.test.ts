@@ -1,0 +1,86 @@
+import { beforeEach, expect, test } from 'vitest';
+import { requireHosts } from '../helpers/programs.ts';
+import { python, runHosts } from '../helpers/supervised-hosts.ts';
+
+beforeEach((context) => requireHosts(context, '/usr/bin/python3'));
+
+const WRITER = python(`
+    names = 'appended', 'overwritten', 'synchronous'
+    if os.path.exists(names[0]): print(*(open(name).read() for name in names))
+    else:
+        a, b, c = (os.open(name, os.O_CREAT | os.O_WRONLY | flag) for name, flag in zip(names, (os.O_APPEND, 0, os.O_DSYNC)))
+        for fd in a, b, c: os.write(fd, b'old'); os.fsync(fd)
+        os.write(a, b'1'); os.write(a, b'2'); os.pwrite(b, b'newer', 0); os.write(c, b'1')`);
+
+async function filesAfter(fault: 'crash' | 'losePower', seed: number): Promise<readonly string[]> {
+  const { output } = await runHosts(
+    { a: WRITER },
+    {
+      seed,
+      script(simulation, until) {
+        until(1);
+        simulation[fault](simulation.nodeNamed('a'));
+        simulation.restart(simulation.nodeNamed('a'));
+      },
+    },
+  );
+  return output['a']![0]!.split(' ');
+}
+
+test('a crash keeps all writes', async () => {
+  expect(await filesAfter('crash', 1)).toEqual(['old12', 'newer', 'old1']);
+});
+
+test('a power loss keeps synced writes, and any prefix of the others', async () => {
+  const runs: (readonly string[])[] = [];
+  for (let seed = 1; seed <= 25; seed++) runs.push(await filesAfter('losePower', seed));
+  const outcomes = [0, 1, 2].map((file) => [...new Set(runs.map((files) => files[file]!))].sort());
+  expect(outcomes).toEqual([['old', 'old1', 'old12'], ['newer', 'old'], ['old1']]);
+});
+
+test.for([
+  ['exits in its handler', 'lambda *_: (time.sleep(1), sys.exit(3))', false, [{ code: 3 }]],
+  ['has no handler', 'signal.SIG_DFL', false, [{ code: 143 }]],
+  ['ignores it', 'signal.SIG_IGN', true, []],
+] as const)('SIGTERM for a program that %s', async ([, handler, isKilled, recorded]) => {
+  const ends: boolean[] = [];
+  const run = await runHosts(
+    { a: python(`signal.signal(signal.SIGTERM, ${handler})`) },
+    {
+      script(simulation, until) {
+        until(1);
+        simulation.shutDown(simulation.nodeNamed('a'), (wasKilled) => ends.push(wasKilled));
+      },
+    },
+  );
+  expect(ends).toEqual([isKilled]);
+  expect(run.simulation.recorder.operations.map(({ value }) => value)).toEqual(recorded);
+});
+
+test('a program that exits loses its children, and restarts', async () => {
+  const { output } = await runHosts({
+    a: python(`
+    if os.fork() == 0: time.sleep(5); print('orphan')
+    print('start'); time.sleep(4); sys.exit(1)`),
+  });
+  expect(output).toEqual({ a: ['start', 'start', 'start'] });
+});
+
+test('a pause and a jump of the clock affect one host each', async () => {
+  const clocks = python(`
+    wall, monotonic = time.time(), time.monotonic(); time.sleep(2)
+    print(round(time.time() - wall), round(time.monotonic() - monotonic))`);
+  const { output } = await runHosts(
+    { paused: clocks, shifted: clocks, spared: clocks },
+    {
+      script(simulation, until) {
+        until(1);
+        simulation.nodeNamed('shifted').clock.shift(60e6);
+        simulation.beginPause(simulation.nodeNamed('paused'));
+        until(5);
+        simulation.endPause(simulation.nodeNamed('paused'));
+      },
+    },
+  );
+  expect(output).toEqual({ paused: ['5 5'], shifted: ['62 2'], spared: ['2 2'] });
+});
