@@ -1,4 +1,5 @@
 import { groupBy } from '../../support/group-by.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { afterDelay } from '../../workloads/planned-operation.ts';
 import type { Plan } from '../../system/plan.ts';
@@ -37,6 +38,22 @@ export const narrowTime: Pass = {
       [LEFT_MICROS, Math.floor((to - from) / 2)].map((left) => moved(best, squeeze(from, to, left))),
     ),
   ),
+};
+
+/** Moves the heal to the second after the last fault or, if that fails, after the last operation before it. */
+export const healEarlier: Pass = {
+  name: 'duration',
+  begin: tryEach(({ plan, timing }) => {
+    const faults = Math.max(0, ...plan.faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
+    const operations = plan.operations.reduce(
+      (last, { id, phase }) => (phase === 'chaos' ? Math.max(last, timing.get(id)?.startMicros ?? 0) : last),
+      faults,
+    );
+    return [faults, operations]
+      .map((micros) => (Math.floor(micros / MICROS_PER_SECOND) + 1) * MICROS_PER_SECOND)
+      .filter((durationMicros) => durationMicros < (plan.durationMicros ?? 0))
+      .map((durationMicros) => ({ ...plan, durationMicros }));
+  }),
 };
 
 /** Rounds the times of operations and faults, as coarsely as possible. */

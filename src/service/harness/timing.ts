@@ -24,6 +24,8 @@ const LOAD_AFTER_TURNS_MICROS = 1_000_000;
 const CLUSTER_FAULT_MILLIS = 5_000;
 const FIRST_TURN_MICROS = 1_000_000;
 const MIN_TURNS = 2;
+/** A run has time for one fault of each of the test's kinds, up to this many. */
+const KINDS_PER_RUN = 3;
 
 /** How the services of a test start without faults. Plain data. */
 export interface Survey {
@@ -100,6 +102,7 @@ function requestedMicros(test: ServiceTest): number {
   if (faultMicros === undefined) return DEFAULT_DURATION_MICROS;
   // A turn is a fault and its pause. The run heals a second after the last fault.
   const turnMicros = 1.5 * faultMicros;
-  const turns = Math.max(MIN_TURNS, Math.round(DEFAULT_DURATION_MICROS / turnMicros));
+  const kinds = Math.min(KINDS_PER_RUN, test.faults.length);
+  const turns = Math.max(MIN_TURNS, kinds, Math.round(DEFAULT_DURATION_MICROS / turnMicros));
   return FIRST_TURN_MICROS + (turns - 1) * turnMicros + faultMicros + MICROS_PER_SECOND;
 }
