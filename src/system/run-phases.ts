@@ -71,12 +71,15 @@ export function runPhases(
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
   kernel.network.releaseMicros = system.phases.quietMicros;
   let { reseed } = plan;
+  const applyReseed = (): void => {
+    kernel.random.reseed(reseed!.salt);
+    kernel.network.hasSteadyLatency = false;
+    reseed = undefined;
+  };
   const runUntil = (micros: number): void => {
     if (reseed !== undefined && reseed.atMicros < micros) {
       kernel.runUntil(reseed.atMicros);
-      kernel.random.reseed(reseed.salt);
-      kernel.network.hasSteadyLatency = false;
-      reseed = undefined;
+      applyReseed();
     }
     kernel.runUntil(micros);
   };
@@ -99,6 +102,7 @@ export function runPhases(
       nemesis.heal(plan.core);
       deviations?.end();
       runUntil(recover === undefined ? system.phases.finalMicros : system.phases.quietMicros);
+      if (recover && reseed) kernel.scheduleAction(reseed.atMicros - kernel.nowMicros, 0, applyReseed);
       ending = recover?.();
       if (ending !== undefined) return void (misses = nemesis.misses());
       const endMicros = system.phases.endMicros + kernel.nowMicros - system.phases.finalMicros;

@@ -90,6 +90,11 @@ describe('commands', () => {
     expect(page).not.toContain('role_hooks');
   });
 
+  test('the result names the error of a leader hook', async () => {
+    const { text } = await run(MEMBERS, 'leaderless', { ...CRASH, target: 'primaries' });
+    expect(text).toContain('"leader" of n threw Error: no quorum');
+  });
+
   test('all clients reach a leader that is cut off', async () => {
     const isolation: Step = { at: '1s', for: '4s', fault: 'partition', target: 'primaries' };
     const { history, entry, results } = await run(MEMBERS, 'cluster', isolation);

@@ -207,6 +207,10 @@ export class RoleOperator implements Operator {
     if (name !== undefined && !hosts.includes(name))
       throw hookFailure(role, 'leader', new UnknownNameError('host', String(name), hosts), '');
     this.#cluster.leader = name;
+    if (name !== undefined || this.#test.nodes[role]!.live?.leader === undefined) return;
+    const problem = outcome.status === 'rejected' ? `threw ${String(outcome.reason)}` : 'named no host';
+    const caveat = `A fault could not aim at the leader, since "leader" of ${role} ${problem}.`;
+    this.#simulation.recorder.observe('nemesis', 'caveats', [caveat]);
   }
 
   *#call(role: string, hook: 'setUp' | 'promote'): Task<void> {
