@@ -33,6 +33,7 @@ export function machineFiles(name: string, addresses: ReadonlyMap<string, string
     'nsswitch.conf': lines(...['passwd', 'group', 'hosts', 'protocols', 'services'].map((kind) => `${kind}: files`)),
     'proc/cpuinfo': describeProcessors(),
     'proc/meminfo': lines(...memory, ...unused),
+    'proc/mounts': lines('root / rootfs ro 0 0', 'disk /run tmpfs rw 0 0', 'disk /tmp tmpfs rw 0 0'),
     'proc/loadavg': lines('0.00 0.00 0.00 1/1 1'),
     'proc/uptime': lines('1000.00 1000.00'),
     'proc/stat': lines(...load, `btime ${EPOCH_MICROS / MICROS_PER_SECOND}`),

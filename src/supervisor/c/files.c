@@ -175,7 +175,8 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
     return false;
   }
   if (answer_socket_error(thread, file->socket, copy)) return false;
-  if (header.msg_name && refuse_destination(thread, (Address)header.msg_name, header.msg_namelen)) return false;
+  if (S_ISSOCK(status->st_mode) && !file->socket && refuse_write(thread, copy, (Address)header.msg_name, header.msg_namelen))
+    return false;
   Wait wait = {has_ready_file, finish_write, socket_deadline(copy, SO_SNDTIMEO)};
   if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
   if (length_of(&header) > PIPE_BUF && !header.msg_controllen && is_stream(copy)) gather(thread, &header, &wait.data);

@@ -20,11 +20,23 @@ static uint32_t bitset_of(const Thread *thread) {
   return operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET ? thread->args[5] : FUTEX_BITSET_MATCH_ANY;
 }
 
-// Memory that processes share is assumed to have one address in all of them, as it does after a fork.
+static bool is_shared(const Thread *thread) { return !(thread->args[1] & FUTEX_PRIVATE_FLAG); }
+
 static bool waits_for(const Thread *waiter, const Thread *waker) {
-  bool is_shared = !((waiter->args[1] | waker->args[1]) & FUTEX_PRIVATE_FLAG);
   return waiter->wait.turn && waiter->args[0] == waker->args[0] && (bitset_of(waiter) & bitset_of(waker)) &&
-         (is_shared || waiter->process == waker->process);
+         waiter->process == waker->process;
+}
+
+// Shared memory may have another address in each process, but a word keeps its offset in the page. Waking too many is
+// valid, since every user of a futex must expect spurious wakeups.
+static int wake_other_processes(const Thread *waker) {
+  int woken = 0;
+  for (int i = 0; is_shared(waker) && i < thread_count; i++) {
+    Thread *waiter = threads[i];
+    if (!waiter->wait.turn || !is_shared(waiter) || waiter->process == waker->process) continue;
+    if (waiter->args[0] % PAGE == waker->args[0] % PAGE) waiter->wait.turn = 0, woken++;
+  }
+  return woken;
 }
 
 // Wakes waiters in the order of their arrival, and returns their number.
@@ -37,14 +49,17 @@ static int wake(const Thread *waker, int max) {
     if (!first) break;
     first->wait.turn = 0;
   }
-  return woken;
+  woken += wake_other_processes(waker);
+  return woken < max ? woken : max;
 }
 
-// When a thread ends, the kernel clears the word on which a join waits, but finds no waiter in its own queue.
+// When a thread ends, the kernel changes the words on which a join or a robust mutex waits, but finds no waiter in its
+// own queue.
 void wake_joiners(const Process *process) {
   for (int i = 0; i < thread_count; i++) {
     Thread *thread = threads[i];
-    if (thread->process == process && thread->wait.turn && !has_value(thread, thread->args[2])) thread->wait.turn = 0;
+    if (!thread->wait.turn || (thread->process != process && !is_shared(thread))) continue;
+    if (!has_value(thread, thread->args[2])) thread->wait.turn = 0;
   }
 }
 
@@ -69,7 +84,7 @@ static void on_futex(Thread *thread) {
   case FUTEX_WAKE:
   case FUTEX_WAKE_BITSET:
     return answer(thread, wake(thread, thread->args[2]));
-  // Waking the waiters instead of moving them is valid, since every user of a futex must expect spurious wakeups.
+  // The waiters get a spurious wakeup instead of being moved.
   case FUTEX_CMP_REQUEUE:
     return answer(thread, has_value(thread, thread->args[5]) ? wake(thread, INT_MAX) : -EAGAIN);
   case FUTEX_REQUEUE:

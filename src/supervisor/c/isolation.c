@@ -97,7 +97,7 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
   mkdir("changes", 0755);
   mkdir("work", 0755);
   sprintf(options, "lowerdir=/proc/self/fd/%d,upperdir=changes,workdir=work,userxattr", real_folder);
-  require(mount("overlay", folder, "overlay", 0, options), "give the host its own view of ", folder);
+  require(mount("overlay", folder, "overlay", 0, options), "overlay the test's folder, which must contain no mount point: ", folder);
   close(real_tmp);
   close(real_folder);
 }

@@ -76,7 +76,9 @@ static void require(long result, const char *action, const char *object) {
 static void set_limit(int resource, rlim_t value) {
   struct rlimit limit;
   getrlimit(resource, &limit);
-  limit.rlim_cur = limit.rlim_max = value < limit.rlim_max ? value : limit.rlim_max;
+  limit.rlim_cur = value < limit.rlim_max ? value : limit.rlim_max;
+  // Runtimes raise this one as far as they can.
+  if (resource == RLIMIT_NOFILE) limit.rlim_max = limit.rlim_cur;
   setrlimit(resource, &limit);
 }
 

@@ -105,14 +105,8 @@ static void on_accept(Thread *thread) {
   wait_for(thread, wait);
 }
 
-// Fails a call that addresses a socket by UDP, or a Unix socket of the real machine. Returns whether it did.
-bool refuse_destination(Thread *thread, Address address, size_t length) {
-  Endpoint peer;
-  if (peek_endpoint(thread, address, &peer)) {
-    // The program reports a failed lookup itself. Resolvers also connect to port 0, to rank addresses.
-    if (peer.port != DNS_PORT && peer.port != 0) report_unavailable("UDP");
-    return answer(thread, -ENETUNREACH), true;
-  }
+// Fails a call that addresses a Unix socket of the real machine. Returns whether it did.
+static bool refuse_real_socket(Thread *thread, Address address, size_t length) {
   struct {
     struct sockaddr_un name;
     char end;
@@ -124,6 +118,27 @@ bool refuse_destination(Thread *thread, Address address, size_t length) {
   resolve_path(thread, AT_FDCWD, target.name.sun_path, path);
   if (statvfs(path, &mount) < 0 || !(mount.f_flag & ST_RDONLY)) return false;
   return answer(thread, -ECONNREFUSED), true;
+}
+
+// Fails a write to a socket that would leave the simulation. Returns whether it did.
+bool refuse_write(Thread *thread, int copy, Address destination, size_t length) {
+  int family = 0;
+  getsockopt(copy, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof family});
+  if (family != AF_INET) return destination && refuse_real_socket(thread, destination, length);
+  report_unavailable("UDP");
+  return answer(thread, -ENETUNREACH), true;
+}
+
+// Programs connect a UDP socket without sending, to learn their own address. A resolver reports its failure itself.
+static void connect_udp(Thread *thread, Endpoint peer) {
+  if (peer.port == DNS_PORT) return answer(thread, -ENETUNREACH);
+  int copy = copy_descriptor(thread->process, thread->args[0]);
+  // The kernel would choose a random port. This fails if the socket has one.
+  struct sockaddr_in name = name_of((Endpoint){INADDR_ANY, allocate_port()});
+  bind(copy, (struct sockaddr *)&name, sizeof name);
+  name = name_of((Endpoint){is_local(peer.address) ? peer.address : own_address, peer.port});
+  answer(thread, connect(copy, (struct sockaddr *)&name, sizeof name) < 0 ? -errno : 0);
+  close(copy);
 }
 
 static bool finish_connect(Thread *thread, Outcome outcome) {
@@ -153,7 +168,9 @@ static int start_connect(const Thread *thread, Socket *socket, int copy) {
 
 static void on_connect(Thread *thread) {
   Socket *socket = socket_of(thread);
-  if (!socket) return (void)refuse_destination(thread, thread->args[1], (socklen_t)thread->args[2]);
+  Endpoint peer;
+  if (!socket && peek_endpoint(thread, thread->args[1], &peer)) return connect_udp(thread, peer);
+  if (!socket) return (void)refuse_real_socket(thread, thread->args[1], (socklen_t)thread->args[2]);
   int copy = copy_descriptor(thread->process, thread->args[0]);
   answer(thread, start_connect(thread, socket, copy));
   Wait wait = {has_ready_file, finish_connect, socket_deadline(copy, SO_SNDTIMEO)};

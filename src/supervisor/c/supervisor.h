@@ -255,7 +255,7 @@ bool leads_to_network(const struct Socket *, int copy);
 void send_to_network(const struct Socket *, const Buffer *);
 
 // sockets.c
-bool refuse_destination(Thread *, Address, size_t length);
+bool refuse_write(Thread *, int copy, Address destination, size_t length);
 
 // poll.c
 void watch_file(Wait *, int copy, short events);

@@ -86,6 +86,7 @@ static pid_t await_event(Thread *running, int *status) {
 // Threads die in parallel, so nothing else may run until the last one has.
 static void await_end(const Process *process) {
   for (int status; !process->has_ended;) await_event(NULL, &status);
+  wake_joiners(process);
 }
 
 void kill_process(Process *process) {

@@ -1,0 +1,56 @@
+// The built command with supervised hosts, on machines that differ.
+import { spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { chmodSync, readdirSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { asNobody } from '../../src/support/machine.ts';
+import { unlessExited } from '../../src/support/processes.ts';
+import { requireHosts } from '../helpers/programs.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const RUN = [process.execPath, resolve('dist/cli/main.js'), 'run', resolve('test/fixtures/programs/prepared.ts'), '--seed=1'];
+const POLL = { timeout: 300_000 };
+
+beforeEach((context) => requireHosts(context, '/usr/bin/python3', 'unshare'));
+
+function execute([program, ...args]: readonly string[], env: NodeJS.ProcessEnv = {}): SpawnSyncReturns<string> {
+  return spawnSync(program!, args, { cwd: '/', env: { ...process.env, ...env }, encoding: 'utf8' });
+}
+
+test('files and prepare see the environment, and give the same random data each time, also without root', ({ skip }) => {
+  skip(execute([...asNobody(), ...RUN.slice(0, 2), '--version']).status !== 0, 'other users cannot read the checkout');
+  const home = temporaryFolder();
+  chmodSync(home, 0o777);
+  const [first, second] = [[], asNobody()].map((prefix) => {
+    const env = { SETTING: 'fast', ...(prefix.length > 0 && { XDG_CACHE_HOME: home }) };
+    const { status, stdout, stderr } = execute([...prefix, ...RUN, '--log-stderr'], env);
+    expect(status, stderr).toBe(0);
+    expect(stdout + stderr).toContain('fast at 10.0.0.1');
+    return /\b[\da-f]{16}$/m.exec(stdout + stderr)![0];
+  });
+  expect(second).toBe(first);
+});
+
+test('an error of prepare names the role', () => {
+  const stderr = expect.stringMatching(/"prepare" of api threw .*no licence file/);
+  expect(execute([...RUN, '--variant=failing'])).toMatchObject({ status: 254, stderr });
+});
+
+test('without user namespaces, one message names the host and the alternative', () => {
+  // The limit applies only within the namespace of this test.
+  const limited = ['unshare', '-Ur', 'sh', '-c', 'echo 0 > /proc/sys/user/max_user_namespaces; exec "$@"', 'sh'];
+  const stderr = expect.stringMatching(/^.*cannot simulate api: .*cannot create user namespaces.*"capcheck live"\.\n$/);
+  expect(execute([...limited, ...RUN])).toMatchObject({ status: 254, stderr });
+});
+
+test('nothing is left running when capcheck is killed', async () => {
+  const mark = randomUUID();
+  const isMarked = (pid: string) => unlessExited(() => readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.includes(mark);
+  const count = (): number => readdirSync('/proc').filter((name) => /^\d+$/.test(name) && isMarked(name)).length;
+  const capcheck = spawn(RUN[0]!, [...RUN.slice(1), '--variant=endless'], { env: { ...process.env, MARK: mark } });
+  onTestFinished(() => void capcheck.kill('SIGKILL'));
+  await expect.poll(count, POLL).toBeGreaterThan(1);
+  capcheck.kill('SIGKILL');
+  await expect.poll(count, POLL).toBe(0);
+});
