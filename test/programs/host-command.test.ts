@@ -9,21 +9,29 @@ import { unlessExited } from '../../src/support/processes.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const RUN = [process.execPath, resolve('dist/cli/main.js'), 'run', resolve('test/fixtures/programs/prepared.ts'), '--seed=1'];
+const RUN = [
+  process.execPath,
+  resolve('dist/cli/main.js'),
+  'run',
+  resolve('test/fixtures/programs/prepared.ts'),
+  '--seed=1',
+];
 const POLL = { timeout: 300_000 };
 
 beforeEach((context) => requireHosts(context, '/usr/bin/python3', 'unshare'));
 
 function execute([program, ...args]: readonly string[], env: NodeJS.ProcessEnv = {}): SpawnSyncReturns<string> {
-  return spawnSync(program!, args, { cwd: '/', env: { ...process.env, ...env }, encoding: 'utf8' });
+  const cwd = temporaryFolder();
+  chmodSync(cwd, 0o777);
+  return spawnSync(program!, args, { cwd, env: { ...process.env, ...env }, encoding: 'utf8' });
 }
 
-test('files and prepare see the environment, and give the same random data each time, also without root', ({ skip }) => {
+test('files and prepare see the environment, and give the same random data each time, also without root', ({
+  skip,
+}) => {
   skip(execute([...asNobody(), ...RUN.slice(0, 2), '--version']).status !== 0, 'other users cannot read the checkout');
-  const home = temporaryFolder();
-  chmodSync(home, 0o777);
   const [first, second] = [[], asNobody()].map((prefix) => {
-    const env = { SETTING: 'fast', ...(prefix.length > 0 && { XDG_CACHE_HOME: home }) };
+    const env = { SETTING: 'fast', ...(prefix.length > 0 && { XDG_CACHE_HOME: 'cache' }) };
     const { status, stdout, stderr } = execute([...prefix, ...RUN, '--log-stderr'], env);
     expect(status, stderr).toBe(0);
     expect(stdout + stderr).toContain('fast at 10.0.0.1');

@@ -7,11 +7,12 @@ import { roleContext } from './role-context.ts';
 
 const [environmentFile = '', file = '', exportName = '', ...roles] = process.argv.slice(2);
 
-// The test may depend on any variable, but the programs that its hooks start must see only constant ones.
-const { env } = process;
-process.env = JSON.parse(readFileSync(environmentFile, 'utf8')) as NodeJS.ProcessEnv;
+// The test and its hooks may read any variable. The programs that the hooks start inherit only the constant ones.
+const constant = { ...process.env };
+const all = JSON.parse(readFileSync(environmentFile, 'utf8')) as NodeJS.ProcessEnv;
+process.env = all;
 const test = await loadTest({ file, exportName, overrides: {} });
-process.env = env;
+process.env = new Proxy(constant, { get: (_, name: string) => constant[name] ?? all[name] });
 
 // The time that loading takes depends on caches, so the hooks begin at a signal. Only a timer keeps Node waiting for it.
 setInterval(() => undefined, 2 ** 30);
