@@ -13,7 +13,7 @@ const RUN = [
   process.execPath,
   resolve('dist/cli/main.js'),
   'run',
-  resolve('test/fixtures/programs/prepared.ts'),
+  resolve('test/fixtures/services/prepared.ts'),
   '--seed=1',
 ];
 const POLL = { timeout: 300_000 };

@@ -5,17 +5,18 @@ import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../supervisor/session.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { nodeArgv } from '../../support/processes.ts';
-import { MICROS_PER_SECOND } from '../../support/units.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { DISK_MEBIBYTES } from '../../system/live-role.ts';
+import { READY_MILLIS, startOrderOf } from '../../system/role-life.ts';
 import { ServiceError } from '../../system/service-error.ts';
-import { hostsOf, isDependency, type Test } from '../../system/test-definition.ts';
+import { hostsOf, type Test } from '../../system/test-definition.ts';
 import { type Image, readImage } from './folder-image.ts';
 import { inheritedEnvironment } from './launches.ts';
 import { openHost, withAdvice } from './open-host.ts';
 import { describeHost } from './role-context.ts';
 
-/** As in a live run. The hooks begin this long before the runs, so that their timestamps lie in the past. */
-const TIMEOUT_MICROS = 120 * MICROS_PER_SECOND;
+/** The hooks begin this long before the runs, so that their timestamps lie in the past. */
+const TIMEOUT_MICROS = READY_MILLIS * MICROS_PER_MILLI;
 const LOAD_MICROS = MICROS_PER_SECOND;
 const ENVIRONMENT_FILE = `${HOST_FOLDER}/environment.json`;
 const CACHES = ['__pycache__', 'node_modules'];
@@ -29,9 +30,9 @@ const SHOWN_OUTPUT = 2_000;
  */
 export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<string, Image> {
   const { nodes, file, exportName } = test;
-  const prepared = roles
-    .filter((role) => nodes[role]!.live!.prepare !== undefined)
-    .sort((a, b) => Number(isDependency(nodes[b]!)) - Number(isDependency(nodes[a]!)));
+  const prepared = startOrderOf(test).filter(
+    (role) => roles.includes(role) && nodes[role]!.live!.prepare !== undefined,
+  );
   if (prepared.length === 0) return new Map();
   const who = `cannot prepare the data of ${prepared.join(', ')}`;
   const hosts = roles.flatMap((role) => hostsOf(test, role).map((name) => describeHost(test, name)));

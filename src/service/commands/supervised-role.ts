@@ -8,7 +8,7 @@ import { DISK_MEBIBYTES, type LiveRole } from '../../system/live-role.ts';
 import type { PreparedNode } from '../../system/node-definition.ts';
 import { missingRequirements } from '../../system/requirements.ts';
 import { ServiceError } from '../../system/service-error.ts';
-import { hostsOf, isSupervised, type Test } from '../../system/test-definition.ts';
+import { hostsOf, supervisedRolesOf, type Test } from '../../system/test-definition.ts';
 import type { BootedMachine } from '../process/machine.ts';
 import { BootedHost } from './booted-host.ts';
 import { type Image, writeImage } from './folder-image.ts';
@@ -23,7 +23,7 @@ import { describeHost, roleContext } from './role-context.ts';
  * @throws ServiceError if this machine cannot run them, something is not installed, or a `prepare` hook fails
  */
 export function prepareSupervised(test: Test): ReadonlyMap<string, PreparedNode> {
-  const roles = Object.keys(test.nodes).filter((role) => isSupervised(test.nodes[role]!));
+  const roles = supervisedRolesOf(test);
   if (roles.length === 0) return new Map();
   const reason = whyNoHosts();
   const hosts = roles.flatMap((role) => hostsOf(test, role));
@@ -34,11 +34,11 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, PreparedNode>
   );
   if (missing.length > 0) throw new ServiceError(`${test.name} requires ${missing.join(', ')}.`);
   const data = prepareData(test, roles);
-  return new Map(roles.map((role) => [role, new SupervisedRole(test, role, data)]));
+  return new Map(roles.map((role) => [role, new SupervisedHosts(test, role, data)]));
 }
 
 /** Each host has one session for the whole run, which holds its disk. */
-class SupervisedRole implements PreparedNode {
+class SupervisedHosts implements PreparedNode {
   readonly graceMicros?: number;
   /** Lets a replay that differs name a changed command line or environment. */
   readonly engine: string;
