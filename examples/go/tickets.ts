@@ -10,6 +10,7 @@ export const buggy = defineTest({
   nodes: { api: command(['./tickets'], { requires }) },
   workload: uniqueIds(),
   operations: 40,
+  faults: ['crash', 'power-loss'],
   client: () => ({ generate: () => post<string>('http://api:8000/tickets') }),
 });
 export default buggy;

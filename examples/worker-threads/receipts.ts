@@ -7,7 +7,7 @@ import { command, defineTest, post, uniqueIds } from 'capcheck';
 export const buggy = defineTest({
   nodes: { api: command(['node', 'server.js']) },
   workload: uniqueIds(),
-  clients: 10,
+  operations: 40,
   client: () => ({ generate: async () => (await post<{ id: string }>('http://api:8000/receipts')).id }),
 });
 export default buggy;

@@ -2,6 +2,7 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread, MessageChannel, parentPort, Worker } from 'node:worker_threads';
 
 if (isMainThread) {
@@ -19,7 +20,9 @@ if (isMainThread) {
     response.writeHead(201, { 'content-type': 'application/json' }).end(JSON.stringify({ id, signature }));
   }).listen(8000);
 } else {
-  parentPort.on('message', ({ id, port }) => {
+  parentPort.on('message', async ({ id, port }) => {
+    // Stands for slow work, since computing takes almost no virtual time.
+    await sleep(20);
     port.postMessage(createHmac('sha256', 'secret').update(id).digest('hex'), []);
     port.close();
   });

@@ -16,7 +16,10 @@ test.each(DEFINITE_FAILURES)('the guide to the recorder has the error of $librar
   expect(rowsOf('how-to/recorder.md')).toContain(`| ${library} | ${error} |`);
 });
 
-test('the tutorial shows the Python example as it is', () => {
-  const example = rowsOf('../examples/python/charges.ts').replaceAll(/^\/\/.*\n/gm, '');
-  expect(rowsOf('tutorials/cluster.md')).toContain(example);
+test.each([
+  ['cluster', 'python/charges'],
+  ['any-language', 'flask/shop'],
+])('the tutorial %s shows the example %s as it is', (tutorial, file) => {
+  const example = rowsOf(`../examples/${file}.ts`).replaceAll(/^\/\/.*\n/gm, '');
+  expect(rowsOf(`tutorials/${tutorial}.md`)).toContain(example);
 });
