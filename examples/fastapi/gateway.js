@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 
-createServer(async ({ method, url }, response) => {
+async function handle({ method, url }, response) {
   const headers = { 'x-request-id': randomUUID() };
   const forward = () => fetch(`http://api:8000${url}`, { method, headers, signal: AbortSignal.timeout(500) });
   try {
@@ -12,4 +12,6 @@ createServer(async ({ method, url }, response) => {
   } catch {
     response.writeHead(502).end();
   }
-}).listen(3000);
+}
+
+createServer((request, response) => void handle(request, response)).listen(3000);

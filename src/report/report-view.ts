@@ -31,7 +31,10 @@ export interface ReportView {
 }
 
 /** The parts of a system that a report shows. Plain data. */
-export type SystemFacts = Pick<System, 'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents'>;
+export type SystemFacts = Pick<
+  System,
+  'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents' | 'expectedVerdict'
+>;
 
 /** A failing run with the data of its page. */
 export interface FailureCase {

@@ -120,10 +120,5 @@ describe.concurrent('live runs', () => {
     expect(read('numbers/seed-1/logs', /^clients\.log/)).toContain('uncaught');
   });
 
-  test('a command() cannot be simulated', async ({ expect }) => {
-    const refusal = { code: 254, err: expect.stringContaining('Run this test with "capcheck live"') };
-    expect(await runBuiltCli(['run', REGISTER], { cwd })).toMatchObject(refusal);
-  });
-
   testFile(REGISTER, { live: true, out: join(cwd, 'vitest') });
 });

@@ -15,8 +15,9 @@ import { isSourceFile } from '../load-systems.ts';
 
 export const LIST: CommandDefinition = {
   description:
-    'Lists the available systems, stores, faults and incidents. For a named system, shows its guarantees, the faults it ' +
-    'tolerates and its variants; for a preset, a kind of fault or an incident, shows what it does.',
+    'Lists the available systems, faults and incidents. For a named system, shows its guarantees, the faults it ' +
+    'tolerates and its variants; for a preset, a kind of fault or an incident, shows what it does. ' +
+    `These real stores can be named like systems: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
   argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],
   examples: [
@@ -75,13 +76,9 @@ function formatOverview(systems: readonly System[]): string {
   return [
     'Systems (in a partition, CP rejects requests; AP serves them, converges later)',
     ...formatTable(rows, '  ', SCREEN_COLUMNS),
-    ...names(
-      'Real stores',
-      [...SIMULATED_STORES.keys()].map((name) => ({ name })),
-    ),
     ...names('--faults', allPresets(systems)),
     ...names('--scenario', allIncidents(systems)),
-    'For details: capcheck list NAME. For all kinds of faults: list everything',
+    'Details: capcheck list NAME. All faults: list everything. Stores: list --help',
     '',
   ].join('\n');
 }

@@ -112,6 +112,8 @@ function standingOf(result: RunResult, system: SystemFacts | undefined): Standin
       title: 'Within the fault model',
       text: `${result.system} claims to tolerate every fault in this run, and it did.`,
     };
+  if (variant === null && system?.expectedVerdict === 'violated')
+    return { kind: 'injected', title: 'Expected violation', text: `The test ${result.system} expects a violation.` };
   if (variant === null)
     return {
       kind: 'bug',
