@@ -12,7 +12,7 @@ import type { Probe } from './probe.ts';
 import { inPlaceProber, type Prober } from './prober.ts';
 import type { Shrunk } from './shrunk-from.ts';
 import type { Signature } from './signature.ts';
-import { dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
+import { dropBeginning, dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
 
 /** Maximum size of a small case. */
 export const MAX_SMALL_FAULTS = 3;
@@ -281,7 +281,7 @@ const allPasses = (system: System, { topology }: Plan): readonly Pass[] => [
   dropUnneeded,
   dropFaults,
   // Real servers are costly even while they are idle, so a shorter run speeds up all later passes.
-  ...(usesSupervisor(system) ? [healEarlier] : []),
+  ...(usesSupervisor(system) ? [dropBeginning, healEarlier] : []),
   dropClients,
   dropOperations,
   ...(usesSupervisor(system) ? [healEarlier] : []),

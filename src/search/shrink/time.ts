@@ -40,6 +40,18 @@ export const narrowTime: Pass = {
   ),
 };
 
+/** Removes the time until a second before the first fault, with its operations. */
+export const dropBeginning: Pass = {
+  name: 'duration',
+  begin: tryEach((best) => {
+    const { plan, timing } = best;
+    const cutMicros = (plan.faults[0]?.atMicros ?? 0) - MICROS_PER_SECOND;
+    if (cutMicros <= 0) return [];
+    const operations = plan.operations.filter(({ id }) => (timing.get(id)?.startMicros ?? Infinity) >= cutMicros);
+    return [moved({ ...best, plan: { ...plan, operations } }, squeeze(0, cutMicros, 0))];
+  }),
+};
+
 /** Moves the heal to the second after the last fault or, if that fails, after the last operation before it. */
 export const healEarlier: Pass = {
   name: 'duration',
