@@ -63,7 +63,7 @@ describe('commands', () => {
   test('the final operations wait for a host that takes a minute to restart', async () => {
     const { code, text, entry } = await run(MEMBERS, 'slow', CRASH);
     expect(code, text).toBe(0);
-    expect(entry('final').time! - entry('stop-crash').time!).toBeGreaterThanOrEqual(60e9);
+    expect(entry('final').time - entry('stop-crash').time).toBeGreaterThanOrEqual(60e9);
   });
 
   test('a host that cannot restart violates recovery', async () => {

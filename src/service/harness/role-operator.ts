@@ -202,10 +202,10 @@ export class RoleOperator implements Operator {
     // Other errors are to be expected while there is no leader.
     if (outcome.status === 'rejected' && outcome.reason instanceof ReferenceError)
       throw hookFailure(role, 'leader', outcome.reason, '');
-    const name = outcome.status === 'fulfilled' ? ((outcome.value as string | null) ?? undefined) : undefined;
+    const name = outcome.status === 'fulfilled' ? (outcome.value as string | null | undefined)?.toString() : undefined;
     const hosts = hostsOf(this.#test, role);
     if (name !== undefined && !hosts.includes(name))
-      throw hookFailure(role, 'leader', new UnknownNameError('host', String(name), hosts), '');
+      throw hookFailure(role, 'leader', new UnknownNameError('host', name, hosts), '');
     this.#cluster.leader = name;
     if (name !== undefined || this.#test.nodes[role]!.live?.leader === undefined) return;
     const problem = outcome.status === 'rejected' ? `threw ${String(outcome.reason)}` : 'named no host';
