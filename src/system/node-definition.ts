@@ -34,7 +34,7 @@ export interface NodeDefinition {
   prepare?(context: { readonly role: string; readonly directory: string }): Promise<PreparedNode>;
   /** How the node runs under `capcheck live`. */
   readonly live?: LiveRole;
-  /** What differs from `live` under the supervisor. */
+  /** The differences from `live` under the supervisor. */
   readonly supervised?: SupervisedRole;
 }
 
