@@ -122,7 +122,7 @@ class Pace {
     const rate = (this.#done - this.#from.done) / seconds;
     if (seconds < 1 || rate === 0) return '';
     const rest = this.#total - this.#done;
-    return `, ${rate.toFixed(rate < 0.5 ? 2 : 1)} runs/s${rest > 0 ? `, ${describeSeconds(rest / rate)} left` : ''}`;
+    return `, ${rate.toFixed(rate < 0.1 ? 2 : 1)} runs/s${rest > 0 ? `, ${describeSeconds(rest / rate)} left` : ''}`;
   }
 }
 

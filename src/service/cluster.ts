@@ -76,6 +76,11 @@ export class Cluster {
     return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
   }
 
+  /** The ports on which a host has listened only for itself. */
+  loopbackPortsOf(name: string): readonly number[] {
+    return [...this.#stacks.get(name)!.loopbackPorts];
+  }
+
   /** The number of segments that some hosts have sent; by default, all. */
   traffic(hosts: readonly string[] = [...this.#stacks.keys()]): number {
     return hosts.reduce((sum, name) => sum + this.#stacks.get(name)!.sent, 0);

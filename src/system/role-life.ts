@@ -24,6 +24,12 @@ export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'
   return having('leader') ?? having('promote') ?? roles[0]!;
 }
 
+/** Why a host that keeps exiting is not ready. */
+export function describeExits(count: number, code: number): string {
+  const advice = code === 0 ? '; a server must stay in the foreground' : '';
+  return `exited ${count} times in a row, last with code ${code}${advice}`;
+}
+
 /** Why a host whose `ready` has thrown is not ready. @throws ServiceError if no later call can succeed */
 export function describeReadyError(role: string, error: unknown): string {
   if (error instanceof ReferenceError) throw new ServiceError(`"ready" of ${role} threw ${describeError(error)}`);

@@ -51,6 +51,8 @@ describe('commands', () => {
   test.for([
     ['broken', /n\b.* exited .*with code 1\..*\n *the log is damaged/],
     ['never-ready', /n is not ready after 120 s: "ready" returns false/],
+    ['daemon', /with code 0; a server must stay in the foreground/],
+    ['loopback', /listens on 127.0.0.1:7000, .* make it listen on 0.0.0.0/],
     ['failing-set-up', /"setUp" of n failed: no table/],
     ['with-child', /child_process.execFileSync cannot be simulated/],
     ['with-data', /"ready" of n uses the data folder of n/],

@@ -5,16 +5,17 @@ import { python, runHosts } from '../helpers/supervised-hosts.ts';
 beforeEach((context) => requireHosts(context, '/usr/bin/python3'));
 
 const WRITER = python(`
-    names = 'appended', 'overwritten', 'synchronous'
-    if os.path.exists(names[0]): print(*(open(name).read() for name in names))
+    names = 'appended', 'overwritten', 'synchronous', 'copied'
+    if os.path.exists(names[0]): print(*(open(name).read() or 'empty' for name in names))
     else:
         a, b, c = (os.open(name, os.O_CREAT | os.O_WRONLY | flag) for name, flag in zip(names, (os.O_APPEND, 0, os.O_DSYNC)))
         for fd in a, b, c: os.write(fd, b'old'); os.fsync(fd)
-        os.write(a, b'1'); os.write(a, b'2'); os.pwrite(b, b'newer', 0); os.write(c, b'1')`);
+        os.write(a, b'1'); os.write(a, b'2'); os.pwrite(b, b'newer', 0); os.write(c, b'1')
+        os.sendfile(os.open('copied', os.O_CREAT | os.O_WRONLY), os.open('appended', os.O_RDONLY), 1, 99)`);
 
-async function filesAfter(fault: 'crash' | 'losePower', seed: number): Promise<readonly string[]> {
+async function filesAfter(fault: 'crash' | 'losePower', seed: number, a = WRITER): Promise<readonly string[]> {
   const { output } = await runHosts(
-    { a: WRITER },
+    { a },
     {
       seed,
       script(simulation, until) {
@@ -28,14 +29,39 @@ async function filesAfter(fault: 'crash' | 'losePower', seed: number): Promise<r
 }
 
 test('a crash keeps all writes', async () => {
-  expect(await filesAfter('crash', 1)).toEqual(['old12', 'newer', 'old1']);
+  expect(await filesAfter('crash', 1)).toEqual(['old12', 'newer', 'old1', 'ld12']);
 });
 
 test('a power loss keeps synced writes, and any prefix of the others', async () => {
   const runs: (readonly string[])[] = [];
   for (let seed = 1; seed <= 25; seed++) runs.push(await filesAfter('losePower', seed));
-  const outcomes = [0, 1, 2].map((file) => [...new Set(runs.map((files) => files[file]!))].sort());
-  expect(outcomes).toEqual([['old', 'old1', 'old12'], ['newer', 'old'], ['old1']]);
+  const outcomes = [0, 1, 2, 3].map((file) => [...new Set(runs.map((files) => files[file]!))].sort());
+  expect(outcomes).toEqual([['old', 'old1', 'old12'], ['newer', 'old'], ['old1'], ['empty', 'ld12']]);
+});
+
+test('a power loss empties the folders that are in memory', async () => {
+  const a = python(`
+    names = '/run/a/b', '/dev/shm/a/b', '/var/tmp/a/b'
+    if os.path.exists(names[2]): print(*map(os.path.exists, names))
+    else: list(map(os.makedirs, names))`);
+  expect(await filesAfter('crash', 1, a)).toEqual(['True', 'True', 'True']);
+  expect(await filesAfter('losePower', 1, a)).toEqual(['False', 'False', 'True']);
+});
+
+test.for([
+  ["open('state', 'w').close()", '0'],
+  ["os.truncate('state', 0)", '0'],
+  ["os.remove('state')", 'ENOENT'],
+  ["os.rename('state', 'backup')", 'ENOENT'],
+])('a crash can occur between %s and the next write', async ([removal, size]) => {
+  const a = python(`
+    if outcome(lambda: os.mkdir('started')): print(outcome(lambda: os.path.getsize('state')))
+    else:
+        for _ in range(3000):
+            with open('state', 'a') as file: file.write('data')
+            ${removal}
+        with open('state', 'a') as file: file.write('data')`);
+  expect(await filesAfter('crash', 1, a)).toEqual([size]);
 });
 
 test.for([

@@ -30,6 +30,14 @@ describe('a run with random interruptions repeats every stop', () => {
     expect((await runHosts({ a }, { folder, seed: 2 })).output['a']!.at(-1)).not.toBe(first.output['a']!.at(-1));
   });
 
+  test('of a program with a pending SIGCONT', async () => {
+    const a = python(`
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGCONT])
+    os.kill(os.getpid(), signal.SIGCONT); sum(range(10 ** 7))
+    print(signal.SIGCONT in signal.sigpending())`);
+    expect((await runHosts({ a }, { isInterrupted: true })).output).toEqual({ a: ['True'] });
+  });
+
   test('of threads that spin, and processes that wait for signals and locks', async (context) => {
     requireTools(context, 'c++');
     const folder = temporaryFolder();
@@ -74,9 +82,18 @@ describe('isolation', () => {
   });
 });
 
+test.for([
+  ['a pseudoterminal', 'os.openpty'],
+  ['the signal SIGSTOP', 'lambda: os.kill(os.getpid(), signal.SIGSTOP)'],
+])('the use of %s fails with a note', async ([feature, action]) => {
+  const { notes } = await runHosts({ a: python(`outcome(${action})`) });
+  expect(notes).toEqual([expect.stringContaining(`a tried to use ${feature}, which is not simulated`)]);
+});
+
 describe('errors name the host', () => {
   test.for([
     [['no-such-program'], 'api: cannot start no-such-program: it is not on the PATH.'],
+    [['python3 app.py'], 'Give each argument as its own string.'],
     [['./missing'], 'api: cannot start ./missing: No such file or directory.'],
     [['sh', '-c', 'printf "bad flag" >&2; exit 2'], 'api: cannot start sh: it exited with code 2.\nbad flag'],
     [['sh', '-c', 'i=0; while :; do i=$((i + 1)); done'], /^api: .* endless loop.*"capcheck live"/],

@@ -7,6 +7,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { DISK_MEBIBYTES, type LiveHost, type LiveRole, type RoleContext } from '../../system/live-role.ts';
 import type { Plan } from '../../system/plan.ts';
 import {
+  describeExits,
   describeReadyError,
   hookFailure,
   leadingRoleOf,
@@ -184,7 +185,7 @@ export class Cluster {
       // By now, its last output has arrived.
       const { count, code } = host.exits;
       await sleep(POLL_MILLIS);
-      if (count - exitsBefore >= MAX_EXITS) throw failure(`exited ${MAX_EXITS} times in a row, last with code ${code}`);
+      if (count - exitsBefore >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, code));
       if (performance.now() >= deadline) throw failure(`is not ready after ${READY_MILLIS / 1000} s: ${reason}`);
     }
   }

@@ -31,7 +31,10 @@ export function launchesOf(role: LiveRole, context: StartContext): readonly Laun
     const program = name.includes('/')
       ? name
       : findProgram(name, [env['PATH'] ?? [], SEARCH_PATH].flat().join(delimiter));
-    if (program === undefined) throw new ServiceError(`${host.name}: cannot start ${name}: it is not on the PATH.`);
+    if (program === undefined) {
+      const advice = name.includes(' ') ? ' Give each argument as its own string.' : '';
+      throw new ServiceError(`${host.name}: cannot start ${name}: it is not on the PATH.${advice}`);
+    }
     return {
       argv: [program, ...args],
       cwd: cwd === 'test' ? directory : host.data,

@@ -8,7 +8,7 @@ import { addressOf } from '../tcp/addresses.ts';
 type Nodes = Pick<Test, 'nodes' | 'file'>;
 
 /** The folder that has the data folder of a host, as its processes see it. It is the same in every run. */
-export const DATA_ROOT: string = `${HOST_FOLDER}/data`;
+const DATA_ROOT: string = `${HOST_FOLDER}/data`;
 
 /** A host as the hooks and commands of a simulated run see it. Servers are the first nodes of a run, in the test's order. */
 export function describeHost(test: Nodes, name: string): LiveHost {

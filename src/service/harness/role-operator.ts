@@ -7,6 +7,7 @@ import { zonePlace } from '../../simulation/topology.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import {
+  describeExits,
   describeReadyError,
   hookFailure,
   leadingRoleOf,
@@ -176,7 +177,7 @@ export class RoleOperator implements Operator {
         const exits = operations.slice(since).filter(({ process, f }) => process === name && f === 'exit');
         if (exits.length < MAX_EXITS || (yield* this.#whyNotReady(role, name)) === undefined) continue;
         const { code } = exits.at(-1)!.value as Exit;
-        return failure(name, `exited ${exits.length} times in a row, last with code ${code}`, false);
+        return failure(name, describeExits(exits.length, code), false);
       }
       if (this.#host.now() >= deadline)
         return failure(waiting[0]!, `is not ready after ${READY_MILLIS / 1000} s: ${reason}`, true);
@@ -187,13 +188,18 @@ export class RoleOperator implements Operator {
 
   *#whyNotReady(role: string, name: string): Task<string | undefined> {
     if (this.#simulation.nodeNamed(name).activeCrashes > 0) return 'it is shutting down';
-    if (this.#test.nodes[role]!.live!.ready === undefined)
-      return this.#cluster.listeners().includes(name)
-        ? undefined
-        : 'it listens on no TCP port; for a program that never does, set "ready"';
+    if (this.#test.nodes[role]!.live!.ready === undefined) return this.#whyNotListening(name);
     const outcome = yield* this.#hooks.call(role, 'ready', name);
     if (outcome.status === 'rejected') return describeReadyError(role, outcome.reason);
     return outcome.value === false ? '"ready" returns false' : undefined;
+  }
+
+  #whyNotListening(name: string): string | undefined {
+    if (this.#cluster.listeners().includes(name)) return undefined;
+    const [port] = this.#cluster.loopbackPortsOf(name);
+    return port === undefined
+      ? 'it listens on no TCP port; for a program that never does, set "ready"'
+      : `it listens on 127.0.0.1:${port}, which other hosts cannot reach; make it listen on 0.0.0.0`;
   }
 
   *#askForLeader(): Task<void> {

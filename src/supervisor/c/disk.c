@@ -4,7 +4,9 @@
 // disk may behave in that way too, so a program that syncs correctly never loses data here.
 #include "supervisor.h"
 
-#define SYNC_TIME (500 * MICROSECOND)
+#include <ftw.h>
+
+#define DISK_TIME (500 * MICROSECOND)
 
 typedef struct Undo {
   struct Undo *earlier;
@@ -84,6 +86,21 @@ void sync_disk(void) {
   while (dirty_files) mark_synced(dirty_files->file);
 }
 
+static int remove_volatile(const char *path, const struct stat *status, int type, struct FTW *position) {
+  size_t length = strlen(HOST_FOLDER);
+  bool is_on_disk = strncmp(path, HOST_FOLDER, length) == 0 && (path[length] == '/' || path[length] == '\0');
+  if (position->level > 0 && !is_on_disk) remove(path);
+  return 0;
+}
+
+// Linux keeps these folders in memory.
+static void clear_volatile_folders(void) {
+  enum { MAX_OPEN_FOLDERS = 16 };
+  if (!is_isolated) return;
+  nftw("/run", remove_volatile, MAX_OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
+  nftw("/dev/shm", remove_volatile, MAX_OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
+}
+
 // Half of the files lose all their unsynced writes, and the others those from a random one on. No process may be left.
 void lose_power(uint64_t seed) {
   for (const DirtyFile *dirty = dirty_files; dirty; dirty = dirty->next) {
@@ -97,6 +114,13 @@ void lose_power(uint64_t seed) {
     close(fd);
   }
   sync_disk();
+  clear_volatile_folders();
+}
+
+// Runs a call that removes data or a name. It takes time, so that a crash can occur before the program replaces them.
+void execute_removal(Thread *thread) {
+  if (execute(thread, thread->call, thread->args) >= 0)
+    wait_for(thread, (Wait){.deadline = deadline_in(DISK_TIME), .ignores_signals = true});
 }
 
 static File *file_of_call(const Thread *thread) {
@@ -115,7 +139,7 @@ static void on_sync_file(Thread *thread) {
   File *file = file_of_call(thread);
   answer(thread, file->inode ? 0 : -EBADF);
   if (!file->dirty) return;
-  wait_for(thread, (Wait){.finish = finish_sync, .deadline = deadline_in(SYNC_TIME), .ignores_signals = true, .synced = file});
+  wait_for(thread, (Wait){.finish = finish_sync, .deadline = deadline_in(DISK_TIME), .ignores_signals = true, .synced = file});
 }
 
 static void on_sync_all(Thread *thread) {
@@ -134,6 +158,11 @@ static void on_fallocate(Thread *thread) {
 }
 
 const Call disk_calls[] = {
-    {SYS_fsync, on_sync_file}, {SYS_fdatasync, on_sync_file}, {SYS_sync, on_sync_all}, {SYS_syncfs, on_sync_all},
-    {SYS_msync, on_sync_all},  {SYS_fallocate, on_fallocate}, {0},
+    {SYS_fsync, on_sync_file},        {SYS_fdatasync, on_sync_file},
+    {SYS_sync, on_sync_all},          {SYS_syncfs, on_sync_all},
+    {SYS_msync, on_sync_all},         {SYS_fallocate, on_fallocate},
+    {SYS_truncate, execute_removal},  {SYS_ftruncate, execute_removal},
+    {SYS_unlink, execute_removal},    {SYS_unlinkat, execute_removal},
+    {SYS_rename, execute_removal},    {SYS_renameat, execute_removal},
+    {SYS_renameat2, execute_removal}, {0},
 };

@@ -185,10 +185,22 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
   return true;
 }
 
+static void record_sendfile(const Thread *thread, int copy, const struct stat *status) {
+  struct stat source_status;
+  int source = inspect(thread, thread->args[1], &source_status);
+  int64_t offset = lseek(source, 0, SEEK_CUR);
+  close(source);
+  peek(thread, thread->args[2], &offset, sizeof offset);
+  if (offset < 0 || offset >= source_status.st_size) return;
+  size_t left = source_status.st_size - offset;
+  record_write(copy, status, lseek(copy, 0, SEEK_CUR), thread->args[3] < left ? thread->args[3] : left);
+}
+
 // Programs copy the data themselves after EINVAL, except for servers that send a file over TCP.
 static bool start_sendfile(Thread *thread, int copy, const struct stat *status) {
   static char bytes[MAX_SENDFILE_BYTES];
   struct Socket *socket = file_of(status)->socket;
+  if (S_ISREG(status->st_mode) && is_isolated) record_sendfile(thread, copy, status);
   if (S_ISREG(status->st_mode)) return execute(thread, SYS_sendfile, thread->args), false;
   if (!socket) return answer(thread, -EINVAL), false;
   if (!leads_to_network(socket, copy)) {

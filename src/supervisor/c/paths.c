@@ -1,4 +1,4 @@
-// Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or none.
+// Opens files by name.
 #include "supervisor.h"
 
 #include <ctype.h>
@@ -27,11 +27,10 @@ bool resolve_path(const Thread *thread, int folder, const char *path, char resol
 
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
-static void on_open(Thread *thread) {
-  int index = thread->call == SYS_openat;
-  char path[PAGE], replacement[PAGE] = HOST_FOLDER "/proc/";
-  if (!peek_path(thread, thread->args[index], path) || !starts_with(path, "/proc/")) return;
-
+// Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or none.
+// `index` is the position of the path among the arguments.
+static void open_in_proc(Thread *thread, int index, const char *path) {
+  char replacement[PAGE] = HOST_FOLDER "/proc/";
   // All processes and threads have the files of "self".
   const char *rest = path + strlen("/proc/");
   bool is_of_process = isdigit(rest[0]) || starts_with(rest, "self/") || starts_with(rest, "thread-self/");
@@ -43,6 +42,28 @@ static void on_open(Thread *thread) {
   for (const char *const *prefix = CONSTANT; *prefix; prefix++)
     if (starts_with(name, *prefix)) return;
   execute_with(thread, index, share(replacement, strlen(replacement) + 1));
+}
+
+static bool has_data(const Thread *thread, int folder, const char *path) {
+  char resolved[PAGE];
+  struct stat status;
+  return resolve_path(thread, folder, path, resolved) && stat(resolved, &status) == 0 && S_ISREG(status.st_mode) &&
+         status.st_size > 0;
+}
+
+static void on_open(Thread *thread) {
+  int index = thread->call == SYS_openat;
+  char path[PAGE];
+  if (!peek_path(thread, thread->args[index], path)) return;
+  if (starts_with(path, "/proc/")) {
+    open_in_proc(thread, index, path);
+  } else if (strcmp(path, "/dev/ptmx") == 0) {
+    // The kernel moves their data in the background.
+    report_unavailable("a pseudoterminal");
+    answer(thread, -ENOENT);
+  } else if (thread->args[index + 1] & O_TRUNC && has_data(thread, index ? (int)thread->args[0] : AT_FDCWD, path)) {
+    execute_removal(thread);
+  }
 }
 
 const Call path_calls[] = {{SYS_open, on_open}, {SYS_openat, on_open}, {0}};

@@ -38,8 +38,20 @@ uint64_t pending_signals(const Process *process) {
   return pending;
 }
 
-void send_signal(Process *process, int signal) {
+static void expect_signal(Process *process, int signal) {
   process->may_have_signals = true;
+  // SIGCONT discards a pending SIGSTOP of the watchdog.
+  for (int i = 0; signal == SIGCONT && i < thread_count; i++)
+    if (threads[i]->process == process) threads[i]->probe_steps = 0;
+}
+
+static void refuse_stop(Thread *thread) {
+  report_unavailable("the signal SIGSTOP");
+  answer(thread, -EPERM);
+}
+
+void send_signal(Process *process, int signal) {
+  expect_signal(process, signal);
   if (signal == SIGKILL) kill_process(process);
   else kill(process->pid, signal);
 }
@@ -80,6 +92,7 @@ static bool is_target(const Process *process, const Process *sender, pid_t targe
 static void on_kill(Thread *thread) {
   int signal = thread->args[1];
   if (signal < 0 || signal >= NSIG) return answer(thread, -EINVAL);
+  if (signal == SIGSTOP) return refuse_stop(thread);
   answer(thread, -ESRCH);
   for (Process *process = processes; process; process = process->next) {
     if (process->is_reaped || !is_target(process, thread->process, thread->args[0])) continue;
@@ -92,10 +105,11 @@ static void on_thread_kill(Thread *thread) {
   const uint64_t *args = thread->args + (thread->call == SYS_tgkill);
   pid_t tid = real_id(args[0]);
   int signal = args[1];
+  if (signal == SIGSTOP) return refuse_stop(thread);
   for (int i = 0; i < thread_count; i++) {
     if (threads[i]->tid != tid || threads[i]->has_ended) continue;
     Process *process = threads[i]->process;
-    process->may_have_signals = true;
+    expect_signal(process, signal);
     // The sender makes the call, since the C library checks the origin of its internal signals.
     if (signal != SIGKILL) {
       execute(thread, SYS_tgkill, (uint64_t[ARGUMENTS]){process->pid, tid, signal});

@@ -234,6 +234,7 @@ void reset_counter(const Process *, int fd, uint64_t value);
 
 // disk.c
 void record_write(int copy, const struct stat *, int64_t offset, size_t length);
+void execute_removal(Thread *);
 void sync_disk(void);
 void lose_power(uint64_t seed);
 

@@ -106,6 +106,8 @@ static void probe(Thread *thread) {
   bool is_overdue = stretch.time >= stretch.next_probe;
   // A signal would end a call that blocks, which must be reported instead.
   if (!(is_overdue || interrupts_randomly) || is_asleep(thread)) return;
+  // SIGSTOP would discard a pending SIGCONT.
+  if (pending_signals(thread->process) & UINT64_C(1) << (SIGCONT - 1)) return;
   if (is_overdue) stretch.next_probe = 2 * stretch.time;
   thread->probe_steps = is_overdue ? stretch.time / TIME_PER_PROBE_STEP : RANDOM_PROBE_STEPS;
   syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGSTOP);
