@@ -48,8 +48,7 @@ export function chooseSettings(
     refuseUnreadFlags(system, flags);
     const runner = runnerOf(system);
     const { operations } = system.defaults ?? setting!;
-    const isDrawn = firstSeed !== undefined && file === undefined;
-    const drawFirst = isDrawn ? () => drawPlan(system, { ...setting!, seed: firstSeed }) : undefined;
+    const drawFirst = firstSeed === undefined ? undefined : () => drawPlan(system, { ...setting!, seed: firstSeed });
     const trial = drawPlan(system, { seed: 0, preset: 'none', operations });
     const returned: unknown = runner.tryOut?.(trial, { system }, drawFirst);
     if (returned instanceof Promise) {
