@@ -54,6 +54,12 @@ describe('a run with random interruptions repeats every stop', () => {
   });
 });
 
+test('hosts that start together read different times', async () => {
+  const host = python('print(time.time_ns() // 1000); time.sleep(1); print(time.time_ns() // 1000)');
+  const { output } = await runHosts({ a: host, b: host, c: host });
+  expect(new Set(Object.values(output).flat()).size).toBe(6);
+});
+
 describe('isolation', () => {
   test('each host changes only its own view of the test folder, and nothing elsewhere', async () => {
     const [folder, other] = [temporaryFolder(), temporaryFolder()];

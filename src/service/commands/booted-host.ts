@@ -8,7 +8,7 @@ import type { ManagedProcess } from '../process/process-manager.ts';
 import { withAdvice } from './open-host.ts';
 import { SocketBridge } from './socket-bridge.ts';
 
-/** Timers fire at the next multiple of this, as on a kernel with a periodic tick. Runtimes sleep for microseconds in loops. */
+/** Timers fire at the next tick, as on an older kernel. Runtimes sleep for microseconds in loops. */
 const TICK_MICROS = 1_000;
 /** A shell reports the death by a signal as this plus the signal's number. */
 const SIGNALED = 128;
@@ -25,6 +25,8 @@ export class BootedHost implements StepListener {
   readonly #sockets: SocketBridge;
   readonly #commands = new Map<number, Command>();
   readonly #output = { stdout: '', stderr: '' };
+  /** Hosts that start together must read different times, from which programs derive ids and seeds. */
+  readonly #tickOffsetMicros: number;
   #nextStep: { readonly micros: number; readonly timer: Cancellable } | undefined = undefined;
 
   /** @param onUnavailable gets each feature whose call has failed because it is not simulated */
@@ -33,6 +35,7 @@ export class BootedHost implements StepListener {
     this.#session = session;
     this.#onUnavailable = onUnavailable;
     this.#sockets = new SocketBridge(machine, (message) => this.#deliver(message));
+    this.#tickOffsetMicros = (machine.randomBits() >>> 0) % TICK_MICROS;
     session.send({ type: 'seed', values: [machine.randomBits()] });
     machine.onStop((reason) => this.#stop(reason));
   }
@@ -61,7 +64,7 @@ export class BootedHost implements StepListener {
     };
     this.#commands.set(id, command);
     this.#session.spawn(id, launch);
-    this.#stepAt(startMicros);
+    this.#stepAt(this.#nextTick(startMicros));
     return command;
   }
 
@@ -91,6 +94,10 @@ export class BootedHost implements StepListener {
     this.#stepAt(this.#machine.monotonicMicros());
   }
 
+  #nextTick(micros: number): number {
+    return Math.ceil((micros - this.#tickOffsetMicros) / TICK_MICROS) * TICK_MICROS + this.#tickOffsetMicros;
+  }
+
   #stepAt(micros: number): void {
     if (micros >= (this.#nextStep?.micros ?? Infinity)) return;
     this.#nextStep?.timer.cancel();
@@ -106,7 +113,7 @@ export class BootedHost implements StepListener {
     const wakeMicros = withAdvice(machine.host.name, () =>
       this.#session.step(machine.monotonicMicros(), machine.wallClockMicros(), this),
     );
-    this.#stepAt(Math.ceil(wakeMicros / TICK_MICROS) * TICK_MICROS);
+    this.#stepAt(this.#nextTick(wakeMicros));
   }
 
   #stop(reason: StopReason): void {

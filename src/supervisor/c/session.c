@@ -35,6 +35,8 @@ static void step(const char *bytes) {
   // The program's clock is ahead if it has polled.
   if (start > now) now = start;
   wall_offset = (int64_t)micros.wall * MICROSECOND - start;
+  // Two hosts may run in the same microsecond, but real clocks do not agree to the nanosecond.
+  if (is_isolated) wall_offset += seed % MICROSECOND;
 
   start_watchdog();
   int64_t wake = run_until_idle(seed, start);
