@@ -1,8 +1,8 @@
 // The built command with supervised hosts, on machines that differ.
-import { spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { execFileSync, spawn, spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { asNobody } from '../../src/support/machine.ts';
 import { unlessExited } from '../../src/support/processes.ts';
@@ -38,6 +38,23 @@ test('files and prepare see the environment, and give the same random data each 
     return /\b[\da-f]{16}$/m.exec(stdout + stderr)![0];
   });
   expect(second).toBe(first);
+});
+
+test('a program with real randomness keeps its violation, and determinism names the difference', ({ skip }) => {
+  skip(!readFileSync('/proc/cpuinfo', 'utf8').includes(' rdrand'), 'the processor lacks rdrand');
+  const env = { GENERATOR: join(temporaryFolder(), 'generate') };
+  const input = '#include <stdio.h>\nint main() { long id; asm("rdrand %0" : "=r"(id)); printf("id-%016lx", id); }';
+  execFileSync('cc', ['-xc', '-o', env.GENERATOR, '-'], { input });
+  expect(execute([...RUN, '--variant=unrepeatable'], env)).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('The history is real, but cannot be replayed.'),
+  });
+  expect(
+    execute([...RUN.with(2, 'determinism').with(-1, '--seeds=1..1'), '--variant=unrepeatable'], env),
+  ).toMatchObject({
+    status: 255,
+    stdout: expect.stringMatching(/first difference .*\n 1 +\d+ +api: .*\n 2 +\d+ +api: /s),
+  });
 });
 
 test('an error of prepare names the role', () => {

@@ -17,7 +17,7 @@ export const LIST: CommandDefinition = {
   description:
     'Lists the available systems, faults and incidents. For a named system, shows its guarantees, the faults it ' +
     'tolerates and its variants; for a preset, a kind of fault or an incident, shows what it does. ' +
-    `These real stores can be named like systems: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
+    `It also describes these real stores: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
   argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],
   examples: [

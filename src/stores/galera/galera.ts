@@ -1,4 +1,5 @@
 import type { NodeDefinition } from '../../system/node-definition.ts';
+import { ServiceError } from '../../system/service-error.ts';
 import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
 import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';
@@ -13,12 +14,16 @@ const PROVIDER_OPTIONS = [
   ...['evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'evs.install_timeout=PT3S'],
 ].join(';');
 
+function refuseSimulation(): never {
+  throw new ServiceError('cannot simulate galera(): its state transfer needs "ps" and "ss". Use "capcheck live".');
+}
+
 /**
- * A Galera cluster. Live runs require network namespaces. Each of its hosts, three by default, is like a
+ * A Galera cluster, for live runs with network namespaces. Each of its hosts, three by default, is like a
  * `mariadb()` on port 3306 and accepts writes.
  */
 export function galera(options: StoreOptions = {}): NodeDefinition {
-  return commandStore('galera', options, {
+  const store = commandStore('galera', options, {
     argv: ({ host, hosts, isFirstStart }) => [
       ...serverArgv(host),
       ...['--binlog-format=row', '--innodb-autoinc-lock-mode=2', '--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`],
@@ -41,4 +46,5 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
     },
     ready: async ({ host }) => (await query(host.name, STATE)) === 'Synced',
   });
+  return { ...store, supervised: { processes: refuseSimulation } };
 }
