@@ -49,12 +49,12 @@ test('a program with real randomness keeps its violation, and determinism names 
     status: 1,
     stdout: expect.stringContaining('The history is real, but cannot be replayed.'),
   });
-  expect(
-    execute([...RUN.with(2, 'determinism').with(-1, '--seeds=1..1'), '--variant=unrepeatable'], env),
-  ).toMatchObject({
-    status: 255,
-    stdout: expect.stringMatching(/first difference .*\n 1 +\d+ +api: .*\n 2 +\d+ +api: /s),
-  });
+  expect(execute([...RUN.with(2, 'determinism').with(4, '--seeds=1..1'), '--variant=unrepeatable'], env)).toMatchObject(
+    {
+      status: 255,
+      stdout: expect.stringMatching(/first difference .*\n 1 +\d+ +api: .*\n 2 +\d+ +api: /s),
+    },
+  );
 });
 
 test('an error of prepare names the role', () => {
