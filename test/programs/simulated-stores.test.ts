@@ -26,7 +26,7 @@ test.for([
   const options = { cwd: temporaryFolder(), signal: context.signal };
   const run = `run ${store} --faults partition --guarantee ${guarantee} --seeds 1..20 --bail --workers 1 --json`;
   const { failures } = JSON.parse((await runBuiltCli(run.split(' '), options)).out) as RunDocument;
-  const { code, out, err } = await runBuiltCli(['replay', failures[0]!.caseFile, '--json'], options);
+  const { code, out, err } = await runBuiltCli(['replay', failures[0]!.caseFile!, '--json'], options);
   expect(code, err).toBe(1);
   expect(JSON.parse(out)).toMatchObject({ isSameRun: true });
 });
