@@ -112,6 +112,8 @@ test('UDP fails, and a note names the host and the alternative', async () => {
 });
 
 test('a UDP socket that only finds the address of its host gives no note', async () => {
-  const a = python(`s = socket.socket(type=socket.SOCK_DGRAM); s.connect(('192.0.2.1', 80)); print(s.getsockname()[0])`);
+  const a = python(
+    `s = socket.socket(type=socket.SOCK_DGRAM); s.connect(('192.0.2.1', 80)); print(s.getsockname()[0])`,
+  );
   expect(await runHosts({ a })).toMatchObject({ output: { a: ['10.0.0.1'] }, notes: [] });
 });
