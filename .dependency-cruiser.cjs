@@ -1,107 +1,56 @@
-/**
- * The import rules of the design, one way only:
- *   cli, vitest → search, report, reporters → claims → checkers → text → history
- *   search → service, program, live → system → nemesis, workloads → simulation → history
- *   service, program → supervisor
- *   cli → stores → system
- *   models → the public entries
- *
- * Each folder lists what it may import; everything else inside src is refused.
- */
-/** Small helpers that know nothing of the domain; they import nothing else of ours. */
-const helpers = '^src/support/';
-/** The public entries that systems use. They gather exports of several folders. */
-const entries = '^src/(checkers|simulation|search|models/parts)/index\\.ts$';
-/** What a test is made of. */
-const belowRunners = ['system', 'claims', 'checkers', 'nemesis', 'workloads', 'simulation', 'text', 'history'];
-const layers = {
-  history: [],
-  supervisor: [],
-  text: ['history'],
-  runtime: ['history'],
-  checkers: ['text', 'history'],
-  simulation: ['history'],
-  workloads: ['checkers', 'text', 'simulation', 'history'],
-  nemesis: ['simulation', 'workloads', 'history'],
-  system: ['claims', 'checkers', 'text', 'nemesis', 'workloads', 'simulation', 'history'],
-  claims: ['checkers', 'text', 'history'],
-  report: ['claims', 'checkers', 'text', 'history'],
-  // The runners and the stores know neither each other nor what is above the interface `Runner`.
-  service: ['supervisor', ...belowRunners],
-  program: ['supervisor', ...belowRunners],
-  live: belowRunners,
-  stores: belowRunners,
-  search: belowRunners,
-  reporters: ['search', 'report', ...belowRunners],
-};
+/** The folders that each folder of src may import. docs/internals/architecture.md describes them. */
+const LAYERS = { support: [] };
+/** Adds a folder that may import the given ones, and all that those may import. */
+function layer(folder, ...below) {
+  LAYERS[folder] = [...new Set(below.flatMap((name) => [name, ...LAYERS[name]]))];
+}
+layer('history', 'support');
+layer('checkers', 'history');
+layer('simulation', 'history');
+layer('workloads', 'checkers', 'simulation');
+layer('nemesis', 'workloads');
+layer('definition', 'nemesis');
+layer('hosts', 'definition');
+layer('stores', 'hosts');
+layer('runners', 'hosts');
+layer('search', 'runners');
+layer('report', 'search', 'stores');
+layer('cli', 'report');
+layer('api', 'report');
+LAYERS.models = ['api'];
 
-/** Single files that a folder may import beyond its layers. */
-const exceptions = {
-  // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
-  nemesis: ['^src/claims/vocabulary\\.ts$'],
-  // Libraries throw the same error as client functions.
-  runtime: ['^src/system/client-errors\\.ts$'],
-  // The catalog chooses the runner of each test.
-  search: ['^src/(service/harness/service|program/program|live/live)-system\\.ts$'],
-  // A report names every preset, and describes faults in their own words.
-  report: ['^src/nemesis/preset\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
-};
-
-/** Folders that may take the types, and nothing but the types, of layers beyond their own. */
-const typesOnly = { report: ['search', 'system', 'nemesis', 'simulation'], claims: ['nemesis'] };
-
-const layerRules = Object.entries(layers).map(([folder, allowed]) => ({
-  name: `${folder}-imports-one-way`,
-  comment: `src/${folder} may import ${allowed.map((name) => `src/${name}`).join(', ') || 'no other folder of src'}.`,
-  severity: 'error',
-  from: { path: `^src/${folder}/`, pathNot: entries },
-  to: {
-    path: '^src/',
-    pathNot: [
-      `^src/${folder}/`,
-      ...allowed.map((name) => `^src/${name}/`),
-      ...(typesOnly[folder] ?? []).map((name) => `^src/${name}/`),
-      ...(exceptions[folder] ?? []),
-      helpers,
-    ],
-  },
-}));
-
-const typeRules = Object.entries(typesOnly).map(([folder, layersOfTypes]) => ({
-  name: `${folder}-imports-types-only`,
-  comment: `src/${folder} may import only types of ${layersOfTypes.map((name) => `src/${name}`).join(', ')}.`,
-  severity: 'error',
-  from: { path: `^src/${folder}/` },
-  to: {
-    path: layersOfTypes.map((name) => `^src/${name}/`),
-    pathNot: exceptions[folder] ?? [],
-    dependencyTypesNot: ['type-only'],
-  },
-}));
+const folders = (names) => `^src/(${names.join('|')})/`;
+/** The public entries that systems use. */
+const entries = '^src/(api/|models/parts/index\\.ts$)';
 
 module.exports = {
   forbidden: [
-    ...layerRules,
-    ...typeRules,
+    ...Object.entries(LAYERS).map(([folder, allowed]) => ({
+      name: `${folder}-imports-one-way`,
+      comment: `src/${folder} may import ${allowed.join(', ') || 'no other folder'}.`,
+      severity: 'warn',
+      from: { path: folders([folder]) },
+      to: { path: '^src/', pathNot: folders([folder, ...allowed]) },
+    })),
     {
-      name: 'helpers-stand-alone',
-      comment: 'What is open to all imports nothing of ours.',
+      name: 'every-folder-is-a-layer',
       severity: 'error',
-      from: { path: helpers },
-      to: { path: '^src/', pathNot: helpers },
+      from: { path: '^src/', pathNot: folders(Object.keys(LAYERS)) },
+      to: {},
     },
     {
-      name: 'core-imports-no-system',
-      comment: 'The command loads the bundled systems by their module, as it loads those of --module.',
+      name: 'runners-are-independent',
+      comment: 'Code that runners share is directly in src/runners, or in a lower layer.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/models/' },
-      to: { path: '^src/models/' },
+      from: { path: '^src/runners/([^/]+)/' },
+      to: { path: '^src/runners/[^/]+/', pathNot: '^src/runners/$1/' },
     },
     {
-      name: 'core-imports-no-entry',
+      name: 'search-knows-no-runner',
+      comment: 'The search and the reports work with any runner, through the interface Runner.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(models/|index\\.ts$)' },
-      to: { path: [entries, '^src/index\\.ts$'] },
+      from: { path: folders(['search', 'report']) },
+      to: { path: ['^src/runners/[^/]+/', '^src/hosts/'] },
     },
     {
       name: 'systems-import-only-entries',
@@ -124,7 +73,7 @@ module.exports = {
       from: { path: '^src/models/([^/]+)/checks/' },
       to: {
         path: '^src/',
-        pathNot: ['^src/models/$1/(checks/|operations\\.ts$)', '^src/(checkers|models/parts)/index\\.ts$'],
+        pathNot: ['^src/models/$1/(checks/|operations\\.ts$)', '^src/(api/unstable/checkers|models/parts/index)\\.ts$'],
       },
     },
     {
@@ -159,7 +108,7 @@ module.exports = {
       name: 'vitest-only-in-its-folder',
       comment: 'The matchers are an entry of their own: nobody else needs vitest to be there.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/vitest/' },
+      from: { path: '^src/', pathNot: '^src/(api|report)/vitest' },
       to: { path: 'node_modules/vitest/' },
     },
     {

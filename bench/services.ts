@@ -5,8 +5,8 @@ import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type * as Capcheck from '../src/search/index.ts';
-import { cpuSeconds } from './measure.ts';
+import type * as Capcheck from '../src/api/unstable/search.ts';
+import { cpuSeconds } from './support/measure.ts';
 
 const [folder, count = '20'] = process.argv.slice(2);
 if (folder === undefined) throw new Error('expected the folder of the prototype, with its packages installed');
@@ -15,7 +15,7 @@ const seeds = Array.from({ length: Number(count) }, (_, i) => i + 1);
 
 // The thread that runs services is a file of the build.
 const { drawPlan, loadCatalog, simulatePlan } = (await import(
-  pathToFileURL('dist/search/index.js').href
+  pathToFileURL('dist/api/unstable/search.js').href
 )) as typeof Capcheck;
 const system = (await loadCatalog(['bench/services/three-shops.ts'])).systems[0]!;
 // At the same time, so that other load on the machine slows both alike.

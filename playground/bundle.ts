@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { bundleClient } from '../scripts/bundle-client.ts';
-import { pageAssets } from '../src/report/page-html.ts';
+import { bundleClient } from '../scripts/build/bundle-client.ts';
+import { pageAssets } from '../src/report/html/page-html.ts';
 
 /**
  * Bundles the playground into `ui.js` and `worker.js`, with the same compiler as the package. Fails if either imports a

@@ -1,13 +1,13 @@
-import { parseName, UsageError } from '../src/cli/arguments.ts';
+import { parseName, UsageError } from '../src/cli/options/arguments.ts';
+import { type Plan, requestOf } from '../src/definition/plan.ts';
+import { findNamed, supportedPresets } from '../src/definition/systems/look-up.ts';
+import type { System } from '../src/definition/systems/system.ts';
+import { durationText } from '../src/history/text/plain-text.ts';
 import { STARTUP_MICROS } from '../src/nemesis/draw-faults.ts';
 import type { Fault } from '../src/nemesis/faults/catalogue.ts';
 import { partitionOff } from '../src/nemesis/follow-script.ts';
 import { keepWithinFaultModel } from '../src/nemesis/within-contract.ts';
-import { drawPlan } from '../src/search/draw-plan.ts';
-import { type Plan, requestOf } from '../src/system/plan.ts';
-import { findNamed, supportedPresets } from '../src/system/look-up.ts';
-import type { System } from '../src/system/system.ts';
-import { durationText } from '../src/text/plain-text.ts';
+import { drawPlan } from '../src/search/plans/draw-plan.ts';
 import { MICROS_PER_MILLI } from '../src/support/units.ts';
 import type { AddedPartition, RunRequest } from './link.ts';
 

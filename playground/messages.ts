@@ -1,7 +1,7 @@
 // The messages between the page and its worker. All are plain data.
-import type { VerdictKind } from '../src/checkers/verdict.ts';
+import type { VerdictKind } from '../src/checkers/core/verdict.ts';
 import type { CheckOptions } from '../src/cli/check/check-options.ts';
-import type { Variant } from '../src/system/system.ts';
+import type { Variant } from '../src/definition/systems/system.ts';
 import type { RunRequest } from './link.ts';
 
 export type Job =

@@ -1,4 +1,4 @@
-import type { System } from '../src/system/system.ts';
+import type { System } from '../src/definition/systems/system.ts';
 import { escaped, table } from './markdown.ts';
 
 /** The sections that end a system's page: what `capcheck list NAME` prints, as Markdown. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
-import type { RunDocument } from '../../src/reporters/json.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { runWithBudget } from './cpu-budget.ts';
 import type { Entry } from './entries.ts';
 import type { Installation } from './install.ts';

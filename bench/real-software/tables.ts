@@ -1,4 +1,4 @@
-import { countOf } from '../../src/text/plain-text.ts';
+import { countOf } from '../../src/history/text/plain-text.ts';
 import { type Entry, idOf, type KnownBug, readEntries, readResult, type Release } from './entries.ts';
 import { type Result, SEARCH_SECONDS } from './search.ts';
 

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { VerdictMark } from '../../src/report/document.tsx';
-import { countOf, countText, listText } from '../../src/text/plain-text.ts';
+import { countOf, countText, listText } from '../../src/history/text/plain-text.ts';
+import { VerdictMark } from '../../src/report/html/document.tsx';
 import { isEdited } from '../link.ts';
 import type { Outcome } from '../messages.ts';
 import type { Status } from './engine.ts';

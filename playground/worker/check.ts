@@ -1,15 +1,15 @@
+import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
+import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
+import { overallVerdict } from '../../src/checkers/core/verdict.ts';
 import { measureProgress } from '../../src/checkers/progress/measure-progress.ts';
-import { overallVerdict } from '../../src/checkers/verdict.ts';
-import { checkGuarantees } from '../../src/claims/check-claim.ts';
-import { labelFindings, labelSource } from '../../src/claims/labels.ts';
 import { chooseCheck } from '../../src/cli/check/choose-check.ts';
-import { HistoryError, locate } from '../../src/history/history-error.ts';
+import type { System } from '../../src/definition/systems/system.ts';
 import { History } from '../../src/history/history.ts';
+import { HistoryError, locate } from '../../src/history/history-error.ts';
 import { openChunks, visitOperations } from '../../src/history/input.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { historyContent } from '../../src/report/case/case-page.tsx';
-import type { System } from '../../src/system/system.ts';
-import { commandLine, countOf, flagOf, shellWord } from '../../src/text/plain-text.ts';
+import { commandLine, countOf, flagOf, shellWord } from '../../src/history/text/plain-text.ts';
+import { historyContent } from '../../src/report/html/case/case-page.tsx';
 import type { HistoryOptions, JobProgress, Outcome } from '../messages.ts';
 import { htmlOf } from './page.ts';
 

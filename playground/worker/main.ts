@@ -2,9 +2,9 @@
 import { systems } from 'capcheck/systems';
 import { isolationLevels } from '../../src/checkers/isolation/level.ts';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
-import { supportedPresets, systemNamed } from '../../src/system/look-up.ts';
-import { DEFAULT_OPERATIONS } from '../../src/system/plan.ts';
-import type { System } from '../../src/system/system.ts';
+import { DEFAULT_OPERATIONS } from '../../src/definition/plan.ts';
+import { supportedPresets, systemNamed } from '../../src/definition/systems/look-up.ts';
+import type { System } from '../../src/definition/systems/system.ts';
 import { CATALOGUE } from '../../src/workloads/catalogue/catalogue.ts';
 import type { Described, Job, JobProgress, Outcome, SystemChoice, WorkerMessage } from '../messages.ts';
 import { checkFile } from './check.ts';

@@ -1,6 +1,6 @@
 import { stringifyJson } from '../../src/history/json/exact-json.ts';
-import type { PageContent } from '../../src/report/case/case-page.tsx';
-import { type PageAssets, renderDocument } from '../../src/report/document.tsx';
+import type { PageContent } from '../../src/report/html/case/case-page.tsx';
+import { type PageAssets, renderDocument } from '../../src/report/html/document.tsx';
 
 /** Defined by `bundle.ts`. */
 declare const PAGE_ASSETS: PageAssets;

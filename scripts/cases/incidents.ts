@@ -1,8 +1,8 @@
 // The incidents that have cases: a variant with the original bug, and the name of the fix.
-import type { CaseFile } from '../../src/search/case-file.ts';
+import { variantNamed } from '../../src/definition/systems/look-up.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { signatureOf } from '../../src/search/shrink/signature.ts';
 import { drawPlan, simulatePlan, systemNamed } from '../../test/helpers/bundled.ts';
-import { variantNamed } from '../../src/system/look-up.ts';
 
 interface Incident {
   readonly preset: string;

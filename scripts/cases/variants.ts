@@ -1,13 +1,13 @@
 // Searches a small failing case of a variant.
-import type { CaseFile } from '../../src/search/case-file.ts';
-import type { CheckedRun } from '../../src/search/check-run.ts';
+import type { Plan } from '../../src/definition/plan.ts';
+import type { System, Variant } from '../../src/definition/systems/system.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { withoutFault, withoutOperation } from '../../src/search/explain/explain-plan.ts';
+import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import { evidenceOf, probe } from '../../src/search/shrink/probe.ts';
 import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
 import { type Shrunk, type ShrunkFrom, shrunkFrom } from '../../src/search/shrink/shrunk-from.ts';
 import { findAnomaly, type Signature, signatureOf } from '../../src/search/shrink/signature.ts';
-import type { Plan } from '../../src/system/plan.ts';
-import type { System, Variant } from '../../src/system/system.ts';
 import { drawPlan, simulatePlan, systemNamed } from '../../test/helpers/bundled.ts';
 
 const OPERATIONS = 200;

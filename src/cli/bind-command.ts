@@ -1,10 +1,10 @@
 // Connects the definition of a command to commander.
 import type { Command } from 'commander';
 import type { CommandDefinition } from './command.ts';
-import { createLoader, type NamedCode } from './load-systems.ts';
+import { createLoader, type NamedCode } from './options/load-systems.ts';
 import type { Typed } from './options/option.ts';
 import { OPTIONS, parseFlags } from './options/table.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from './output/terminal.ts';
 
 /** Adds the argument, the options and the help of a definition to a command. */
 export function describeCommand(command: Command, definition: CommandDefinition): Command {

@@ -1,7 +1,7 @@
-import type { System } from '../system/system.ts';
-import type { LoadCatalog } from './load-systems.ts';
+import type { System } from '../definition/systems/system.ts';
+import type { LoadCatalog } from './options/load-systems.ts';
 import type { Flags, OptionName, TypedFlags } from './options/table.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from './output/terminal.ts';
 
 /** One use of a command. */
 export interface CommandInput<Defaulted extends OptionName = never> {

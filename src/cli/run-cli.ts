@@ -1,7 +1,7 @@
 import { CommanderError } from 'commander';
-import { presentCommand } from '../text/present-command.ts';
+import { presentCommand } from '../history/text/present-command.ts';
+import { EXIT_USAGE, type Terminal } from './output/terminal.ts';
 import { buildProgram } from './program.ts';
-import { EXIT_USAGE, type Terminal } from './terminal.ts';
 
 /**
  * Runs one command line and returns its exit code. Reports errors on standard error.
@@ -18,7 +18,7 @@ export async function runCli(argv: readonly string[], terminal: Terminal, bundle
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
     if (error instanceof CommanderError && error.code === 'commander.help') return EXIT_USAGE;
-    const { reportError } = await import('./report-error.ts');
+    const { reportError } = await import('./output/report-error.ts');
     return reportError(error, program, argv, terminal);
   } finally {
     presentCommand.bin = presentCommand.testFlags = presentCommand.testIdentity = undefined;

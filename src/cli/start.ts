@@ -1,6 +1,6 @@
 import { redactPasswords } from '../search/engine/bullmq/redis.ts';
-import { EXIT_INTERNAL, exitCodeOf, processTerminal } from './terminal.ts';
 import { entryFile } from '../support/package-files.ts';
+import { EXIT_INTERNAL, exitCodeOf, processTerminal } from './output/terminal.ts';
 
 const argv = process.argv.slice(2);
 const terminal = processTerminal();

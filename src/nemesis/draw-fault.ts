@@ -1,4 +1,4 @@
-import type { Contract } from '../claims/vocabulary.ts';
+import type { Contract } from '../checkers/core/claims/vocabulary.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
 import type { Interval } from './fault-definition.ts';

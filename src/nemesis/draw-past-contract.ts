@@ -1,4 +1,4 @@
-import type { PastContract } from '../claims/vocabulary.ts';
+import type { PastContract } from '../checkers/core/claims/vocabulary.ts';
 import type { Random } from '../workloads/random.ts';
 import { drawFault, type FaultField } from './draw-fault.ts';
 import type { Fault } from './faults/catalogue.ts';

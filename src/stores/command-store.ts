@@ -1,7 +1,7 @@
+import { command, type CommandOptions } from '../definition/nodes/command.ts';
+import type { RoleContext } from '../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../definition/nodes/node-definition.ts';
 import { checkOptions } from '../support/unknown-name-error.ts';
-import type { RoleContext } from '../system/live-role.ts';
-import type { NodeDefinition } from '../system/node-definition.ts';
-import { command, type CommandOptions } from '../system/nodes/command.ts';
 
 export type ServerSettings = Readonly<Record<string, string | number>>;
 

@@ -1,4 +1,4 @@
-import { outcomeOf, Refused } from '../system/client-errors.ts';
+import { outcomeOf, Refused } from '../definition/clients/client-errors.ts';
 
 const POLL_MILLIS = 100;
 const WAIT_MILLIS = 50_000;

@@ -7,20 +7,20 @@ import { extname } from 'node:path';
 export const PROGRAMS = {
   command: 'cli/main',
   commandStart: 'cli/start',
-  batchWorker: 'search/batch-worker',
-  partWorker: 'search/part-worker',
+  batchWorker: 'search/engine/batch-worker',
+  partWorker: 'search/parallel-check/part-worker',
   probeWorker: 'search/shrink/probe-worker',
-  serviceWorker: 'service/harness/service-worker',
-  prepareMain: 'service/commands/prepare-main',
-  wasiWorker: 'program/engines/wasi/wasi-worker',
-  processWorker: 'program/engines/real-time/process-worker',
-  liveDriver: 'live/driver/main',
-  typescriptRegister: 'live/typescript/register',
-  typescriptHooks: 'live/typescript/hooks',
+  serviceWorker: 'runners/service/service-worker',
+  prepareMain: 'runners/service/commands/prepare-main',
+  wasiWorker: 'hosts/wasi/wasi-worker',
+  processWorker: 'runners/maelstrom/engines/real-time/process-worker',
+  liveDriver: 'runners/live/driver/main',
+  typescriptRegister: 'runners/live/typescript/register',
+  typescriptHooks: 'runners/live/typescript/hooks',
   postgresFront: 'stores/postgres/front',
-  tlsFront: 'live/tls-front',
-  libraryServer: 'runtime/library-server',
-  paymentProvider: 'runtime/payment-provider',
+  tlsFront: 'runners/live/tls-front',
+  libraryServer: 'hosts/guest/library-server',
+  paymentProvider: 'hosts/guest/payment-provider',
   determinismJob: 'search/determinism/job-process',
 } as const;
 
@@ -42,7 +42,7 @@ export function readManifest(): Manifest {
   return JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as Manifest;
 }
 
-/** The public entry points without extension, by import specifier: `{ capcheck: 'index', … }`. */
+/** The public entry points without extension, by import specifier: `{ capcheck: 'api/index', … }`. */
 export function publicEntries(): Readonly<Record<string, string>> {
   const entries = Object.entries(readManifest().exports).flatMap(([subpath, target]) =>
     typeof target === 'string'

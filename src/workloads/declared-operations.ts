@@ -1,9 +1,9 @@
-import type { Guarantee } from '../checkers/guarantee.ts';
-import type { HistoryFile } from '../checkers/history-file.ts';
-import type { IncrementalCheck } from '../checkers/online/incremental-check.ts';
-import { type Verdict, withAssumptions } from '../checkers/verdict.ts';
-import { HistoryError, show } from '../history/history-error.ts';
+import type { Guarantee } from '../checkers/core/guarantee.ts';
+import type { HistoryFile } from '../checkers/core/history-file.ts';
+import type { IncrementalCheck } from '../checkers/core/online/incremental-check.ts';
+import { type Verdict, withAssumptions } from '../checkers/core/verdict.ts';
 import { History } from '../history/history.ts';
+import { HistoryError, show } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Workload } from './workload.ts';

@@ -1,5 +1,5 @@
-import type { Guarantee } from '../checkers/guarantee.ts';
-import { vacuousIf } from '../checkers/untested.ts';
+import type { Guarantee } from '../checkers/core/guarantee.ts';
+import { vacuousIf } from '../checkers/core/untested.ts';
 import type { Workload } from './workload.ts';
 
 /** For a workload that may skip operations: the same guarantees, but vacuous in a run in which some kind never ran. */

@@ -1,5 +1,5 @@
-import type { Guarantee } from '../checkers/guarantee.ts';
-import type { Vocabulary } from '../text/vocabulary.ts';
+import type { Guarantee } from '../checkers/core/guarantee.ts';
+import type { Vocabulary } from '../history/text/vocabulary.ts';
 import type { DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
 

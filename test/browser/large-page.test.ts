@@ -1,6 +1,6 @@
 import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { casePage } from '../../src/report/page-html.ts';
+import { casePage } from '../../src/report/html/page-html.ts';
 import { axeViolations, CHROMIUM, HAS_CHROMIUM, useReport } from '../helpers/report/browser.ts';
 import { foreignCase } from '../helpers/report/foreign-case.ts';
 

@@ -1,11 +1,11 @@
 import type { Locator, Page } from 'playwright-core';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { casePage } from '../../src/report/page-html.ts';
+import { casePage } from '../../src/report/html/page-html.ts';
+import { prose } from '../helpers/anomalies.ts';
+import { CHROMIUM, HAS_CHROMIUM, useReport } from '../helpers/report/browser.ts';
 import { HistoryBuilder } from '../helpers/report/history-builder.ts';
 import { caseOf, SAMPLE_TOPOLOGY } from '../helpers/report/sample-cases.ts';
 import { sampleResult } from '../helpers/report/sample-results.ts';
-import { CHROMIUM, HAS_CHROMIUM, useReport } from '../helpers/report/browser.ts';
-import { prose } from '../helpers/anomalies.ts';
 
 let page: Page;
 

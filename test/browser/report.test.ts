@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
-import { casePage } from '../../src/report/page-html.ts';
-import { renderReport } from '../../src/report/write-report.ts';
+import { casePage } from '../../src/report/html/page-html.ts';
+import { renderReport } from '../../src/report/html/write-report.ts';
 import { CHROMIUM, HAS_CHROMIUM, overflowOf, overlapping, type TextBox, useReport } from '../helpers/report/browser.ts';
 import { hostilePages } from '../helpers/report/hostile-pages.ts';
 import { RACE_TEXTS, raceCase } from '../helpers/report/race-case.ts';

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import type { VerdictKind } from '../../src/checkers/core/verdict.ts';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
-import { faultOfProof } from '../helpers/linearizability/validate-certificate.ts';
-import type { VerdictKind } from '../../src/checkers/verdict.ts';
 import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read.ts';
-import { withLargeIntegers } from '../helpers/linearizability/with-large-integers.ts';
 import { findCorpus } from '../helpers/corpora.ts';
+import { faultOfProof } from '../helpers/linearizability/validate-certificate.ts';
+import { withLargeIntegers } from '../helpers/linearizability/with-large-integers.ts';
 
 const { path, missing } = findCorpus('knossos');
 

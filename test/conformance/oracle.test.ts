@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import type { Assumption } from '../../src/checkers/isolation/assumptions.ts';
+import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import { impliedLevels, type IsolationLevel } from '../../src/checkers/isolation/level.ts';
 import type { TransactionKind } from '../../src/checkers/isolation/transactions.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { readHistory } from '../../src/history/read.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Plan } from '../../src/system/plan.ts';
+import type { Plan } from '../../src/definition/plan.ts';
 import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { drawPlan } from '../../src/search/draw-plan.ts';
-import { simulate } from '../../src/search/run-plan.ts';
+import type { System } from '../../src/definition/systems/system.ts';
+import { drawPlan } from '../../src/search/plans/draw-plan.ts';
+import { simulate } from '../../src/search/plans/run-plan.ts';
 import type { Node } from '../../src/simulation/node.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
-import type { System } from '../../src/system/system.ts';
 import { ALL_SYSTEMS } from '../helpers/bundled.ts';
 import { REGISTER } from '../helpers/register-system.ts';
 import { scaled } from '../helpers/scale.ts';

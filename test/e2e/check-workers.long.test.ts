@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { generate, registers, withStaleRead } from '../../bench/linearizability-histories.ts';
+import { generate, registers, withStaleRead } from '../../bench/linearizability/histories.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -2,12 +2,12 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { presetOf, PRESETS } from '../../src/nemesis/preset.ts';
-import type { RunDocument } from '../../src/reporters/json.ts';
-import type { CaseFile } from '../../src/search/case-file.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
+import { ALL_SYSTEMS, SCENARIOS, SYSTEMS } from '../helpers/bundled.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
-import { ALL_SYSTEMS, SCENARIOS, SYSTEMS } from '../helpers/bundled.ts';
 
 /** A variant that fails at once, so that its runs are cheap. */
 const FAILING = ['dynamo', '--variant', 'equal-clocks-concurrent', '--seeds', '1..4', '--ops', '60', '--workers', '1'];

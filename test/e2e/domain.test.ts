@@ -65,7 +65,10 @@ test('a final query returns typed rows after the operations of all clients', asy
   });
 });
 
-test.each(['index', 'library-server', 'payment-provider'])('runtime/%s imports only modules of Node', (name) => {
-  const code = readFileSync(new URL(`../../dist/runtime/${name}.js`, import.meta.url), 'utf8');
-  expect(code).not.toMatch(/(from|import) ?"(?!node:)/);
-});
+test.each(['api/runtime', 'hosts/guest/library-server', 'hosts/guest/payment-provider'])(
+  '%s imports only modules of Node',
+  (name) => {
+    const code = readFileSync(new URL(`../../dist/${name}.js`, import.meta.url), 'utf8');
+    expect(code).not.toMatch(/(from|import) ?"(?!node:)/);
+  },
+);

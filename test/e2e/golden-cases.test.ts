@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import type { CheckedRun } from '../../src/search/check-run.ts';
+import { variantNamed } from '../../src/definition/systems/look-up.ts';
+import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import { findAnomaly } from '../../src/search/shrink/signature.ts';
 import { packageFile } from '../../src/support/package-files.ts';
-import { variantNamed } from '../../src/system/look-up.ts';
 import { readCase, simulatePlan, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
 
 const FOLDER = fileURLToPath(packageFile('histories/'));

@@ -58,7 +58,7 @@ test('an invariant is reported although its details throw', async () => {
 });
 
 test('the built package names the source of an invariant, also in a process without source maps', () => {
-  const [library, models] = ['dist/search/index.js', 'dist/models/index.js'].map(
+  const [library, models] = ['dist/api/unstable/search.js', 'dist/models/index.js'].map(
     (path) => pathToFileURL(resolve(path)).href,
   );
   const program = `const { drawPlan, simulatePlan } = await import('${library}');

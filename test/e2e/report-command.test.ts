@@ -2,7 +2,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } fro
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { readResults, writeResults } from '../../src/search/stored-results.ts';
+import { readResults, writeResults } from '../../src/search/campaign/stored-results.ts';
 import { sampleDynamoResult, sampleResult } from '../helpers/report/sample-results.ts';
 import { runCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

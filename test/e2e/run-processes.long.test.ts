@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RunDocument } from '../../src/reporters/json.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { WebSocket } from 'undici';
 import { expect, test } from 'vitest';
 import type { JsonTestResults } from 'vitest/reporters';
-import type { CaseFile } from '../../src/search/case-file.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -156,7 +156,7 @@ test('replay --inspect stops at the chosen time, and breakpoints in the service 
 function runInVitest(cwd: string, lines: readonly string[]): readonly (readonly [string, string | undefined])[] {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(resolve('node_modules/vitest'), join(cwd, 'node_modules/vitest'));
-  const source = [`import { simulate, testFile } from '${resolve('dist/vitest/index.js')}';`, ...lines].join('\n');
+  const source = [`import { simulate, testFile } from '${resolve('dist/api/vitest.js')}';`, ...lines].join('\n');
   writeFileSync(join(cwd, 'ids.test.mjs'), source);
   const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json'];
   const { stdout } = spawnSync(process.execPath, vitest, { cwd, encoding: 'utf8' });
@@ -188,7 +188,7 @@ test('testFile and simulate honour `expect`, and fail if no requested fault occu
     declare('found.ts', '{}', "faults: ['crash'], expect: 'violated'"),
     declare('missed.ts', "{ SAFE: '1' }", "faults: ['crash'], expect: 'violated'"),
     declare('skipped.ts', "{ SAFE: '1' }", "faults: ['sync-error']"),
-    `import { simulate as run } from '${resolve('dist/search/index.js')}';`,
+    `import { simulate as run } from '${resolve('dist/api/unstable/search.js')}';`,
     "const dynamo = systems.find(({ name }) => name === 'dynamo');",
     "const system = { ...dynamo, runner: { replay: 'exact', supports: () => 'it is immune', run: (plan) => run(dynamo, plan) } };",
     "simulate('immune', { system, preset: 'split-brain', seeds: [1, 1] }, () => undefined);",

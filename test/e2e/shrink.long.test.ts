@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { ReplayDocument } from '../../src/cli/commands/replay.ts';
 import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
-import type { CaseFile } from '../../src/search/case-file.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
 
-const MODULE = new URL('../../src/cli/still-working.ts', import.meta.url);
-const SEARCH = new URL('../../src/checkers/long-search.ts', import.meta.url);
+const MODULE = new URL('../../src/cli/output/still-working.ts', import.meta.url);
+const SEARCH = new URL('../../src/checkers/core/long-search.ts', import.meta.url);
 
 test('does not claim to be busy while the work waits for its input', async () => {
   const program = `import(${JSON.stringify(MODULE)}).then((lines) =>

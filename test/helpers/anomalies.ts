@@ -1,5 +1,5 @@
-import type { Verdict } from '../../src/checkers/verdict.ts';
-import { type Sentence, sentenceOf } from '../../src/text/sentence.ts';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
+import { type Sentence, sentenceOf } from '../../src/history/text/sentence.ts';
 
 /** The verdict in a word, followed by the kinds of its anomalies, in order. */
 export function summaryOf(verdict: Verdict): string {

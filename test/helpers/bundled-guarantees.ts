@@ -1,4 +1,4 @@
-import type { Guarantee, Tradeoff } from '../../src/checkers/guarantee.ts';
+import type { Guarantee, Tradeoff } from '../../src/checkers/core/guarantee.ts';
 import { ALL_SYSTEMS } from './bundled.ts';
 
 function firstOfEachName<Entry extends { readonly name: string }>(entries: readonly Entry[]): readonly Entry[] {

@@ -1,15 +1,15 @@
 // The search API for the bundled systems, which it finds by the name in a request or a plan.
+import type { Plan } from '../../src/definition/plan.ts';
+import type { Run, SimulateOptions } from '../../src/definition/run.ts';
+import * as lookUp from '../../src/definition/systems/look-up.ts';
+import type { System } from '../../src/definition/systems/system.ts';
 import { systems } from '../../src/models/index.ts';
-import * as cases from '../../src/search/case-file.ts';
-import * as draw from '../../src/search/draw-plan.ts';
-import type { Plan } from '../../src/system/plan.ts';
-import type { CheckedRun } from '../../src/search/check-run.ts';
-import * as run from '../../src/search/run-plan.ts';
-import type { Run, SimulateOptions } from '../../src/system/run.ts';
-import * as lookUp from '../../src/system/look-up.ts';
-import type { System } from '../../src/system/system.ts';
 import { type Preset, presetOf, PRESETS } from '../../src/nemesis/preset.ts';
-import type { Catalog } from '../../src/search/catalog.ts';
+import type { Catalog } from '../../src/runners/catalog.ts';
+import * as cases from '../../src/search/cases/case-file.ts';
+import type { CheckedRun } from '../../src/search/plans/check-run.ts';
+import * as draw from '../../src/search/plans/draw-plan.ts';
+import * as run from '../../src/search/plans/run-plan.ts';
 
 export const BUNDLED_MODULE = new URL('../../src/models/index.ts', import.meta.url);
 export const ALL_SYSTEMS = systems;

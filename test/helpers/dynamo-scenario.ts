@@ -1,3 +1,5 @@
+import type { Plan, Settings } from '../../src/definition/plan.ts';
+import type { Run } from '../../src/definition/run.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { DEFAULT_CONFIG } from '../../src/models/dynamo/servers/config.ts';
 import { DYNAMO } from '../../src/models/dynamo/system.ts';
@@ -5,8 +7,6 @@ import { HashRing } from '../../src/models/parts/hash-ring.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { hashText } from '../../src/simulation/hash.ts';
 import type { Topology } from '../../src/simulation/topology.ts';
-import type { Plan, Settings } from '../../src/system/plan.ts';
-import type { Run } from '../../src/system/run.ts';
 import type { PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { Random } from '../../src/workloads/random.ts';
 import { simulate } from './bundled.ts';

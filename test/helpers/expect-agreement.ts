@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import type { Verdict } from '../../src/checkers/verdict.ts';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import type { History } from '../../src/history/history.ts';
 import { summaryOf } from './anomalies.ts';
 import { scaled } from './scale.ts';

@@ -1,9 +1,9 @@
-import type { System } from '../../src/system/system.ts';
+import { defineSystem } from '../../src/definition/systems/define-system.ts';
+import type { System } from '../../src/definition/systems/system.ts';
 import type { Host } from '../../src/simulation/host.ts';
 import type { Message } from '../../src/simulation/request.ts';
 import type { Task } from '../../src/simulation/task.ts';
 import { REGISTER } from './register-system.ts';
-import { defineSystem } from '../../src/system/define-system.ts';
 
 // Captured before a run begins, to bypass its guards: only a second process can detect the leak.
 const readHighResolutionTime = process.hrtime.bigint;

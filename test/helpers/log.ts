@@ -1,4 +1,4 @@
-import type { Guarantee } from '../../src/checkers/guarantee.ts';
+import type { Guarantee } from '../../src/checkers/core/guarantee.ts';
 import { LOG_GUARANTEES } from '../../src/models/kafka/checks/log-guarantees.ts';
 import type { Recording } from './recording.ts';
 

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { checkClaim } from '../../src/claims/check-claim.ts';
+import { checkClaim } from '../../src/checkers/core/claims/check-claim.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { drawPlan, simulate } from './bundled.ts';
-import { scaled } from './scale.ts';
 import { guaranteesNamed } from './bundled-guarantees.ts';
+import { scaled } from './scale.ts';
 
 type Lines = readonly Operation[];
 export type Fields = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
-import type { Guarantee } from '../../src/checkers/guarantee.ts';
-import { OperationMonitor } from '../../src/checkers/online/monitor.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
+import type { Guarantee } from '../../src/checkers/core/guarantee.ts';
+import { OperationMonitor } from '../../src/checkers/core/online/monitor.ts';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 

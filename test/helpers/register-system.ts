@@ -1,4 +1,6 @@
-import type { SystemPlan } from '../../src/system/system.ts';
+import { linearizableRegisters } from '../../src/checkers/linearizability/linearizable-registers.ts';
+import { defineSystem } from '../../src/definition/systems/define-system.ts';
+import type { SystemPlan } from '../../src/definition/systems/system.ts';
 import type { Host } from '../../src/simulation/host.ts';
 import type { Program } from '../../src/simulation/node.ts';
 import type { Message, Request } from '../../src/simulation/request.ts';
@@ -7,8 +9,6 @@ import type { Task } from '../../src/simulation/task.ts';
 import { type Client, ClientProgram, type Phases } from '../../src/workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { topologyOf } from './topology.ts';
-import { defineSystem } from '../../src/system/define-system.ts';
-import { linearizableRegisters } from '../../src/checkers/linearizability/linearizable-registers.ts';
 
 type RegisterMessage = Message<'read', number | null> | (Message<'write', number | null> & { value: number | null });
 

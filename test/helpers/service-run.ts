@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { PreparedNode } from '../../src/definition/nodes/node-definition.ts';
 import type { Fault as PlannedFault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
-import { Cluster } from '../../src/service/cluster.ts';
-import type { PreparedNode } from '../../src/system/node-definition.ts';
+import { Cluster } from '../../src/runners/service/cluster.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { zonePlace } from '../../src/simulation/topology.ts';
 

@@ -1,8 +1,8 @@
-import { serviceSystem } from '../../src/service/harness/service-system.ts';
-import { fitTiming } from '../../src/service/harness/timing.ts';
-import { asServiceTest, completeTest } from '../../src/system/load-test.ts';
-import type { System } from '../../src/system/system.ts';
-import type { ServiceTest, TestDefinition } from '../../src/system/test-definition.ts';
+import type { System } from '../../src/definition/systems/system.ts';
+import { asServiceTest, completeTest } from '../../src/definition/tests/load-test.ts';
+import type { ServiceTest, TestDefinition } from '../../src/definition/tests/test-definition.ts';
+import { serviceSystem } from '../../src/runners/service/service-system.ts';
+import { fitTiming } from '../../src/runners/service/timing.ts';
 
 /** A definition as it is loaded from the default export of a file. */
 export function serviceTest(definition: TestDefinition, file = 'shop.ts'): ServiceTest {

@@ -1,5 +1,5 @@
+import type { Plan } from '../../src/definition/plan.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
-import type { Plan } from '../../src/system/plan.ts';
 import type { Best } from '../../src/search/shrink/pass.ts';
 import type { PlannedOperation } from '../../src/workloads/planned-operation.ts';
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { Cluster } from '../../src/service/cluster.ts';
-import { prepareSupervised } from '../../src/service/commands/supervised-role.ts';
+import { command } from '../../src/definition/nodes/command.ts';
+import type { NodeDefinition } from '../../src/definition/nodes/node-definition.ts';
+import { Cluster } from '../../src/runners/service/cluster.ts';
+import { prepareSupervised } from '../../src/runners/service/commands/supervised-role.ts';
 import { EventLog } from '../../src/simulation/digest.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { zonePlace } from '../../src/simulation/topology.ts';
-import type { NodeDefinition } from '../../src/system/node-definition.ts';
-import { command } from '../../src/system/nodes/command.ts';
 import { serviceTest } from './service-test.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, type TestContext, test } from 'vitest';
-import { missingFor, usesProxies } from '../../src/live/doctor.ts';
-import { loadTests } from '../../src/system/load-test.ts';
+import { loadTests } from '../../src/definition/tests/load-test.ts';
+import { missingFor, usesProxies } from '../../src/runners/live/doctor.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { obstacleTo } from '../../src/stores/lockstep/workspace.ts';
+import { obstacleTo } from '../../src/hosts/lockstep/workspace.ts';
 import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
 import { REDIS_SERVER } from '../../src/stores/redis/connection.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

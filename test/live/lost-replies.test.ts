@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { Kysely, sql as kyselySql, PostgresDialect } from 'kysely';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { checkIsolation, type History, recorder } from '../../src/index.ts';
+import { checkIsolation, type History, recorder } from '../../src/api/index.ts';
 import { NO_REDIS, REDIS_PASSWORD, startRedis } from '../helpers/campaign/redis-server.ts';
 import { type Aftermath, startLossyProxy } from '../helpers/live/lossy-proxy.ts';
 import { HAS_POSTGRES, startPostgres } from '../helpers/live/postgres-server.ts';

@@ -1,7 +1,7 @@
 import { Queue, QueueEvents, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { codeVersion } from '../../src/search/code-version.ts';
+import { codeVersion } from '../../src/search/cases/code-version.ts';
 import { queueName } from '../../src/search/engine/bullmq/bullmq-engine.ts';
 import { loadBullmq } from '../../src/search/engine/bullmq/redis.ts';
 import { serve } from '../../src/search/engine/bullmq/serve.ts';

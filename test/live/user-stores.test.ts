@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
-import { missingFor } from '../../src/live/doctor.ts';
-import type { RunDocument } from '../../src/reporters/json.ts';
-import { loadTests } from '../../src/system/load-test.ts';
+import { loadTests } from '../../src/definition/tests/load-test.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
+import { missingFor } from '../../src/runners/live/doctor.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

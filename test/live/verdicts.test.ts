@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, test } from 'vitest';
-import { missingFor } from '../../src/live/doctor.ts';
-import type { RunDocument } from '../../src/reporters/json.ts';
-import { readCaseFile } from '../../src/search/case-file.ts';
-import { loadTests } from '../../src/system/load-test.ts';
-import type * as integration from '../../src/vitest/index.ts';
+import type * as integration from '../../src/api/vitest.ts';
+import { loadTests } from '../../src/definition/tests/load-test.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
+import { missingFor } from '../../src/runners/live/doctor.ts';
+import { readCaseFile } from '../../src/search/cases/case-file.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 
 // It starts the command of its own installation, which must be the built one.
-const { testFile } = (await import(new URL('../../dist/vitest/index.js', import.meta.url).href)) as typeof integration;
+const { testFile } = (await import(new URL('../../dist/api/vitest.js', import.meta.url).href)) as typeof integration;
 
 const fixture = (name: string): string => fileURLToPath(new URL(`../fixtures/live/${name}`, import.meta.url));
 const REGISTER = fixture('register.ts');

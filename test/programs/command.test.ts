@@ -1,8 +1,8 @@
-// The command with real programs. The fake engine of test/unit/program covers the details.
+// The command with real programs. The fake engine of test/unit/runners/maelstrom covers the details.
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readCaseFile } from '../../src/search/case-file.ts';
+import { readCaseFile } from '../../src/search/cases/case-file.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

@@ -2,13 +2,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
-import { createLoader } from '../../src/cli/load-systems.ts';
-import { drawPlan } from '../../src/search/draw-plan.ts';
-import { simulatePlan } from '../../src/search/run-plan.ts';
+import { createLoader } from '../../src/cli/options/load-systems.ts';
+import type { Plan } from '../../src/definition/plan.ts';
+import type { System } from '../../src/definition/systems/system.ts';
+import { drawPlan } from '../../src/search/plans/draw-plan.ts';
+import { simulatePlan } from '../../src/search/plans/run-plan.ts';
 import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
 import { signaturesOf } from '../../src/search/shrink/signature.ts';
-import type { Plan } from '../../src/system/plan.ts';
-import type { System } from '../../src/system/system.ts';
 import { exampleNode, requireSupervisor, requireTools } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test } from 'vitest';
-import type { RunDocument } from '../../src/reporters/json.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { command } from '../../src/system/nodes/command.ts';
+import { command } from '../../src/definition/nodes/command.ts';
 import { requireHosts, requireTools } from '../helpers/programs.ts';
 import { python, runHosts } from '../helpers/supervised-hosts.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

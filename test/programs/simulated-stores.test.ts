@@ -1,6 +1,6 @@
 // The bundled stores under the supervisor. Runs depend on the installed programs, so no anomaly relies on one seed.
 import { expect, test } from 'vitest';
-import type { RunDocument } from '../../src/reporters/json.ts';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { requireHosts } from '../helpers/programs.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

@@ -1,12 +1,12 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type Engine, type ProgramDisk, ProgramFailure, type Step } from '../../src/hosts/engine.ts';
+import { buildGoPackage } from '../../src/hosts/wasi/build-go-package.ts';
+import { patchGoModule } from '../../src/hosts/wasi/patch-go-module.ts';
+import { openWasiEngine, type WasiLimits } from '../../src/hosts/wasi/wasi-engine.ts';
+import { WasmBinary } from '../../src/hosts/wasi/wasm-binary.ts';
 import * as packageFiles from '../../src/support/package-files.ts';
-import { type Engine, type ProgramDisk, ProgramFailure, type Step } from '../../src/program/engines/engine.ts';
-import { buildGoPackage } from '../../src/program/engines/wasi/build-go-package.ts';
-import { patchGoModule } from '../../src/program/engines/wasi/patch-go-module.ts';
-import { openWasiEngine, type WasiLimits } from '../../src/program/engines/wasi/wasi-engine.ts';
-import { WasmBinary } from '../../src/program/engines/wasi/wasm-binary.ts';
 import { requireTools } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

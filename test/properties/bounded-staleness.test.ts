@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { entry } from '../../src/checkers/accesses.ts';
+import { entry } from '../../src/checkers/core/operations/accesses.ts';
 import { checkStaleness, staleReads } from '../../src/checkers/staleness/check-staleness.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { recordAccesses, type TimedAccess, timedAccesses } from '../helpers/timed-accesses.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { Plan } from '../../src/definition/plan.ts';
 import { PRESETS } from '../../src/nemesis/preset.ts';
-import { type CaseFile, validateCase } from '../../src/search/case-file.ts';
-import type { Plan } from '../../src/system/plan.ts';
+import { type CaseFile, validateCase } from '../../src/search/cases/case-file.ts';
 import { ALL_SYSTEMS, drawPlan, SYSTEMS } from '../helpers/bundled.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Holds, Violated } from '../../src/checkers/core/verdict.ts';
 import type { Core, CoreOperation } from '../../src/checkers/linearizability/certificate.ts';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Call, Spec } from '../../src/checkers/linearizability/spec.ts';
@@ -8,7 +9,6 @@ import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts'
 import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { callsOf, faultOf } from '../helpers/linearizability/validate-certificate.ts';
-import type { Holds, Violated } from '../../src/checkers/verdict.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Tradeoff } from '../../src/checkers/core/guarantee.ts';
+import { REGISTER_OPERATIONS } from '../../src/checkers/core/operations/accesses.ts';
 import { STALE_HITS } from '../../src/models/evcache/checks/stale-entries.ts';
-import { REGISTER_OPERATIONS } from '../../src/checkers/accesses.ts';
 import { resurrectedEntries } from '../../src/models/parts/checks/resurrected-entries.ts';
-import type { Tradeoff } from '../../src/checkers/guarantee.ts';
 import { RESURRECTED_TWEETS } from '../../src/models/twitter/checks/stale-timelines.ts';
 import { Recording } from '../helpers/recording.ts';
 import { scaled } from '../helpers/scale.ts';

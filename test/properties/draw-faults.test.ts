@@ -1,15 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Contract } from '../../src/claims/vocabulary.ts';
+import type { Contract } from '../../src/checkers/core/claims/vocabulary.ts';
 import type { FaultField } from '../../src/nemesis/draw-fault.ts';
 import { drawFaults } from '../../src/nemesis/draw-faults.ts';
 import { drawPastContract } from '../../src/nemesis/draw-past-contract.ts';
 import type { Fault, FaultKind } from '../../src/nemesis/faults/catalogue.ts';
 import { PRESETS } from '../../src/nemesis/preset.ts';
 import { Random } from '../../src/workloads/random.ts';
-import { topologyOf } from '../helpers/topology.ts';
 import { presetNamed } from '../helpers/bundled.ts';
 import { scaled } from '../helpers/scale.ts';
+import { topologyOf } from '../helpers/topology.ts';
 
 const KINDS = presetNamed('everything').kinds;
 const HEAL_MICROS = 20_000_000;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { exactlyOnce } from '../../src/checkers/exactly-once/exactly-once.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import type { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { Recording } from '../helpers/recording.ts';

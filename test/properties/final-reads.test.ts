@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { entry } from '../../src/checkers/accesses.ts';
 import { checkConvergence } from '../../src/checkers/convergence/convergence.ts';
+import { entry } from '../../src/checkers/core/operations/accesses.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
 import { recordAccesses, type TimedAccess, timedAccesses } from '../helpers/timed-accesses.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import { isolationLevels } from '../../src/checkers/isolation/level.ts';
 import type { TransactionKind } from '../../src/checkers/isolation/transactions.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import { randomStoreHistory } from '../helpers/isolation/random-stores.ts';
 import { scaled } from '../helpers/scale.ts';

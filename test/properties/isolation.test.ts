@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import { LevelComparison } from '../helpers/isolation/compare-levels.ts';
 import { randomStoreHistory } from '../helpers/isolation/random-stores.ts';
 import { smallHistories, SPACES } from '../helpers/isolation/small-histories.ts';

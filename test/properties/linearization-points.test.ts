@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { pointsOf } from '../../src/report/linearization/linearization.ts';
+import { pointsOf } from '../../src/report/html/linearization/linearization.ts';
 
 const END = 10_000;
 

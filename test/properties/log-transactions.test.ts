@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkExactlyOnceProcessing } from '../../src/models/kafka/checks/exactly-once-processing.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import { expectAgreement, expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { checkAtomicTransactions } from '../helpers/log.ts';
 import { Recording } from '../helpers/recording.ts';

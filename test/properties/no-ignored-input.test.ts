@@ -2,14 +2,14 @@
 // unless docs/reference/history-format.md lists it as an annotation.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
+import { OperationMonitor } from '../../src/checkers/core/online/monitor.ts';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
-import { OperationMonitor } from '../../src/checkers/online/monitor.ts';
-import { checkGuarantees } from '../../src/claims/check-claim.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import type { Check } from '../../src/cli/check/check-types.ts';
 import { chooseCheck } from '../../src/cli/check/choose-check.ts';
-import { HistoryError } from '../../src/history/history-error.ts';
 import type { History } from '../../src/history/history.ts';
+import { HistoryError } from '../../src/history/history-error.ts';
 import { type OperationRecord, readHistory } from '../../src/history/read.ts';
 import { CATALOGUE } from '../../src/workloads/catalogue/catalogue.ts';
 import { jsonLinesOf } from '../helpers/calls.ts';

@@ -3,13 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { createMonitor } from '../../src/checkers/online/create-monitor.ts';
-import { overallVerdict, type Verdict, type VerdictKind } from '../../src/checkers/verdict.ts';
-import { checkClaim, declared } from '../../src/claims/check-claim.ts';
+import { checkClaim, declared } from '../../src/checkers/core/claims/check-claim.ts';
+import { createMonitor } from '../../src/checkers/core/online/create-monitor.ts';
+import { overallVerdict, type Verdict, type VerdictKind } from '../../src/checkers/core/verdict.ts';
+import { defineSystem } from '../../src/definition/systems/define-system.ts';
 import { HistoryError } from '../../src/history/history-error.ts';
 import { historyFrom, type OperationRecord } from '../../src/history/read.ts';
-import { maelstromWorkload } from '../../src/program/workloads/catalogue.ts';
-import { defineSystem } from '../../src/system/define-system.ts';
+import { maelstromWorkload } from '../../src/runners/maelstrom/workloads/catalogue.ts';
 import {
   CATALOGUE,
   catalogueEntry,

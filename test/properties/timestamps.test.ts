@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkExternalConsistency, checkTimestamps } from '../../src/checkers/timestamps/check-timestamps.ts';
 import { TimestampMonitor } from '../../src/checkers/timestamps/timestamp-monitor.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { timeline, type Step } from '../helpers/timeline.ts';
 import { scaled } from '../helpers/scale.ts';
+import { timeline, type Step } from '../helpers/timeline.ts';
 
 type Access = readonly [f: string, key: string, value: unknown];
 type Level = 'serializable' | 'strict-serializable' | 'snapshot-isolation' | 'strong-snapshot-isolation';

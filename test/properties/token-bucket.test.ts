@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { replayTokenBucket } from '../../src/checkers/token-bucket.ts';
+import { replayTokenBucket } from '../../src/checkers/rate-limits/token-bucket.ts';
 import { Recording } from '../helpers/recording.ts';
 import { scaled } from '../helpers/scale.ts';
 

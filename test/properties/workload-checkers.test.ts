@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkBank } from '../../src/checkers/bank/check-bank.ts';
 import { checkCausalReverse } from '../../src/checkers/causal-reverse/check-causal-reverse.ts';
+import { add, type Integer } from '../../src/checkers/core/operations/integer.ts';
+import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import { checkLongFork } from '../../src/checkers/long-fork/check-long-fork.ts';
-import { add, type Integer } from '../../src/checkers/integer.ts';
-import type { Verdict } from '../../src/checkers/verdict.ts';
 import { summaryOf } from '../helpers/anomalies.ts';
 import { timeline, type Step } from '../helpers/timeline.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { checkGuarantees } from '../../src/claims/check-claim.ts';
-import type { Anomaly } from '../../src/checkers/verdict.ts';
+import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
+import type { Anomaly } from '../../src/checkers/core/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { workloadNamed } from '../../src/workloads/catalogue/catalogue.ts';

@@ -1,8 +1,8 @@
 // A claim that holds proves little unless runs exercise its guarantees, and these read everything that clients get.
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readTopology } from '../../src/checkers/cluster/topology.ts';
+import { readTopology } from '../../src/checkers/core/cluster/topology.ts';
 import { History } from '../../src/history/history.ts';
-import type { CheckedRun } from '../../src/search/check-run.ts';
+import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import { drawPlan, simulatePlan, SYSTEMS } from '../helpers/bundled.ts';
 import { findUnreadFields } from '../helpers/models/unread-fields.ts';
 

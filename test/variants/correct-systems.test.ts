@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkClaim } from '../../src/claims/check-claim.ts';
+import { checkClaim } from '../../src/checkers/core/claims/check-claim.ts';
 import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';

@@ -1,6 +1,6 @@
 // The variants are covered elsewhere: `capcheck recall` finds each of them in CI, and e2e/golden-cases replays them.
 import { describe, expect, test } from 'vitest';
-import { checkClaim } from '../../src/claims/check-claim.ts';
+import { checkClaim } from '../../src/checkers/core/claims/check-claim.ts';
 import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
 
 const SEEDS = Array.from({ length: 300 }, (_, i) => i + 1);

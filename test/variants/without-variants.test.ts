@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import type { PlanRequest } from '../../src/system/plan.ts';
+import type { PlanRequest } from '../../src/definition/plan.ts';
 import { ALL_SYSTEMS, drawPlan, simulate } from '../helpers/bundled.ts';
 
 test.each(ALL_SYSTEMS)('the folder of $name has the common names, and only its variants know of bugs', ({ name }) => {
@@ -19,7 +19,7 @@ test.each(ALL_SYSTEMS)('the folder of $name has the common names, and only its v
 test('the correct systems have the same digests with empty variants as after a run of a variant', async () => {
   const outfile = `node_modules/.cache/without-variants-${process.env['CAPCHECK_TEST_SCALE'] ?? 'default'}.mjs`;
   await build({
-    entryPoints: ['scripts/run-mutant.ts'],
+    entryPoints: ['scripts/mutation/run-mutant.ts'],
     outfile,
     bundle: true,
     platform: 'node',

@@ -1,8 +1,8 @@
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { Cluster } from '../core/cluster/cluster.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { verdictOf } from '../core/verdict.ts';
 import { isAnswered, requestsOf } from './answers.ts';
 
 /**

@@ -1,10 +1,10 @@
 import { classOf } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { sentence } from '../../text/sentence.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import type { Guarantee } from '../guarantee.ts';
+import { sentence } from '../../history/text/sentence.ts';
+import { Cluster } from '../core/cluster/cluster.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { longestLeaseMicros } from '../leases/lease-disjointness.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
 import { hasOnlyReads, requestsOf } from './answers.ts';
 import { MinoritySide } from './minority-side.ts';
 

@@ -1,7 +1,7 @@
 import { classOf } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import type { Cluster } from '../cluster/cluster.ts';
-import { fieldsOf } from '../values.ts';
+import type { Cluster } from '../core/cluster/cluster.ts';
+import { fieldsOf } from '../core/operations/values.ts';
 import { hasOnlyReads } from './answers.ts';
 
 /** Identifies operations whose client was on a side without a majority from invocation to completion. */

@@ -1,10 +1,10 @@
 import { faultEventOf } from '../../history/fault-event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { clientOf, readTopology, type RecordedTopology } from '../cluster/topology.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { clientOf, readTopology, type RecordedTopology } from '../core/cluster/topology.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**

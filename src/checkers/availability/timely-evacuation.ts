@@ -1,12 +1,12 @@
-import { groupBy } from '../../support/group-by.ts';
 import { classOf } from '../../history/declarations.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
 import type { History } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { fieldsOf, resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { Cluster } from '../core/cluster/cluster.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { fieldsOf, resultOf } from '../core/operations/values.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**

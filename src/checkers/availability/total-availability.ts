@@ -1,9 +1,9 @@
 import { classOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { Cluster } from '../cluster/cluster.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { Cluster } from '../core/cluster/cluster.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { type Integer, isInteger } from '../integer.ts';
+import { type Integer, isInteger } from '../core/operations/integer.ts';
 
 export type Balances = ReadonlyMap<string, Integer>;
 

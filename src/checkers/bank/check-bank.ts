@@ -1,7 +1,8 @@
-import { type BalanceRead, type Balances, type BankHistory, readBank } from './bank-history.ts';
-import { replayTransfers, type Unexplained } from './replay.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { Findings } from '../findings.ts';
+import type { History } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import { add, type Integer } from '../core/operations/integer.ts';
+import type { Verdict } from '../core/verdict.ts';
 import {
   parseWorkloadLevel,
   type IsolationLevel,
@@ -9,9 +10,8 @@ import {
   type WorkloadLevels,
   workloadVerdict,
 } from '../isolation/level.ts';
-import { add, type Integer } from '../integer.ts';
-import type { Verdict } from '../verdict.ts';
-import type { History } from '../../history/history.ts';
+import { type BalanceRead, type Balances, type BankHistory, readBank } from './bank-history.ts';
+import { replayTransfers, type Unexplained } from './replay.ts';
 
 export interface BankOptions {
   /**

@@ -1,5 +1,5 @@
-import type { StepBudget } from '../graph/path.ts';
-import { add, type Integer } from '../integer.ts';
+import type { StepBudget } from '../core/graph/path.ts';
+import { add, type Integer } from '../core/operations/integer.ts';
 import type { BalanceRead, BankHistory, Balances, Transfer } from './bank-history.ts';
 
 /** Maximum number of subset sums per balance; beyond it the balance is undecided. */

@@ -1,12 +1,12 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
-import { parseWorkloadLevel, type WorkloadLevels, workloadVerdict } from '../isolation/level.ts';
-import { listOf } from '../values.ts';
-import type { Verdict } from '../verdict.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import { listOf } from '../core/operations/values.ts';
+import type { Verdict } from '../core/verdict.ts';
+import { parseWorkloadLevel, type WorkloadLevels, workloadVerdict } from '../isolation/level.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'causal-reverse', forbiddenBy: ['strong-snapshot-isolation'] };
 

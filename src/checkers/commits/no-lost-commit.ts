@@ -1,12 +1,12 @@
-import { cite, sentence } from '../../text/sentence.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { microsOf, pairOf, resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { withStandardNames } from '../standard-names.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { withStandardNames } from '../core/operations/standard-names.ts';
+import { microsOf, pairOf, resultOf } from '../core/operations/values.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
 /** For operations with Jepsen's names: `txn`, `read` and `write`. */
 export const NO_LOST_COMMIT: Guarantee = {

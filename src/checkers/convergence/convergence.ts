@@ -1,10 +1,10 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { type Entry, type KeyOperations, REGISTER_OPERATIONS } from '../accesses.ts';
-import { readCore } from '../cluster/core.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type Verdict, verdictOf, withAssumptions, withHints } from '../verdict.ts';
+import { readCore } from '../core/cluster/core.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Entry, type KeyOperations, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
+import { type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
 import { compareCopies, type Comparison, type Copy, finalObservations } from './copies.ts';
 import { findFinalReads, NO_FINAL_READS } from './final-copies.ts';
 

@@ -1,11 +1,11 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { readCore } from '../cluster/core.ts';
-import { isInvocation } from '../evidence.ts';
-import { Findings } from '../findings.ts';
-import type { Anomaly } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { readCore } from '../core/cluster/core.ts';
+import { isInvocation } from '../core/evidence.ts';
+import { Findings } from '../core/findings.ts';
+import type { Anomaly } from '../core/verdict.ts';
 
 /** The final value of a key in one place. */
 export interface Copy {

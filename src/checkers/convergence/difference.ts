@@ -1,7 +1,7 @@
 import { isPlainObject, sameValue } from '../../history/canonical.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
-import { clipped } from '../../text/plain-text.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { type Copy, sourceOf } from './copies.ts';
 
 /** Longer values are shown only where they differ. */

@@ -1,18 +1,18 @@
 // Selects the reads that must agree.
+import { identityOf } from '../../history/canonical.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { cite } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { identityOf } from '../../history/canonical.ts';
-import { HistoryError } from '../../history/history-error.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.generated.ts';
-import { countOf } from '../../text/plain-text.ts';
-import { cite } from '../../text/sentence.ts';
-import { type KeyOperations, readAccesses } from '../accesses.ts';
-import { isOfCore } from '../cluster/core.ts';
-import { finalPhaseStart } from '../cluster/final-phase.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../final-reads.ts';
-import { isEmpty } from '../signatures.ts';
-import { resultOf } from '../values.ts';
+import { isOfCore } from '../core/cluster/core.ts';
+import { finalPhaseStart } from '../core/cluster/final-phase.ts';
+import { type KeyOperations, readAccesses } from '../core/operations/accesses.ts';
+import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { isEmpty } from '../core/operations/signatures.ts';
+import { resultOf } from '../core/operations/values.ts';
 import type { Copy } from './copies.ts';
 
 /** The final reads of a history, and what a verdict on them must say. */

@@ -1,11 +1,11 @@
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../final-reads.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { isInteger } from '../integer.ts';
-import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
-import { resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
+import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { isInteger } from '../core/operations/integer.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 import { anomaliesOf, type BoundedRead, Sums } from './sums.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { add, type Integer, isInteger } from '../integer.ts';
-import { invalidValue, resultOf } from '../values.ts';
-import type { Anomaly } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { add, type Integer, isInteger } from '../core/operations/integer.ts';
+import { invalidValue, resultOf } from '../core/operations/values.ts';
+import type { Anomaly } from '../core/verdict.ts';
 import { possibleSums } from './possible-sums.ts';
 
 /** The smallest and the largest value that a read can return. */

@@ -1,9 +1,9 @@
 import { isPlainObject, sameValue } from '../../history/canonical.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { resultOf } from '../values.ts';
-import { verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { verdictOf } from '../core/verdict.ts';
 
 /** Each successful `echo` returns its argument: Maelstrom's `echo`. O(n). */
 export const ECHO: Guarantee = {

@@ -1,6 +1,6 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { isFields } from '../../text/values.ts';
+import { isFields } from '../../history/text/values.ts';
 
 /**
  * Selects part of a value: the name of a field, or a function. Annotate the function's first parameter with your own

@@ -1,8 +1,8 @@
-import { groupBy } from '../../support/group-by.ts';
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
-import type { Sentence } from '../../text/sentence.ts';
-import type { Findings } from '../findings.ts';
+import type { Sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Findings } from '../core/findings.ts';
 import { belongsIn, groupRequests, hasContent, type Request } from './effect-requests.ts';
 import { EffectSentences, type Seen } from './effect-sentences.ts';
 import { type Attempt, type EffectAnomaly, type Effects, endOf, type Sighting, startOf } from './effects.ts';

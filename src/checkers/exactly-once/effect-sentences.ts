@@ -1,6 +1,6 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { isInvocation, withEvidence } from '../evidence.ts';
-import { resultOf } from '../values.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { isInvocation, withEvidence } from '../core/evidence.ts';
+import { resultOf } from '../core/operations/values.ts';
 import { belongsIn, type Request } from './effect-requests.ts';
 import { type Attempt, type EffectWords, endOf, type Sighting, startOf } from './effects.ts';
 

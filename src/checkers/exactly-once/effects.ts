@@ -1,7 +1,7 @@
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import type { Sentence } from '../../text/sentence.ts';
-import { isInvocation } from '../evidence.ts';
+import type { Sentence } from '../../history/text/sentence.ts';
+import { isInvocation } from '../core/evidence.ts';
 
 /** One attempt of a client to cause an effect, such as a charge or a message. Attempts with one id are retries. */
 export interface Attempt {

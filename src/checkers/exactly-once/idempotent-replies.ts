@@ -1,15 +1,15 @@
-import { groupBy } from '../../support/group-by.ts';
 import { canonicalText, identityOf, sameValue } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { isFields } from '../../text/values.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { resultOf } from '../values.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { isFields } from '../../history/text/values.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { access, type Accessor } from './accessor.ts';
-import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 
 /** Options of {@link idempotentReplies}. */
 export interface IdempotencyOptions {

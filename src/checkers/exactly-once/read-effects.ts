@@ -1,10 +1,10 @@
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { Invocation } from '../../history/history.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { isFields } from '../../text/values.ts';
-import { isInvocation } from '../evidence.ts';
-import { isMarkedFinal } from '../final-reads.ts';
-import { resultOf } from '../values.ts';
+import { isFields } from '../../history/text/values.ts';
+import { isInvocation } from '../core/evidence.ts';
+import { isMarkedFinal } from '../core/operations/final-reads.ts';
+import { resultOf } from '../core/operations/values.ts';
 import { access } from './accessor.ts';
 import type { Attempt, Sighting } from './effects.ts';
 import type { EffectSource, ExactlyOnceOptions, SightingSource } from './options.ts';

@@ -1,21 +1,21 @@
-import { Findings } from '../findings.ts';
-import { EdgeList } from '../graph/graph.ts';
-import type { StepBudget } from '../graph/path.ts';
+import { Findings } from '../core/findings.ts';
+import { EdgeList } from '../core/graph/graph.ts';
+import type { StepBudget } from '../core/graph/path.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart, orderTransactions } from './cyclic-part.ts';
 import { type Dependencies } from './dependencies.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { explainListDependency } from './explain-lists.ts';
 import { KnownOrderLevels } from './known-order-levels.ts';
-import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import { baseOf, type IsolationLevel, orderOf } from './level.ts';
+import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import { checkListReads, checkListWrites } from './list-anomalies.ts';
 import { listDependencies, orderListVersions } from './list-versions.ts';
 import { LostAppends } from './lost-writes.ts';
 import { decidePerKey, groupByKey, plainKeys } from './per-key.ts';
 import { accessesOf } from './search/accesses.ts';
-import { type SearchedBase } from './search/event-graph.ts';
 import { decideBySearch } from './search/decide-by-search.ts';
+import { type SearchedBase } from './search/event-graph.ts';
 import type { Transactions } from './transactions.ts';
 import { decideByView, isWeak } from './weak/decide-weak.ts';
 

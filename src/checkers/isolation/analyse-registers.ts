@@ -1,11 +1,11 @@
-import { Findings } from '../findings.ts';
+import { Findings } from '../core/findings.ts';
 import { assumedVersions, type Assumption } from './assumptions.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart } from './cyclic-part.ts';
 import { explainCycle } from './explain-cycle.ts';
 import { type GraphLevel, KnownOrderLevels } from './known-order-levels.ts';
-import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import { type BaseLevel, baseOf, type IsolationLevel, orderOf, strongerLevels } from './level.ts';
+import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
 import { decidePerKey, groupByKey } from './per-key.ts';
 import {
   explainRegisterDependency,
@@ -15,8 +15,8 @@ import {
   type VersionEdge,
 } from './register-versions.ts';
 import { type Accesses, accessesOf } from './search/accesses.ts';
-import { isSearched } from './search/event-graph.ts';
 import { decideBySearch } from './search/decide-by-search.ts';
+import { isSearched } from './search/event-graph.ts';
 import type { Transactions } from './transactions.ts';
 import { decideByView, isWeak } from './weak/decide-weak.ts';
 

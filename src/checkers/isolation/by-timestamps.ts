@@ -1,11 +1,11 @@
 import type { History } from '../../history/history.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import { checkLevel, quickVerdict } from '../timestamps/check-timestamps.ts';
 import { EXTERNAL_CONSISTENCY } from '../timestamps/external-consistency.ts';
 import { externalLevel, parseTimestampLevel } from '../timestamps/level.ts';
 import { TimestampedBuilder } from '../timestamps/plain-order.ts';
 import { TimestampedInput } from '../timestamps/timestamped-input.ts';
-import { type Verdict, withAssumptions } from '../verdict.ts';
 import { ISOLATION_ANOMALIES } from './isolation.ts';
 import type { TransactionKind } from './transactions.ts';
 

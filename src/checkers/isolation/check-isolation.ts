@@ -1,20 +1,20 @@
-import { analyseRwRegister } from './analyse-registers.ts';
+import type { History } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { InitialValues } from '../core/operations/initial-values.ts';
+import type { Exercised, Verdict } from '../core/verdict.ts';
 import { analyseListAppend } from './analyse-lists.ts';
+import { analyseRwRegister } from './analyse-registers.ts';
 import { type Assumption, nameAssumption } from './assumptions.ts';
 import { citedIndex } from './describe.ts';
 import { hintOnInitial } from './initial-hint.ts';
 import { analyseKeyValues } from './key-value/analyse-key-values.ts';
-import { ANY_INTEGER } from './key-value/values.ts';
 import { readKeyValues } from './key-value/read-key-values.ts';
+import { ANY_INTEGER } from './key-value/values.ts';
 import { describeMissingAtEnd, hasEffectiveWrite } from './last-reads.ts';
-import { type Analysis, collectAnomalies, type LevelBudget, LevelPlacement, withinSteps } from './level-placement.ts';
 import { IsolationError, type IsolationLevel, orderOf, parseLevel } from './level.ts';
+import { type Analysis, collectAnomalies, type LevelBudget, LevelPlacement, withinSteps } from './level-placement.ts';
 import { readTransactions } from './read-transactions.ts';
 import { READ, type Transactions, type TransactionKind } from './transactions.ts';
-import type { InitialValues } from '../initial-values.ts';
-import type { Exercised, Verdict } from '../verdict.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import type { History } from '../../history/history.ts';
 
 export interface IsolationOptions {
   readonly level: IsolationLevel;

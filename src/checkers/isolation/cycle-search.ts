@@ -6,8 +6,8 @@ import {
   type Graph,
   type PartialGraph,
   restrictGraph,
-} from '../graph/graph.ts';
-import { PathFinder, type StepBudget } from '../graph/path.ts';
+} from '../core/graph/graph.ts';
+import { PathFinder, type StepBudget } from '../core/graph/path.ts';
 import type { CyclicPart } from './cyclic-part.ts';
 import { FAN, PROCESS, REALTIME, RW, WR, WR_BENEATH, WW } from './dependencies.ts';
 

@@ -1,6 +1,6 @@
 import type { History } from '../../history/history.ts';
-import type { CycleEdge } from '../verdict.ts';
-import { cite } from '../../text/sentence.ts';
+import { cite } from '../../history/text/sentence.ts';
+import type { CycleEdge } from '../core/verdict.ts';
 
 /** Colours of edges by type; grey for orders that are not in the data. */
 const COLOURS: Readonly<Record<CycleEdge['type'], string>> = {

@@ -1,4 +1,4 @@
-import { buildGraph, EdgeList, findComponents, type Graph } from '../graph/graph.ts';
+import { buildGraph, EdgeList, findComponents, type Graph } from '../core/graph/graph.ts';
 import { addRealtimeEdges, addSessionEdges, compact, type Dependencies, inCompletionOrder } from './dependencies.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { EdgeList } from '../graph/graph.ts';
+import type { EdgeList } from '../core/graph/graph.ts';
 import { READ, type Transactions, WRITE } from './transactions.ts';
 
 /** Dependency types between transactions. They are bits, so that masks can select them. */

@@ -1,4 +1,4 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { Condition, Increment } from './key-value/values.ts';
 import { listOf, READ, type Transactions } from './transactions.ts';
 

@@ -1,5 +1,5 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import type { Anomaly } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Anomaly } from '../core/verdict.ts';
 import type { Cycle, CyclesOfKind } from './cycle-search.ts';
 import { citedIndex, describeWrite, nameOf } from './describe.ts';
 import { headlineOf, lossIn } from './headlines.ts';

@@ -1,4 +1,4 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { type Dependencies, RW, UNUSABLE, WR } from './dependencies.ts';
 import { describeStep, describeWrite, ownerOf } from './describe.ts';
 import type { ExplainDependency } from './links.ts';

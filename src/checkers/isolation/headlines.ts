@@ -1,4 +1,4 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { PROCESS, REALTIME, RW, WR, WW } from './dependencies.ts';
 import { citedIndex, citeKey, describeStep, describeWrite, nameOf } from './describe.ts';
 import { isOfAbsentRow } from './key-value/values.ts';

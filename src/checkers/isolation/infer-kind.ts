@@ -1,9 +1,9 @@
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { isSteps } from '../../text/operation-sentence.ts';
-import type { Guarantee } from '../guarantee.ts';
-import type { HistoryFile } from '../history-file.ts';
-import type { Verdict } from '../verdict.ts';
+import { isSteps } from '../../history/text/operation-sentence.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import type { HistoryFile } from '../core/history-file.ts';
+import type { Verdict } from '../core/verdict.ts';
 import { isOwnStep } from './key-value/steps.ts';
 import { IsolationError } from './level.ts';
 import { type TransactionCheckOptions, transactionGuarantee } from './transaction-guarantee.ts';

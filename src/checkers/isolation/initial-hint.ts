@@ -1,6 +1,6 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
-import { nameOfKey } from '../initial-values.ts';
-import { withOtherType } from '../values.ts';
+import { nameOfKey } from '../core/operations/initial-values.ts';
+import { withOtherType } from '../core/operations/values.ts';
 import { ABSENT, Condition, Increment } from './key-value/values.ts';
 import { READ, type Transactions } from './transactions.ts';
 

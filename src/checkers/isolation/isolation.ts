@@ -1,4 +1,4 @@
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
 import { checkIsolation, checkTransactions, type IsolationOptions } from './check-isolation.ts';
 import { TransactionsBuilder } from './read-transactions.ts';
 import { SERIALIZABILITY_ANOMALIES } from './strict-serializability.ts';

@@ -1,5 +1,5 @@
-import type { Graph } from '../graph/graph.ts';
-import { PathFinder, sourceOf, type StepBudget } from '../graph/path.ts';
+import type { Graph } from '../core/graph/graph.ts';
+import { PathFinder, sourceOf, type StepBudget } from '../core/graph/path.ts';
 import {
   buildStarGraph,
   type Cycle,

@@ -1,5 +1,5 @@
 import { sameValue } from '../../history/canonical.ts';
-import { type Sentence, sentence } from '../../text/sentence.ts';
+import { type Sentence, sentence } from '../../history/text/sentence.ts';
 import { describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
 import { READ, shows, type Transactions } from './transactions.ts';
 

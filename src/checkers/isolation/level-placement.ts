@@ -1,6 +1,6 @@
-import type { Findings } from '../findings.ts';
-import type { StepBudget } from '../graph/path.ts';
-import type { Anomaly } from '../verdict.ts';
+import type { Findings } from '../core/findings.ts';
+import type { StepBudget } from '../core/graph/path.ts';
+import type { Anomaly } from '../core/verdict.ts';
 import { type Cycle, type CycleKind, type CyclesOfKind, reported } from './cycle-search.ts';
 import {
   baseOf,

@@ -1,5 +1,5 @@
+import { type Anomaly, type Exercised, type Verdict, verdictOf } from '../core/verdict.ts';
 import { type BaseKind, baseKinds, type RespectedOrder } from './cycle-search.ts';
-import { type Anomaly, type Exercised, type Verdict, verdictOf } from '../verdict.ts';
 
 /** The visibility rule of a level, without session or real-time order. */
 export type BaseLevel =

@@ -1,5 +1,5 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import type { CycleEdge } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { CycleEdge } from '../core/verdict.ts';
 import { PROCESS, REALTIME, RW, WR, WW } from './dependencies.ts';
 import { citedIndex, describeGap, nameOf, valueOf } from './describe.ts';
 import type { Transactions } from './transactions.ts';

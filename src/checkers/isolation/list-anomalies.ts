@@ -1,7 +1,15 @@
-import type { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
-import { cite, sentence } from '../../text/sentence.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { Findings } from '../core/findings.ts';
 import { describeStep, introduceStep, ownerOf } from './describe.ts';
+import {
+  AFTER_OWN_APPEND,
+  DISORDERED,
+  IN_ORDER,
+  type ListVersions,
+  UNREAD,
+  type UsableReads,
+} from './list-versions.ts';
 import type { LostAppends } from './lost-writes.ts';
 import {
   describeAborted,
@@ -11,14 +19,6 @@ import {
   describeLostUpdate,
   describeThinAir,
 } from './read-anomalies.ts';
-import {
-  AFTER_OWN_APPEND,
-  DISORDERED,
-  IN_ORDER,
-  type ListVersions,
-  UNREAD,
-  type UsableReads,
-} from './list-versions.ts';
 import {
   elementOf,
   firstDifference,

@@ -1,7 +1,7 @@
-import { EdgeList } from '../graph/graph.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { EdgeList } from '../core/graph/graph.ts';
 import { addFan, type Dependencies, INITIAL, RW, UNUSABLE, WR, WR_BENEATH, WW } from './dependencies.ts';
 import { elementOf, lastElement, type Transactions, WRITE, WriteIndex } from './transactions.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 
 /** Position of an append that the longest read does not contain. */
 export const UNREAD = -1;

@@ -1,4 +1,4 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
 import { agrees } from './key-value/values.ts';
 import { type ListVersions, UNREAD } from './list-versions.ts';

@@ -1,10 +1,10 @@
+import { identityOf, sameValue } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { identityOf, sameValue } from '../../history/canonical.ts';
-import { isPair } from '../../text/values.ts';
-import { findInvalidValue, type Signatures } from '../signatures.ts';
-import { unexpectedKey } from '../validated.ts';
+import { isPair } from '../../history/text/values.ts';
+import { findInvalidValue, type Signatures } from '../core/operations/signatures.ts';
+import { unexpectedKey } from '../core/operations/validated.ts';
 import type { TransactionKind } from './transactions.ts';
 
 export type MicroOperation = readonly [f: string, key: unknown, value?: unknown, ...rest: unknown[]];

@@ -1,7 +1,7 @@
 import { sameValue } from '../../history/canonical.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { withOtherType } from '../values.ts';
-import type { Anomaly } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { withOtherType } from '../core/operations/values.ts';
+import type { Anomaly } from '../core/verdict.ts';
 import { citeKey, describeStep, introduce, introduceStep, nameOf } from './describe.ts';
 import { asUnrepeatableRead } from './headlines.ts';
 import { firstDifference, READ, type Transactions, WRITE } from './transactions.ts';

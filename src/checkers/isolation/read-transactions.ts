@@ -1,5 +1,10 @@
-import { double } from '../capacity.ts';
 import { identityOf } from '../../history/canonical.ts';
+import type { History, Outcome } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { double } from '../core/capacity.ts';
+import { initialValueOf, type InitialValues } from '../core/operations/initial-values.ts';
+import { describeUncheckedResult, hasUncheckedResult } from '../core/operations/signatures.ts';
 import {
   type MicroOperation,
   microOperations,
@@ -10,12 +15,7 @@ import {
   SINGLE_SIGNATURES,
   assertSameMicroOperations,
 } from './micro-operations.ts';
-import { initialValueOf, type InitialValues } from '../initial-values.ts';
-import { describeUncheckedResult, hasUncheckedResult } from '../signatures.ts';
 import { READ, ReadListsBuilder, type Transactions, type TransactionKind, WRITE } from './transactions.ts';
-import { HistoryError } from '../../history/history-error.ts';
-import type { History, Outcome } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.generated.ts';
 
 /**
  * Reads the transactions of a history. Skips other client operations, and names them in `assumed`.

@@ -1,6 +1,8 @@
-import type { Findings } from '../findings.ts';
-import { buildGraph, EdgeList, findComponents } from '../graph/graph.ts';
 import { identityOf, sameValue } from '../../history/canonical.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Findings } from '../core/findings.ts';
+import { buildGraph, EdgeList, findComponents } from '../core/graph/graph.ts';
 import {
   addFan,
   type Dependencies,
@@ -12,7 +14,6 @@ import {
   writersByKey,
   WW,
 } from './dependencies.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { citeKey, describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
 import type { ExplainDependency } from './links.ts';
 import {
@@ -24,7 +25,6 @@ import {
   describeThinAir,
 } from './read-anomalies.ts';
 import { laterWrites, READ, type Transactions, WRITE, WriteIndex } from './transactions.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 
 /** An order of two versions of a key. Versions are numbers of writes, or INITIAL for the first. */
 export interface VersionEdge {

@@ -1,7 +1,7 @@
 import { History } from '../../history/history.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { withStandardNames } from '../core/operations/standard-names.ts';
 import { checkIsolation } from './check-isolation.ts';
-import { withStandardNames } from '../standard-names.ts';
 
 /** Anomalies that are not cycles, by their names in Adya's and Elle's papers. */
 const FINDINGS = {

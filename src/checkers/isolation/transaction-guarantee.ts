@@ -1,7 +1,7 @@
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type InitialValues, toInitialValues } from '../core/operations/initial-values.ts';
 import { EXTERNAL_CONSISTENCY } from '../timestamps/external-consistency.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type InitialValues, toInitialValues } from '../initial-values.ts';
 import type { Assumption } from './assumptions.ts';
 import { isolationByTimestamps } from './by-timestamps.ts';
 import type { IsolationOptions } from './check-isolation.ts';

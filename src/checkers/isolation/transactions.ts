@@ -1,6 +1,6 @@
-import { double, powerOfTwoFrom } from '../capacity.ts';
 import { identityOf } from '../../history/canonical.ts';
 import type { Outcome } from '../../history/history.ts';
+import { double, powerOfTwoFrom } from '../core/capacity.ts';
 
 export type TransactionKind = 'list-append' | 'rw-register' | 'key-value';
 

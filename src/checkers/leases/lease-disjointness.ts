@@ -1,10 +1,10 @@
-import { stringifyJson } from '../../history/json/exact-json.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { fieldsOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { fieldsOf } from '../core/operations/values.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
 export const LEASE_DISJOINTNESS: Guarantee = {
   name: 'lease-disjointness',

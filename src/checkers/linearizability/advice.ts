@@ -4,7 +4,7 @@ import type { Columns } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { INVOKE, OK } from '../../history/operation.ts';
 import { nearestName } from '../../support/unknown-name-error.ts';
-import { isInteger } from '../integer.ts';
+import { isInteger } from '../core/operations/integer.ts';
 import type { Spec } from './spec.ts';
 import { specOf, specsWith } from './specs/catalog.ts';
 

@@ -1,5 +1,5 @@
 import { ValueTable } from '../../history/canonical.ts';
-import { powerOfTwoFrom } from '../capacity.ts';
+import { powerOfTwoFrom } from '../core/capacity.ts';
 import { finishHash, mixHash } from './engine/tables.ts';
 
 /** `CallTable.ret` of a call that never returned: later than every event. */

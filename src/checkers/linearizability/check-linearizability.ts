@@ -1,11 +1,17 @@
+import { sameValue } from '../../history/canonical.ts';
+import { type Columns, columnsOf } from '../../history/columns.ts';
+import type { History } from '../../history/history.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INVOKE, OK } from '../../history/operation.ts';
+import { describeUncheckedResult } from '../core/operations/signatures.ts';
+import type { Exercised, Verdict } from '../core/verdict.ts';
+import { namesIn } from './advice.ts';
 import { type BudgetOptions, budgetsOf, type Share, WHOLE } from './budgets.ts';
 import { NEVER } from './call-table.ts';
 import type { Core, ObjectOrder } from './certificate.ts';
-import { namesIn } from './advice.ts';
-import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
-import { hintsOn, hintsOnRejections } from './explain/hints.ts';
 import { checkObjects } from './check-objects.ts';
+import { hintsOn, hintsOnRejections } from './explain/hints.ts';
+import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import { joinFindings } from './parts.ts';
 import {
   describeRejection,
@@ -15,15 +21,9 @@ import {
   warnOfUnmatched,
   withRejectedCalls,
 } from './rejections.ts';
-import { describeUncheckedResult } from '../signatures.ts';
+import type { Evidence, LinearizabilityResult } from './result.ts';
 import type { Call, Spec } from './spec.ts';
 import { type SpecName, specOf } from './specs/catalog.ts';
-import type { Exercised, Verdict } from '../verdict.ts';
-import { type Columns, columnsOf } from '../../history/columns.ts';
-import { sameValue } from '../../history/canonical.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
-import type { History } from '../../history/history.ts';
-import type { Evidence, LinearizabilityResult } from './result.ts';
 
 /**
  * Checks whether a history is linearizable: whether each operation could have taken effect at one instant between its

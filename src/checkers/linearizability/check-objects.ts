@@ -1,6 +1,7 @@
-import { showKey } from '../describe.ts';
 import type { Columns } from '../../history/columns.ts';
+import { showKey } from '../core/describe.ts';
 import type { BudgetOptions, Share } from './budgets.ts';
+import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
 import { type Component, componentsOf, mergeOrders } from './components.ts';
 import { Decision, type Refutation } from './engine/decision.ts';
 import { MemoizedModel } from './engine/memoized-model.ts';
@@ -9,7 +10,6 @@ import { problemOf, subhistoryOf } from './explain/subhistory.ts';
 import type { FastViolation } from './fast/fast-checker.ts';
 import type { Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
-import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
 
 /** How to check the objects of a history. */
 interface ObjectCheckOptions extends Required<BudgetOptions> {

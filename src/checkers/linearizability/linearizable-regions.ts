@@ -1,9 +1,9 @@
 import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { type Access, type KeyOperations, readAccesses } from '../accesses.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import type { Guarantee } from '../guarantee.ts';
-import type { Verdict } from '../verdict.ts';
+import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Access, type KeyOperations, readAccesses } from '../core/operations/accesses.ts';
+import type { Verdict } from '../core/verdict.ts';
 import { checkLinearizability } from './check-linearizability.ts';
 import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
 

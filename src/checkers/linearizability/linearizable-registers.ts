@@ -1,7 +1,7 @@
 import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { unknownOperation } from '../accesses.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { unknownOperation } from '../core/operations/accesses.ts';
 import { checkLinearizability } from './check-linearizability.ts';
 
 /** Name of the spec for a single key. */

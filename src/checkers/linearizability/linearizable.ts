@@ -1,7 +1,7 @@
-import { HistoryError } from '../../history/history-error.ts';
 import { type History, NO_REAL_TIME } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
 import {
   checkLinearizability,
   checkLinearizabilityOfColumns,

@@ -1,7 +1,7 @@
 import { type Columns, ColumnsBuilder } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INFO, INVOKE, OK } from '../../history/operation.ts';
-import { findInvalidValue, hasUncheckedResult, missingKey } from '../signatures.ts';
+import { findInvalidValue, hasUncheckedResult, missingKey } from '../core/operations/signatures.ts';
 import { INDEPENDENT_HINT, looksIndependent, refuseVersions, unknownOperation } from './advice.ts';
 import { type CallTable, NEVER, sliceCalls, UNKNOWN } from './call-table.ts';
 import type { Spec } from './spec.ts';

@@ -1,6 +1,6 @@
+import type { Exercised } from '../core/verdict.ts';
 import type { ObjectOrder } from './certificate.ts';
 import type { FoundViolation } from './explain/counterexample.ts';
-import type { Exercised } from '../verdict.ts';
 
 /** Whether a history tests anything. */
 export interface Evidence {

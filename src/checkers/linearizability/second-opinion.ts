@@ -1,4 +1,3 @@
-import { noteSearchSteps } from '../long-search.ts';
 import {
   checkOperationsVerbose,
   type CheckResult,
@@ -10,13 +9,18 @@ import {
   visualize,
 } from '../../../vendor/porcupine-ts/src/index.ts';
 import { canonicalText } from '../../history/canonical.ts';
-import type { StepBudget } from '../graph/path.ts';
+import { type Columns, columnsOf } from '../../history/columns.ts';
+import type { History } from '../../history/history.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { StepBudget } from '../core/graph/path.ts';
+import { noteSearchSteps } from '../core/long-search.ts';
+import type { Anomaly, Exercised, Verdict } from '../core/verdict.ts';
 import { budgetsOf } from './budgets.ts';
 import { NEVER, UNKNOWN } from './call-table.ts';
 import type { ObjectOrder } from './certificate.ts';
 import { evidenceIn, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
-import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import { citeAt, describeCall, onKey } from './explain/cite-call.ts';
+import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import {
   observeRejections,
   type RejectionOptions,
@@ -26,10 +30,6 @@ import {
 } from './rejections.ts';
 import type { Call, Spec } from './spec.ts';
 import { specOf } from './specs/catalog.ts';
-import type { Anomaly, Exercised, Verdict } from '../verdict.ts';
-import { type Columns, columnsOf } from '../../history/columns.ts';
-import type { History } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
 
 // The steps for a state that the spec returns, such that the default budget bounds both time and memory.
 const STEPS_A_STATE = 5;

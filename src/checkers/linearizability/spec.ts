@@ -1,6 +1,6 @@
 import { sameValue } from '../../history/canonical.ts';
-import { isInteger } from '../integer.ts';
-import type { Shape, Signatures } from '../signatures.ts';
+import { isInteger } from '../core/operations/integer.ts';
+import type { Shape, Signatures } from '../core/operations/signatures.ts';
 import type { FastChecker } from './fast/fast-checker.ts';
 
 /** A client operation as a spec sees it. */

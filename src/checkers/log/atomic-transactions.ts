@@ -1,7 +1,7 @@
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { Findings } from '../findings.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import type { Log, LogGuarantee, LogOperation } from './log.ts';
 import type { PartitionHistory, RecordHistory } from './partition-history.ts';
 import { findPrecommittedReads } from './precommitted-reads.ts';

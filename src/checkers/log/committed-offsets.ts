@@ -1,12 +1,12 @@
-import { groupBy } from '../../support/group-by.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { finalInvocations } from '../cluster/final-phase.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { resultOf } from '../values.ts';
-import { verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { finalInvocations } from '../core/cluster/final-phase.ts';
+import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { verdictOf } from '../core/verdict.ts';
 import { stepsOf } from './steps.ts';
 
 /** A record of a partition that an operation sent or polled. */

@@ -1,9 +1,9 @@
+import { cite, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { finalInvocations } from '../cluster/final-phase.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { verdictOf } from '../verdict.ts';
+import { finalInvocations } from '../core/cluster/final-phase.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { verdictOf } from '../core/verdict.ts';
 import { stepsOf } from './steps.ts';
 
 /**

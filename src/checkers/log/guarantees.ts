@@ -1,4 +1,4 @@
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
 import { ATOMIC_TRANSACTIONS } from './atomic-transactions.ts';
 import { Log, type LogDialect } from './log.ts';
 import { NO_LOST_RECORD } from './no-lost-record.ts';

@@ -1,12 +1,12 @@
 import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
-import { finalInvocations, finalPhaseStart } from '../cluster/final-phase.ts';
-import { isMarkedFinal } from '../final-reads.ts';
-import type { Guarantee } from '../guarantee.ts';
-import type { Verdict } from '../verdict.ts';
+import { finalInvocations, finalPhaseStart } from '../core/cluster/final-phase.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { isMarkedFinal } from '../core/operations/final-reads.ts';
+import { withStandardNames } from '../core/operations/standard-names.ts';
+import type { Verdict } from '../core/verdict.ts';
 import { PartitionHistory, type RecordHistory, type ReportedOffset } from './partition-history.ts';
 import { type LogSteps, partitionsOf, stepsOf } from './steps.ts';
-import { withStandardNames } from '../standard-names.ts';
 
 /** The ways in which a system's histories go beyond Jepsen's Kafka workload. */
 export interface LogDialect {

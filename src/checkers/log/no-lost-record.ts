@@ -1,9 +1,9 @@
 import type { Invocation } from '../../history/history.ts';
-import { countOf } from '../../text/plain-text.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { finalPhaseStart } from '../cluster/final-phase.ts';
-import { Findings } from '../findings.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { finalPhaseStart } from '../core/cluster/final-phase.ts';
+import { Findings } from '../core/findings.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import type { Log, LogGuarantee } from './log.ts';
 import type { ReportedOffset } from './partition-history.ts';
 import { partitionsOf, seeksToBeginning } from './steps.ts';

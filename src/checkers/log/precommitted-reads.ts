@@ -1,8 +1,8 @@
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import type { Findings } from '../findings.ts';
-import { buildGraph, EdgeList, findComponents } from '../graph/graph.ts';
-import { PathFinder } from '../graph/path.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { Findings } from '../core/findings.ts';
+import { buildGraph, EdgeList, findComponents } from '../core/graph/graph.ts';
+import { PathFinder } from '../core/graph/path.ts';
 import type { Log, LogOperation } from './log.ts';
 import { stepsOf } from './steps.ts';
 

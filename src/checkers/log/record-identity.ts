@@ -1,8 +1,8 @@
-import { cite, sentence } from '../../text/sentence.ts';
-import { withEvidence } from '../evidence.ts';
-import { Findings } from '../findings.ts';
-import { resultOf } from '../values.ts';
-import { verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { withEvidence } from '../core/evidence.ts';
+import { Findings } from '../core/findings.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { verdictOf } from '../core/verdict.ts';
 import type { LogGuarantee } from './log.ts';
 
 /** Values are unique, so none may be at two offsets of a partition (Jepsen: duplicate). O(records). */

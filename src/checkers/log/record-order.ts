@@ -1,9 +1,9 @@
 import { canonicalText } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { withEvidence } from '../evidence.ts';
-import { Findings } from '../findings.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { withEvidence } from '../core/evidence.ts';
+import { Findings } from '../core/findings.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import type { Log, LogGuarantee, LogOperation } from './log.ts';
 import type { PartitionHistory } from './partition-history.ts';
 import { type PolledRun, seeksToBeginning } from './steps.ts';

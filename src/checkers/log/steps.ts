@@ -2,8 +2,8 @@ import { sameValue } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { isFields, isPair } from '../../text/values.ts';
-import { invalidValue } from '../values.ts';
+import { isFields, isPair } from '../../history/text/values.ts';
+import { invalidValue } from '../core/operations/values.ts';
 
 const REQUESTS = 'steps ["send", partition, value] or ["poll"], where no value is a list';
 const RESULTS = 'steps ["send", partition, value | [offset, value]] or ["poll", { partition: [[offset, value], …] }]';

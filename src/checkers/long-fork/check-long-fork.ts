@@ -1,14 +1,14 @@
-import { HistoryError, show } from '../../history/history-error.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
-import { Findings } from '../findings.ts';
-import { type Sentence, sentence } from '../../text/sentence.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { type Sentence, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import { citedIndex, describeWrite, introduce } from '../isolation/describe.ts';
+import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
 import { describeAborted, describeThinAir } from '../isolation/read-anomalies.ts';
 import { readTransactions } from '../isolation/read-transactions.ts';
 import { READ, WRITE, type Transactions } from '../isolation/transactions.ts';
-import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
-import { identityOf } from '../../history/canonical.ts';
-import { type Verdict, withAssumptions } from '../verdict.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'long-fork', forbiddenBy: ['prefix', 'repeatable-read'] };
 

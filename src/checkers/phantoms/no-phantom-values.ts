@@ -1,12 +1,12 @@
 import { canonicalText, sameValue } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { type Access, type KeyOperations, readAccesses, REGISTER_OPERATIONS } from '../accesses.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { initialValueOf, type InitialValues } from '../initial-values.ts';
-import { mayPrecede } from '../precedence.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Access, type KeyOperations, readAccesses, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
+import { initialValueOf, type InitialValues } from '../core/operations/initial-values.ts';
+import { mayPrecede } from '../core/operations/precedence.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 
 /**
  * Every value that is read was written to its key by an operation that began before the read completed and did not fail.

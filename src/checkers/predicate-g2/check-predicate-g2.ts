@@ -1,11 +1,11 @@
-import { HistoryError, show } from '../../history/history-error.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import { resultOf } from '../core/operations/values.ts';
+import type { Verdict } from '../core/verdict.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
-import { resultOf } from '../values.ts';
-import type { Verdict } from '../verdict.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'g2', forbiddenBy: ['serializable'] };
 

@@ -1,8 +1,8 @@
 import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
-import { words } from '../../text/plain-text.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { words } from '../../history/text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import {
   byOperation,
   type FaultWindows,

@@ -1,6 +1,6 @@
-import { countOf, countText, durationText, instantText, listText, words } from '../../text/plain-text.ts';
-import type { FaultProgress, OperationProgress, OutcomeCounts, Progress, Recovery } from './measure-progress.ts';
+import { countOf, countText, durationText, instantText, listText, words } from '../../history/text/plain-text.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
+import type { FaultProgress, OperationProgress, OutcomeCounts, Progress, Recovery } from './measure-progress.ts';
 
 const MAX_NAMED = 3;
 

@@ -1,10 +1,10 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { readCore } from '../cluster/core.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { fieldsOf } from '../values.ts';
-import { type Anomaly, verdictOf } from '../verdict.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { readCore } from '../core/cluster/core.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { fieldsOf } from '../core/operations/values.ts';
+import { type Anomaly, verdictOf } from '../core/verdict.ts';
 
 const SHAPE = '{ queue, pending }';
 

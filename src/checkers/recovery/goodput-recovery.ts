@@ -1,13 +1,13 @@
-import { isAnswered, isServedWell } from '../availability/answers.ts';
-import { readCore } from '../cluster/core.ts';
-import { finalPhaseStart } from '../cluster/final-phase.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import type { Guarantee, Tradeoff } from '../guarantee.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { isAnswered, isServedWell } from '../availability/answers.ts';
+import { readCore } from '../core/cluster/core.ts';
+import { finalPhaseStart } from '../core/cluster/final-phase.ts';
+import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 
 /** A service-level objective. */
 export interface Objective {

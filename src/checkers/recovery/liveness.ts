@@ -1,11 +1,11 @@
 import { faultEventOf } from '../../history/fault-event.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { isOfCore, readCore } from '../cluster/core.ts';
-import { finalInvocations, finalPhaseStart } from '../cluster/final-phase.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { isOfCore, readCore } from '../core/cluster/core.ts';
+import { finalInvocations, finalPhaseStart } from '../core/cluster/final-phase.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { explainWait, readWaitGraphs, type WaitGraph } from './wait-graph.ts';
 
 /** The servers that healed; undefined if all did. */

@@ -1,13 +1,13 @@
-import { readCore } from '../cluster/core.ts';
-import { finalInvocations } from '../cluster/final-phase.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { verdictOf } from '../verdict.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { classOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { readCore } from '../core/cluster/core.ts';
+import { finalInvocations } from '../core/cluster/final-phase.ts';
+import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { verdictOf } from '../core/verdict.ts';
 
 /**
  * How often a client tries a final operation. Each attempt may find another dead connection in a pool, and pools have

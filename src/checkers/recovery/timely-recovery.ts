@@ -1,9 +1,9 @@
-import { groupBy } from '../../support/group-by.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { citeAttempt, citeFault, type ProgressGuarantee, whyNoFault } from '../progress/check-progress.ts';
 import {
   byOperation,

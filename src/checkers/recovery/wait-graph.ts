@@ -1,9 +1,9 @@
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { WaitingTask } from '../../history/waiting-task.ts';
-import { fieldsOf } from '../values.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { fieldsOf } from '../core/operations/values.ts';
 
 const SHAPE = '{ tasks: [{ task, node, name, operation, waitsFor, sinceMicros, untilMicros, nodes, need, next }] }';
 

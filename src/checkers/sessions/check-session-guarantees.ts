@@ -1,16 +1,16 @@
-import { partitionPoint } from '../../support/binary-search.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { type KeyOperations, REGISTER_OPERATIONS } from '../accesses.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import { Findings } from '../findings.ts';
-import type { Measure, Tradeoff } from '../guarantee.ts';
-import { acknowledgedAt } from '../precedence.ts';
-import { traceAccesses, type TracedAccess } from '../reads-from.ts';
-import { resultOf } from '../values.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
+import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import { Findings } from '../core/findings.ts';
+import type { Measure, Tradeoff } from '../core/guarantee.ts';
+import { type KeyOperations, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
+import { acknowledgedAt } from '../core/operations/precedence.ts';
+import { traceAccesses, type TracedAccess } from '../core/operations/reads-from.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 
 /** Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994. */
 export const SESSION_GUARANTEES = [

@@ -1,6 +1,6 @@
 import type { History } from '../../history/history.ts';
-import { type KeyOperations, REGISTER_OPERATIONS } from '../accesses.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { type KeyOperations, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
 import { checkSessionGuarantees, SESSION_GUARANTEES, type SessionGuarantee } from './check-session-guarantees.ts';
 
 const TEXTS: Readonly<Record<SessionGuarantee, readonly [promise: string, anomaly: string]>> = {

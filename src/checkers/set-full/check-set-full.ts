@@ -1,15 +1,15 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { HINT_ON_FAIL } from '../describe.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../final-reads.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { listOf, resultOf, withOtherType } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf, type Violated } from '../verdict.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
-import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
+import { HINT_ON_FAIL } from '../core/describe.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
+import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { listOf, resultOf, withOtherType } from '../core/operations/values.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated } from '../core/verdict.ts';
 
 const MAX_LISTED = 5;
 

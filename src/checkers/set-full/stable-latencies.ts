@@ -1,7 +1,7 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
-import { listOf, resultOf } from '../values.ts';
+import { listOf, resultOf } from '../core/operations/values.ts';
 
 /**
  * The `stable-latencies` of Jepsen's `set-full`, ascending, in whole milliseconds: for each element, the time from its

@@ -1,11 +1,17 @@
-import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { type Access, type Entry, type KeyOperations, readAccesses, REGISTER_OPERATIONS } from '../accesses.ts';
-import { traceAccesses } from '../reads-from.ts';
-import { invalidValue, resultOf } from '../values.ts';
+import { partitionPoint } from '../../support/binary-search.ts';
+import { groupBy } from '../../support/group-by.ts';
+import {
+  type Access,
+  type Entry,
+  type KeyOperations,
+  readAccesses,
+  REGISTER_OPERATIONS,
+} from '../core/operations/accesses.ts';
+import { traceAccesses } from '../core/operations/reads-from.ts';
+import { invalidValue, resultOf } from '../core/operations/values.ts';
 
 /**
  * How far a read may lag: in time (Δ-atomicity: Golab, Li and Shah, PODC 2011), or in versions (k-atomicity: Aiyer,

@@ -1,8 +1,8 @@
-import type { Invocation } from '../../history/history.ts';
 import { sameValue } from '../../history/canonical.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import type { Invocation } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { resultOf, listOf } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { resultOf, listOf } from '../values.ts';
 import { type Item, precedes, type Reader } from './readers.ts';
 import { START } from './subscriptions.ts';
 

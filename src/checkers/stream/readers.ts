@@ -1,10 +1,10 @@
-import { groupBy } from '../../support/group-by.ts';
 import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Findings } from '../core/findings.ts';
+import { invalidValue } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import type { Findings } from '../findings.ts';
-import { invalidValue } from '../values.ts';
 import { START, type Subscription, subscriptionsOf } from './subscriptions.ts';
 
 /** An item that is in the stream. It was appended between the start of `publish` and the end of `proof`. */

@@ -1,11 +1,11 @@
 import type { History } from '../../history/history.ts';
-import { countOf } from '../../text/plain-text.ts';
-import { sentence } from '../../text/sentence.ts';
-import { HINT_ON_FAIL } from '../describe.ts';
-import { hasFinalMarks, HINT_ON_FINAL } from '../final-reads.ts';
-import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { sentence } from '../../history/text/sentence.ts';
+import { HINT_ON_FAIL } from '../core/describe.ts';
+import { Findings } from '../core/findings.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { hasFinalMarks, HINT_ON_FINAL } from '../core/operations/final-reads.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { ItemOrder } from './order-items.ts';
 import { Readers } from './readers.ts';
 

@@ -1,8 +1,8 @@
 import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
-import { isFields } from '../../text/values.ts';
-import { finalReads } from '../final-reads.ts';
-import { invalidValue, listOf, resultOf } from '../values.ts';
+import { isFields } from '../../history/text/values.ts';
+import { finalReads } from '../core/operations/final-reads.ts';
+import { invalidValue, listOf, resultOf } from '../core/operations/values.ts';
 
 /** The position before the first item of a stream. */
 export const START: unique symbol = Symbol('start');

@@ -1,6 +1,6 @@
 import type { History } from '../../history/history.ts';
-import { Findings } from '../findings.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { Findings } from '../core/findings.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { checkFloor, findFloors } from './floors.ts';
 import { UnknownCommits } from './key-state.ts';
 import { externalLevel, parseTimestampLevel, type TimestampLevel } from './level.ts';

@@ -1,8 +1,8 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
-import { type Access, indexOf, introduce, name, type TimestampedOperation, type Writers } from './timestamped.ts';
-import type { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Findings } from '../core/findings.ts';
 import type { KeyState, UnknownCommits, Version } from './key-state.ts';
+import { type Access, indexOf, introduce, name, type TimestampedOperation, type Writers } from './timestamped.ts';
 
 export interface ReadContext {
   readonly writers: Writers;

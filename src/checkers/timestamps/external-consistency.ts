@@ -1,6 +1,6 @@
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { standardName, withStandardNames } from '../core/operations/standard-names.ts';
 import { checkExternalConsistency } from './check-timestamps.ts';
-import { standardName, withStandardNames } from '../standard-names.ts';
 
 export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
   name: 'external-consistency',

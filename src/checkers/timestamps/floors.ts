@@ -1,5 +1,5 @@
-import { sentence } from '../../text/sentence.ts';
-import type { Findings } from '../findings.ts';
+import { sentence } from '../../history/text/sentence.ts';
+import type { Findings } from '../core/findings.ts';
 import type { RespectedOrder } from '../isolation/cycle-search.ts';
 import { describeGap } from '../isolation/describe.ts';
 import type { TimestampEvent } from './sweep.ts';

@@ -1,9 +1,9 @@
+import { identityOf } from '../../history/canonical.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { double } from '../core/capacity.ts';
+import type { Exercised } from '../core/verdict.ts';
 import type { TimestampLevel } from './level.ts';
 import { type Access, accessesOf, isStrongRead, TimestampScale } from './timestamped.ts';
-import { double } from '../capacity.ts';
-import { identityOf } from '../../history/canonical.ts';
-import type { Exercised } from '../verdict.ts';
-import type { Operation } from '../../history/operation.generated.ts';
 
 const READ_WRITE = 0;
 const STRONG_READ = 1;

@@ -1,7 +1,7 @@
 import { identityOf } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import type { Findings } from '../findings.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { Findings } from '../core/findings.ts';
 import { ListReads, type ReadContext, RegisterReads } from './compare-reads.ts';
 import { KeyState, type UnknownCommits } from './key-state.ts';
 import type { TimestampLevel } from './level.ts';

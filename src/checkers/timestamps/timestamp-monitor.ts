@@ -1,10 +1,10 @@
 import { HistoryError } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { sentence } from '../../text/sentence.ts';
-import type { Findings } from '../findings.ts';
-import type { Integer } from '../integer.ts';
-import type { Anomaly } from '../verdict.ts';
+import type { Findings } from '../core/findings.ts';
+import type { Integer } from '../core/operations/integer.ts';
+import type { Anomaly } from '../core/verdict.ts';
 import { checkFloor, Floors } from './floors.ts';
 import { UnknownCommits } from './key-state.ts';
 import { parseTimestampLevel, type TimestampLevel } from './level.ts';

@@ -1,8 +1,8 @@
 import { sameValue } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { countOf } from '../../text/plain-text.ts';
-import { accessesOf } from './timestamped.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { unexpectedKey } from '../core/operations/validated.ts';
 import {
   assertSameMicroOperations,
   microOperations,
@@ -10,7 +10,7 @@ import {
   validateMicroOperation,
 } from '../isolation/micro-operations.ts';
 import type { TransactionKind } from '../isolation/transactions.ts';
-import { unexpectedKey } from '../validated.ts';
+import { accessesOf } from './timestamped.ts';
 
 /** Validates a recorded history for the checks by timestamps, which skip whatever they cannot read. */
 export class TimestampedInput {

@@ -1,9 +1,9 @@
-import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { identityOf } from '../../history/canonical.ts';
-import { add, type Integer, isInteger } from '../integer.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { add, type Integer, isInteger } from '../core/operations/integer.ts';
 import type { TimestampLevel } from './level.ts';
 
 export type Access = readonly [f: 'r' | 'w' | 'append', key: unknown, value: unknown];

@@ -1,5 +1,5 @@
-import type { Guarantee } from '../guarantee.ts';
-import { checkedOnline } from '../online/incremental-check.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { checkedOnline } from '../core/online/incremental-check.ts';
 import { QueueCheck } from './queue-check.ts';
 
 /**

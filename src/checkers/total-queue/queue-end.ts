@@ -1,6 +1,6 @@
 import type { Invocation } from '../../history/history.ts';
+import { hasFinalMarks, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { hasFinalMarks, isMarkedFinal } from '../final-reads.ts';
 
 /** Finds the last removal that showed the queue to be empty: a drain, or a dequeue that returned nothing. */
 export class QueueEnd {

@@ -1,10 +1,10 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import type { Guarantee } from '../guarantee.ts';
-import { resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { Guarantee } from '../core/guarantee.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
 const MAX_LISTED = 5;
 

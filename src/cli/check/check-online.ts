@@ -1,19 +1,19 @@
-import type { Guarantee } from '../../checkers/guarantee.ts';
-import { INVARIANTS } from '../../checkers/invariants.ts';
-import { type Monitor, OperationMonitor } from '../../checkers/online/monitor.ts';
-import type { Verdict } from '../../checkers/verdict.ts';
+import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { INVARIANTS } from '../../checkers/core/invariants.ts';
+import { type Monitor, OperationMonitor } from '../../checkers/core/online/monitor.ts';
+import type { Verdict } from '../../checkers/core/verdict.ts';
+import type { History } from '../../history/history.ts';
 import { HistoryError, locate } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { streamOperations } from '../../history/read.ts';
-import { countOf } from '../../text/plain-text.ts';
+import { openSource, STANDARD_INPUT } from '../../history/source.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { UsageError } from '../options/arguments.ts';
+import type { Terminal } from '../output/terminal.ts';
 import type { Check, Finding } from './check-types.ts';
-import { UsageError } from '../arguments.ts';
-import type { Terminal } from '../terminal.ts';
 import { Interruption, type LiveInput } from './live-input.ts';
 import { RecentEntries } from './recent-entries.ts';
-import { checkGuarantees, resultOf } from '../../claims/check-claim.ts';
-import type { History } from '../../history/history.ts';
-import { openSource, STANDARD_INPUT } from '../../history/source.ts';
 
 /** A history up to this length stays in memory, so that it is checked and explained like a file. */
 const MAX_WHOLE_ENTRIES = 131_072;

@@ -2,9 +2,9 @@ import { TIME_UNITS } from '../../history/clock.ts';
 import { FIELDS } from '../../history/foreign-records.ts';
 import { FORMATS } from '../../history/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { flagOf } from '../../text/plain-text.ts';
+import { flagOf } from '../../history/text/plain-text.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
-import { parseName, UsageError } from '../arguments.ts';
+import { parseName, UsageError } from '../options/arguments.ts';
 import { CHECK_OPTIONS, type CheckFlags } from '../options/check-options.ts';
 
 /** The flags of `capcheck check` as they were typed. Most only become options of a workload. */

@@ -1,13 +1,13 @@
-import type { Guarantee } from '../../checkers/guarantee.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import type { Exercised } from '../../checkers/core/verdict.ts';
 import { linearizable, LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { rejectionsOf } from '../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { specNames } from '../../checkers/linearizability/specs/catalog.ts';
-import type { Exercised } from '../../checkers/verdict.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
-import { parseName, UsageError } from '../arguments.ts';
-import type { LoadCatalog } from '../load-systems.ts';
+import { parseName, UsageError } from '../options/arguments.ts';
+import type { LoadCatalog } from '../options/load-systems.ts';
 import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './check-options.ts';
 import type { Check } from './check-types.ts';
 
@@ -110,7 +110,7 @@ async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: C
     };
   }
   if (claim !== undefined) {
-    const { systemNamed } = await import('../../system/look-up.ts');
+    const { systemNamed } = await import('../../definition/systems/look-up.ts');
     const { systems } = await load();
     return { name: '--claim', options: [], create: () => systemNamed(systems, claim).claim };
   }

@@ -1,6 +1,6 @@
-import type { Anomaly, Verdict } from '../../checkers/verdict.ts';
-import { describeExercised, paintVerdict } from '../../reporters/text/words.ts';
-import type { Headline } from '../circumstances.ts';
+import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
+import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
+import type { Headline } from '../output/circumstances.ts';
 import type { Finding } from './check-types.ts';
 
 const ANOMALIES_SHOWN = 5;

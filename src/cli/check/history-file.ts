@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
-import type { HistoryFile } from '../../checkers/history-file.ts';
+import type { HistoryFile } from '../../checkers/core/history-file.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { readColumns, readHistory, readOperations } from '../../history/read.ts';
 import { isRegularFile } from '../../history/source.ts';
-import { checkInParts } from '../../search/check-in-parts.ts';
+import { checkInParts } from '../../search/parallel-check/check-in-parts.ts';
 
 /** The file at a path, for `Guarantee.checkFile`. By default there is one thread for each processor. */
 export function historyFile(path: string, read: ReadOptions, threads: number = availableParallelism()): HistoryFile {

@@ -6,7 +6,7 @@ import { readHistory } from '../../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
-import { UsageError } from '../arguments.ts';
+import { UsageError } from '../options/arguments.ts';
 import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */

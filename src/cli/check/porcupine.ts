@@ -1,4 +1,4 @@
-import type { Guarantee } from '../../checkers/guarantee.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { requireRealTime } from '../../checkers/linearizability/linearizable.ts';
 import { checkWithPorcupine } from '../../checkers/linearizability/second-opinion.ts';
 

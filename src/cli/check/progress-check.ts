@@ -2,10 +2,10 @@ import type { ProgressGuarantee } from '../../checkers/progress/check-progress.t
 import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
-import { formatTable } from '../../reporters/text/table.ts';
-import { parseDuration, parseName } from '../arguments.ts';
-import type { CheckOptions } from './check-options.ts';
+import { formatTable } from '../../report/reporters/text/table.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
+import { parseDuration, parseName } from '../options/arguments.ts';
+import type { CheckOptions } from './check-options.ts';
 
 /**
  * The guarantees about progress that the options require.

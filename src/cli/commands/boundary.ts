@@ -1,8 +1,8 @@
-import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/boundary.ts';
-import { selectSystems } from '../../search/catalog.ts';
+import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
+import { selectSystems } from '../../runners/catalog.ts';
+import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/campaign/boundary.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { DEFAULT_OPERATIONS } from '../../system/plan.ts';
 import type { CommandDefinition } from '../command.ts';
 
 export const BOUNDARY: CommandDefinition<'seeds' | 'ops'> = {

@@ -1,14 +1,14 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
-import type { Guarantee } from '../../checkers/guarantee.ts';
+import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
+import { labelFindings, labelSource } from '../../checkers/core/claims/labels.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import { type Progress, progressOf } from '../../checkers/progress/measure-progress.ts';
-import { overallVerdict, type VerdictKind } from '../../checkers/verdict.ts';
-import { checkGuarantees, resultOf } from '../../claims/check-claim.ts';
-import { labelFindings, labelSource } from '../../claims/labels.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
-import { locate } from '../../history/history-error.ts';
 import { History } from '../../history/history.ts';
+import { locate } from '../../history/history-error.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { stringifyDocument } from '../../history/json/exact-json.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
@@ -17,7 +17,6 @@ import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { WriteError, writingTo } from '../../support/write-atomically.ts';
-import { UsageError } from '../arguments.ts';
 import type { Stop } from '../check/check-online.ts';
 import type { CheckOptions } from '../check/check-options.ts';
 import type { Check, Finding } from '../check/check-types.ts';
@@ -29,13 +28,14 @@ import { type LiveInput, openLiveInput } from '../check/live-input.ts';
 import { loadSpec } from '../check/load-spec.ts';
 import { formatProgress, outageOption, progressGuarantees } from '../check/progress-check.ts';
 import type { RecentEntries } from '../check/recent-entries.ts';
-import type { ExplainedFindings } from '../circumstances.ts';
 import type { CommandDefinition } from '../command.ts';
-import type { LoadCatalog } from '../load-systems.ts';
+import { UsageError } from '../options/arguments.ts';
 import { CHECK_OPTIONS } from '../options/check-options.ts';
+import type { LoadCatalog } from '../options/load-systems.ts';
 import { optionNames } from '../options/option.ts';
-import { withProgressLines } from '../still-working.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
+import type { ExplainedFindings } from '../output/circumstances.ts';
+import { withProgressLines } from '../output/still-working.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../output/terminal.ts';
 
 export const CHECK: CommandDefinition = {
   description:
@@ -227,7 +227,7 @@ async function check(
     throw new UsageError('--visualize requires a single history.');
   const threads = options.workers === undefined ? undefined : Number(options.workers);
   if (options.out !== undefined) {
-    const { prepareDirectory } = await import('../campaign-options.ts');
+    const { prepareDirectory } = await import('../options/campaign-options.ts');
     prepareDirectory(options.out);
   }
   const results: FileResult[] = [];
@@ -261,7 +261,7 @@ async function check(
 
   async function explain(job: Job, { findings, recent }: Checked): Promise<ExplainedFindings> {
     if (findings.every((finding) => finding.verdict.verdict !== 'violated')) return { findings };
-    const { explainFindings } = await import('../circumstances.ts');
+    const { explainFindings } = await import('../output/circumstances.ts');
     return explainFindings(job.file, job.read, findings, fullClaim(job), recent);
   }
 
@@ -316,7 +316,7 @@ async function check(
       for (const [path, text] of job.files) writingTo(path, () => writeFileSync(path, text));
       if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
       if (options.out !== undefined) {
-        const { writeHistoryPage } = await import('../../report/write-report.ts');
+        const { writeHistoryPage } = await import('../../report/html/write-report.ts');
         const { file: name, spec } = job;
         const content = { name, history, guarantees: findings, claim: fullClaim(job), progress: job.progress() };
         pages.push(await writeHistoryPage(options.out, { ...content, ...(spec && { spec }) }));

@@ -1,18 +1,18 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { describeNondeterminism, describePair } from '../../reporters/text/determinism-text.ts';
-import { replayCommand } from '../../reporters/text/reproduce.ts';
+import type { PlanRequest } from '../../definition/plan.ts';
+import { isExact, systemNamed, usesSupervisor } from '../../definition/systems/look-up.ts';
+import { describeNondeterminism, describePair } from '../../report/reporters/text/determinism-text.ts';
+import { replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { isExact, systemNamed, usesSupervisor } from '../../system/look-up.ts';
-import type { PlanRequest } from '../../system/plan.ts';
-import { UsageError } from '../arguments.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
+import { UsageError } from '../options/arguments.ts';
 import { optionNames } from '../options/option.ts';
+import { chooseSeeds, chooseSettings } from '../options/plan-options.ts';
 import { PLAN_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
-import { chooseSeeds, chooseSettings } from '../plan-options.ts';
-import { EXIT_INTERNAL, type Terminal } from '../terminal.ts';
+import { EXIT_INTERNAL, type Terminal } from '../output/terminal.ts';
 
 /** Common names of installed Node versions with long-term support. */
 const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];

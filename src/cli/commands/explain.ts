@@ -1,27 +1,27 @@
-import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-view.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
+import { clipped, instantText } from '../../history/text/plain-text.ts';
+import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
 import {
   changeClause,
   droppedText,
   entrySentence,
   linkSentence,
   testedFactors,
-} from '../../report/case/explanation-text.ts';
-import { failureHeadline } from '../../report/case/headline.ts';
-import { writeCasePage } from '../../report/write-report.ts';
-import { noteLines } from '../../reporters/text/scorecard.ts';
-import { count } from '../../reporters/text/words.ts';
+} from '../../report/html/case/explanation-text.ts';
+import { failureHeadline } from '../../report/html/case/headline.ts';
+import { writeCasePage } from '../../report/html/write-report.ts';
+import { noteLines } from '../../report/reporters/text/scorecard.ts';
+import { count } from '../../report/reporters/text/words.ts';
 import { DEFAULT_LIKELIHOOD, explainPlan } from '../../search/explain/explain-plan.ts';
 import { type Explanation, explanationPath, type NearestPassing } from '../../search/explain/explanation.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { isExact } from '../../system/look-up.ts';
-import { clipped, instantText } from '../../text/plain-text.ts';
-import { UsageError } from '../arguments.ts';
+import { canExplain, chooseFailure, loadFailureCase, openCase } from '../cases/failing-case.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
-import { chooseProber } from '../engine-options.ts';
-import { canExplain, chooseFailure, loadFailureCase, openCase } from '../failing-case.ts';
-import { runsPerLine } from '../progress.ts';
-import { exitCodeOf } from '../terminal.ts';
+import { UsageError } from '../options/arguments.ts';
+import { chooseProber } from '../options/engine-options.ts';
+import { runsPerLine } from '../output/progress.ts';
+import { exitCodeOf } from '../output/terminal.ts';
 
 export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   description:

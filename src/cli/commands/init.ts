@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
-import { UsageError } from '../arguments.ts';
 import type { CommandDefinition } from '../command.ts';
-import { composeFirstTest } from '../first-test.ts';
+import { composeFirstTest } from '../init/first-test.ts';
+import { UsageError } from '../options/arguments.ts';
 import { run } from './run.ts';
 
 const FILE = 'capcheck.ts';

@@ -1,17 +1,17 @@
+import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { termsText } from '../../history/text/guarantee-terms.ts';
 import { FAULT_NAMES, resolveFaults } from '../../nemesis/fault-names.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
-import { formatTable, wrapLine } from '../../reporters/text/table.ts';
-import { withCap } from '../../reporters/text/words.ts';
+import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
+import { withCap } from '../../report/reporters/text/words.ts';
 import { SIMULATED_STORES } from '../../stores/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { presetsOf, systemNamed, whyUnsupported } from '../../system/look-up.ts';
-import type { System } from '../../system/system.ts';
-import { termsText } from '../../text/guarantee-terms.ts';
-import { parseName } from '../arguments.ts';
 import type { CommandDefinition } from '../command.ts';
-import { isSourceFile } from '../load-systems.ts';
+import { parseName } from '../options/arguments.ts';
+import { isSourceFile } from '../options/load-systems.ts';
 
 export const LIST: CommandDefinition = {
   description:

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { mergeResults } from '../../search/campaign/results-file.ts';
-import { UsageError } from '../arguments.ts';
-import { findResults, prepareDirectory, readResultsFile, resultsPath } from '../campaign-options.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
-import { finish } from '../finish.ts';
+import { UsageError } from '../options/arguments.ts';
+import { findResults, prepareDirectory, readResultsFile, resultsPath } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
+import { chooseReporters } from '../options/reporter-options.ts';
 import { OUTPUT_OPTIONS } from '../options/run-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
-import { chooseReporters } from '../reporter-options.ts';
+import { finish } from '../run/finish.ts';
 
 export const MERGE: CommandDefinition = {
   description:

@@ -1,19 +1,19 @@
 import { mkdirSync } from 'node:fs';
-import { type Module, selectSystems } from '../../search/catalog.ts';
-import { codeVersion } from '../../search/code-version.ts';
+import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { type Module, selectSystems } from '../../runners/catalog.ts';
+import { codeVersion } from '../../search/cases/code-version.ts';
 import { tuneV8 } from '../../search/engine/engine.ts';
-import type { RecallOutcome, RecallTask } from '../../search/recall/recall-task.ts';
 import { recall } from '../../search/recall/recall.ts';
+import type { RecallOutcome, RecallTask } from '../../search/recall/recall-task.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { DEFAULT_OPERATIONS } from '../../system/plan.ts';
-import type { System } from '../../system/system.ts';
-import { UsageError } from '../arguments.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
-import { chooseWorkers } from '../engine-options.ts';
-import { composeRecall, keepRecallCases, type RecallDocument } from '../recall-document.ts';
-import { formatRecall, formatRecallPage } from '../recall-text.ts';
-import { EXIT_INTERRUPTED, type Terminal } from '../terminal.ts';
+import { UsageError } from '../options/arguments.ts';
+import { chooseWorkers } from '../options/engine-options.ts';
+import { EXIT_INTERRUPTED, type Terminal } from '../output/terminal.ts';
+import { composeRecall, keepRecallCases, type RecallDocument } from '../recall/recall-document.ts';
+import { formatRecall, formatRecallPage } from '../recall/recall-text.ts';
 
 const SHRINK_BUDGET = 2000;
 

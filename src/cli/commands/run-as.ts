@@ -1,15 +1,15 @@
 // The commands that are `run` with other defaults.
+import { loadTests } from '../../definition/tests/load-test.ts';
+import type { Test } from '../../definition/tests/test-definition.ts';
 import { STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
-import { loadTests } from '../../system/load-test.ts';
-import type { Test } from '../../system/test-definition.ts';
-import { parseName, UsageError } from '../arguments.ts';
 import type { CommandDefinition } from '../command.ts';
-import { isSourceFile } from '../load-systems.ts';
+import { parseName, UsageError } from '../options/arguments.ts';
+import { isSourceFile } from '../options/load-systems.ts';
 import { optionNames } from '../options/option.ts';
+import { chooseSeeds } from '../options/plan-options.ts';
 import type { OptionName } from '../options/table.ts';
 import { PROGRAM_OPTIONS } from '../options/test-options.ts';
-import { chooseSeeds } from '../plan-options.ts';
-import type { Terminal } from '../terminal.ts';
+import type { Terminal } from '../output/terminal.ts';
 import { run, RUN, RUN_NAMES } from './run.ts';
 
 export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
@@ -44,7 +44,7 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
   async run(input) {
     const { args, flags, terminal } = input;
     if (flags.goOverlay !== undefined)
-      terminal.out(`${(await import('../../live/clocks.ts')).writeGoOverlay(flags.goOverlay)}\n`);
+      terminal.out(`${(await import('../../runners/live/clocks.ts')).writeGoOverlay(flags.goOverlay)}\n`);
     else if (flags.doctor === true) await describeMachine(args[0] ?? flags.module, terminal);
     else return run(input);
     return 0;
@@ -52,7 +52,7 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
 };
 
 async function describeMachine(source: string | undefined, terminal: Terminal): Promise<void> {
-  const { examine } = await import('../../live/doctor.ts');
+  const { examine } = await import('../../runners/live/doctor.ts');
   const load = (name: string): Promise<ReadonlyMap<string, Test>> =>
     loadTests(isSourceFile(name) ? name : storeFile(parseName('store', name, STORE_NAMES)));
   terminal.out(`${examine(await Promise.all((source === undefined ? STORE_NAMES : [source]).map(load))).join('\n')}\n`);

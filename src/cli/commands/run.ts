@@ -1,29 +1,29 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
+import type { Catalog } from '../../runners/catalog.ts';
 import type { Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
 import type { StopReason } from '../../search/campaign/summary.ts';
-import type { Catalog } from '../../search/catalog.ts';
-import type { CheckedRun } from '../../search/check-run.ts';
 import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
 import { inPlaceEngine, tuneV8 } from '../../search/engine/engine.ts';
-import { isExact, systemNamed } from '../../system/look-up.ts';
-import { composeHead, confirmResults, openResults, prepareDirectory } from '../campaign-options.ts';
-import { settingsThatClaim } from '../choose-guarantees.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { type CommandDefinition, type CommandInput, DEFAULT_DIRECTORY, forSystems, RUNS_FOLDER } from '../command.ts';
-import { chooseQueue, chooseWorkers, localEngine } from '../engine-options.ts';
-import { finish } from '../finish.ts';
-import type { Loaded } from '../live-counterpart.ts';
-import { logText } from '../node-logs.ts';
+import { composeHead, confirmResults, openResults, prepareDirectory } from '../options/campaign-options.ts';
+import { settingsThatClaim } from '../options/choose-guarantees.ts';
+import { chooseQueue, chooseWorkers, localEngine } from '../options/engine-options.ts';
 import { optionNames } from '../options/option.ts';
+import { chooseSeeds, chooseSettings, readScenario } from '../options/plan-options.ts';
+import { chooseReporters } from '../options/reporter-options.ts';
 import { OUTPUT_OPTIONS, PLAN_OPTIONS, SAVING_OPTIONS, SEARCH_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
 import { type OptionName, refuseFlags } from '../options/table.ts';
 import { CODE_OPTIONS, PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
-import { chooseSeeds, chooseSettings, readScenario } from '../plan-options.ts';
-import { narrateRuns } from '../progress.ts';
-import { chooseReporters } from '../reporter-options.ts';
-import { runExhaustive } from '../run-exhaustive.ts';
-import { runWithProgress } from '../run-with-progress.ts';
+import { logText } from '../output/node-logs.ts';
+import { narrateRuns } from '../output/progress.ts';
+import { finish } from '../run/finish.ts';
+import type { Loaded } from '../run/live-counterpart.ts';
+import { runExhaustive } from '../run/run-exhaustive.ts';
+import { runWithProgress } from '../run/run-with-progress.ts';
 
 /** The flags of `run`, and of the commands that give it other defaults. */
 export const RUN_NAMES: readonly OptionName[] = [
@@ -95,7 +95,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
 async function loadWithScenario(input: CommandInput): Promise<Loaded> {
   const { flags, load } = input;
   if (flags.live === true && flags.scenario !== undefined)
-    return (await import('../live-counterpart.ts')).loadWithCounterpart(input);
+    return (await import('../run/live-counterpart.ts')).loadWithCounterpart(input);
   const catalog = await load();
   return { catalog, scenario: readScenario(catalog.systems, flags) };
 }

@@ -1,28 +1,28 @@
 import { join } from 'node:path';
-import { shownKind } from '../../checkers/invariants.ts';
-import type { VerdictKind } from '../../checkers/verdict.ts';
-import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-view.ts';
-import { failureHeadline } from '../../report/case/headline.ts';
-import { scenarioText } from '../../report/case/scenario-text.ts';
-import { countOfFaults } from '../../report/faults.ts';
-import { writeCasePage } from '../../report/write-report.ts';
-import { noteLines } from '../../reporters/text/scorecard.ts';
-import { count } from '../../reporters/text/words.ts';
-import { readCaseFile, writeCase } from '../../search/case-file.ts';
-import type { CheckedRun } from '../../search/check-run.ts';
-import { codeVersion } from '../../search/code-version.ts';
-import { runPlan } from '../../search/run-plan.ts';
-import { fileBeside, saveRun } from '../../search/saved-run.ts';
+import { shownKind } from '../../checkers/core/invariants.ts';
+import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import { isExact, usesSupervisor } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { caseCommand } from '../../history/text/plain-text.ts';
+import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
+import { failureHeadline } from '../../report/html/case/headline.ts';
+import { scenarioText } from '../../report/html/case/scenario-text.ts';
+import { countOfFaults } from '../../report/html/faults.ts';
+import { writeCasePage } from '../../report/html/write-report.ts';
+import { noteLines } from '../../report/reporters/text/scorecard.ts';
+import { count } from '../../report/reporters/text/words.ts';
+import { readCaseFile, writeCase } from '../../search/cases/case-file.ts';
+import { codeVersion } from '../../search/cases/code-version.ts';
+import { fileBeside, saveRun } from '../../search/cases/saved-run.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
+import { runPlan } from '../../search/plans/run-plan.ts';
 import { Journal } from '../../search/shrink/journal.ts';
 import { repeatingProber } from '../../search/shrink/prober.ts';
 import { DEFAULT_BUDGET, shrinkPlan, type ShrinkProgress } from '../../search/shrink/shrink-plan.ts';
 import { type PlanSize, type Shrunk, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
 import { findAnomaly, type Signature, signatureOf } from '../../search/shrink/signature.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { isExact, usesSupervisor } from '../../system/look-up.ts';
-import type { System } from '../../system/system.ts';
-import { caseCommand } from '../../text/plain-text.ts';
-import { UsageError } from '../arguments.ts';
+import { canExplain, chooseFailure, loadFailureCase, openCase, type OpenedCase } from '../cases/failing-case.ts';
 import {
   ATTEMPTS_FOLDER,
   type CommandDefinition,
@@ -30,11 +30,11 @@ import {
   DEFAULT_DIRECTORY,
   forSystems,
 } from '../command.ts';
-import { chooseProber } from '../engine-options.ts';
-import { canExplain, chooseFailure, loadFailureCase, openCase, type OpenedCase } from '../failing-case.ts';
+import { UsageError } from '../options/arguments.ts';
+import { chooseProber } from '../options/engine-options.ts';
 import { refuseFlags } from '../options/table.ts';
-import { narrateRuns, runsPerLine } from '../progress.ts';
-import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
+import { narrateRuns, runsPerLine } from '../output/progress.ts';
+import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../output/terminal.ts';
 
 /** The default of `--max-time` for runs that take real time. */
 const REAL_TIME_MILLIS = 600_000;

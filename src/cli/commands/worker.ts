@@ -1,10 +1,10 @@
-import { codeVersion } from '../../search/code-version.ts';
+import { codeVersion } from '../../search/cases/code-version.ts';
 import { describeRedisUrl } from '../../search/engine/bullmq/redis.ts';
 import { serve } from '../../search/engine/bullmq/serve.ts';
 import { threadEngine, tuneV8 } from '../../search/engine/engine.ts';
-import { UsageError } from '../arguments.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
-import { chooseQueue, chooseWorkers } from '../engine-options.ts';
+import { UsageError } from '../options/arguments.ts';
+import { chooseQueue, chooseWorkers } from '../options/engine-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
 
 export const WORKER: CommandDefinition = {

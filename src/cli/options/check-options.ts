@@ -3,7 +3,7 @@ import { TIME_UNITS } from '../../history/clock.ts';
 import { FORMATS } from '../../history/format.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
-import { parseCount, parseDuration, parseJson } from '../arguments.ts';
+import { parseCount, parseDuration, parseJson } from './arguments.ts';
 import { count, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_STEPS = 1_000_000_000_000;

@@ -1,4 +1,4 @@
-import { parseCount } from '../arguments.ts';
+import { parseCount } from './arguments.ts';
 
 /** A flag with its one meaning and its one parser. */
 export interface Option<T> {

@@ -1,10 +1,10 @@
 // The flags that choose plans, execute them, and report their results.
+import { MAX_OPERATIONS } from '../../definition/plan.ts';
 import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import type { Shard } from '../../search/campaign/campaign.ts';
-import { MAX_SEEDS, type SeedRange } from '../../search/setting.ts';
+import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import { MAX_OPERATIONS } from '../../system/plan.ts';
-import { parseDuration, parseSeed, parseSeeds, parseShard, UsageError } from '../arguments.ts';
+import { parseDuration, parseSeed, parseSeeds, parseShard, UsageError } from './arguments.ts';
 import { count, inGroup, optional, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_WORKERS = 256;

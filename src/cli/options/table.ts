@@ -1,5 +1,5 @@
-import { flagOf } from '../../text/plain-text.ts';
-import { UsageError } from '../arguments.ts';
+import { flagOf } from '../../history/text/plain-text.ts';
+import { UsageError } from './arguments.ts';
 import { CHECK_OPTIONS, type CheckFlags } from './check-options.ts';
 import { optionNames, type Table, type Typed } from './option.ts';
 import {

@@ -1,5 +1,5 @@
 // The flags that only one or two of the smaller commands have.
-import { parseCount } from '../arguments.ts';
+import { parseCount } from './arguments.ts';
 import { count, inGroup, type Table, text, toggle, value } from './option.ts';
 
 const MAX_PORT = 65_535;

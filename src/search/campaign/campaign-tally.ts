@@ -1,14 +1,14 @@
-import { faultsName } from '../../claims/faults-name.ts';
-import { type Score, ScoreTally } from '../../claims/scorecard.ts';
-import { type MarkCount, MarkTally } from '../mark-counts.ts';
-import { requestOf } from '../../system/plan.ts';
-import type { BrokenRun, RunOutcome, SeedResult } from '../run-batch.ts';
-import type { RunResult } from '../run-result.ts';
-import { type SeedRange, type Setting, settingKey, settingOf } from '../setting.ts';
+import { faultsName } from '../../checkers/core/claims/faults-name.ts';
+import { type Score, ScoreTally } from '../../checkers/core/claims/scorecard.ts';
+import { requestOf } from '../../definition/plan.ts';
+import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
+import type { RunResult } from '../plans/run-result.ts';
+import { type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
 import type { Campaign } from './campaign.ts';
 import { violationsOf, type FailureGroup, FailureGroups } from './failure-groups.ts';
-import type { System } from '../../system/system.ts';
-import { systemNamed, variantNamed } from '../../system/look-up.ts';
+import { type MarkCount, MarkTally } from './mark-counts.ts';
 
 /** Results of the canary's runs. */
 export interface CanaryTally {

@@ -1,5 +1,5 @@
-import type { PlanRequest } from '../../system/plan.ts';
-import { type SeedRange, type Setting, settingKey, settingOf } from '../setting.ts';
+import type { PlanRequest } from '../../definition/plan.ts';
+import { type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
 
 /** The input of a campaign: every setting runs with every seed. Plain data. */
 export interface Campaign {

@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Anomaly } from '../../checkers/verdict.ts';
+import type { Anomaly } from '../../checkers/core/verdict.ts';
+import { type Plan, requestOf } from '../../definition/plan.ts';
+import { isExact, usesSupervisor } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { formatWitness } from '../../history/text/part.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { isExact, usesSupervisor } from '../../system/look-up.ts';
-import { type Plan, requestOf } from '../../system/plan.ts';
-import type { System } from '../../system/system.ts';
-import { formatWitness } from '../../text/part.ts';
-import { drawPlan } from '../draw-plan.ts';
-import type { SeedResult } from '../run-batch.ts';
-import type { RunResult } from '../run-result.ts';
+import type { SeedResult } from '../engine/run-batch.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import type { RunResult } from '../plans/run-result.ts';
 import { probe } from '../shrink/probe.ts';
 
 /** Failing runs with the same signature. */

@@ -11,10 +11,10 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { requestOf } from '../../system/plan.ts';
-import type { RunOutcome } from '../run-batch.ts';
-import { MAX_SEEDS } from '../setting.ts';
+import { requestOf } from '../../definition/plan.ts';
 import { causeOfFailure, WriteError, writeAtomically } from '../../support/write-atomically.ts';
+import type { RunOutcome } from '../engine/run-batch.ts';
+import { MAX_SEEDS } from '../plans/setting.ts';
 import { RunNumbers } from './campaign.ts';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine, type ResultsHead } from './results-line.ts';
 import { ResultsFileError, ResultsLock } from './results-lock.ts';

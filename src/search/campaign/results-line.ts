@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { ValidateFunction } from 'ajv';
-import { compileSchema } from '../schemas.ts';
-import type { BrokenRun, RunOutcome, SeedResult } from '../run-batch.ts';
+import { compileSchema } from '../../support/schemas.ts';
+import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
 import type { Campaign, Shard } from './campaign.ts';
 
 /** The first line of a results file: the campaign and the version of the code. */

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
+import { completeRequest, type PartialRequest, type PlanRequest } from '../../definition/plan.ts';
 import { type Engine, LostBatchError } from '../engine/engine.ts';
-import { completeRequest, type PartialRequest, type PlanRequest } from '../../system/plan.ts';
-import type { RunOutcome } from '../run-batch.ts';
+import type { RunOutcome } from '../engine/run-batch.ts';
 
 /** Options of a campaign. */
 export interface CampaignOptions {

@@ -1,13 +1,13 @@
-import type { VerdictKind } from '../../checkers/verdict.ts';
-import type { ExpectedVerdict } from '../../claims/expected-verdict.ts';
-import type { Score } from '../../claims/scorecard.ts';
-import type { CapChoice } from '../../claims/vocabulary.ts';
-import { partOf } from '../../text/plain-text.ts';
-import type { MarkCount } from '../mark-counts.ts';
-import type { BrokenRun } from '../run-batch.ts';
-import type { RunResult } from '../run-result.ts';
-import type { SeedRange, Setting } from '../setting.ts';
+import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
+import type { Score } from '../../checkers/core/claims/scorecard.ts';
+import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
+import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import { partOf } from '../../history/text/plain-text.ts';
+import type { BrokenRun } from '../engine/run-batch.ts';
+import type { RunResult } from '../plans/run-result.ts';
+import type { SeedRange, Setting } from '../plans/setting.ts';
 import type { DiagnosedGroup } from './failure-groups.ts';
+import type { MarkCount } from './mark-counts.ts';
 
 /**
  * The reason for the end of a campaign: all runs done, ended by the user, time limit, or maximum number of failures.

@@ -1,8 +1,8 @@
 // Entry point of a process of the determinism proof: reads a job from standard input, and writes a line of JSON for
 // each plan.
 import { readFileSync } from 'node:fs';
+import { loadCatalog } from '../../runners/catalog.ts';
 import { type Job, runJob } from './run-job.ts';
-import { loadCatalog } from '../catalog.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
 const { systems } = await loadCatalog(job.modules);

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import type { PlanRequest } from '../../definition/plan.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
-import type { PlanRequest } from '../../system/plan.ts';
-import { type Divergence, findDivergence } from '../replay.ts';
-import { runProcess } from '../run-process.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { runProcess } from '../../support/run-process.ts';
+import { type Divergence, findDivergence } from '../cases/replay.ts';
 import { unpackDifference, unpackLog } from './packed-log.ts';
 import { SECOND_ENVIRONMENT, FIRST_ENVIRONMENT, type Job, type JobResult, type ProcessEnvironment } from './run-job.ts';
 

@@ -1,15 +1,15 @@
-import type { VerdictKind } from '../../checkers/verdict.ts';
+import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { PlanRequest } from '../../definition/plan.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { Module } from '../../runners/catalog.ts';
 import { EventLog } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
-import { systemNamed } from '../../system/look-up.ts';
-import type { PlanRequest } from '../../system/plan.ts';
-import type { System } from '../../system/system.ts';
-import type { Module } from '../catalog.ts';
-import { checkRun } from '../check-run.ts';
-import { drawPlan } from '../draw-plan.ts';
-import type { Trail } from '../replay.ts';
-import { execute } from '../run-plan.ts';
-import { withSkippedFaults } from '../skipped-faults.ts';
+import type { Trail } from '../cases/replay.ts';
+import { checkRun } from '../plans/check-run.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import { execute } from '../plans/run-plan.ts';
+import { withSkippedFaults } from '../plans/skipped-faults.ts';
 import { type PackedLog, packLog } from './packed-log.ts';
 
 /** The job of a process. Plain data. */

@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import type { Piscina } from 'piscina';
+import type { PlanRequest } from '../../definition/plan.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { Module } from '../../runners/catalog.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import type { PlanRequest } from '../../system/plan.ts';
-import type { System } from '../../system/system.ts';
-import type { Module } from '../catalog.ts';
+import { startThreads } from '../../support/thread-pool.ts';
+import type { SaveOptions } from '../cases/saved-run.ts';
 import { performRecallTask, type RecallOutcome, type RecallTask } from '../recall/recall-task.ts';
-import { runBatch, type RunOutcome } from '../run-batch.ts';
-import type { SaveOptions } from '../saved-run.ts';
-import { startThreads } from '../thread-pool.ts';
+import { runBatch, type RunOutcome } from './run-batch.ts';
 
 /** Runs and checks plans: in this thread, in other threads, or on other machines. */
 export interface Engine {

@@ -1,14 +1,16 @@
+import type { Plan } from '../../definition/plan.ts';
+import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
-import { codeVersion } from '../code-version.ts';
-import type { Plan } from '../../system/plan.ts';
-import { simulatePlan } from '../run-plan.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { codeVersion } from '../cases/code-version.ts';
+import { simulatePlan } from '../plans/run-plan.ts';
 import { keepOperations } from '../shrink/operations.ts';
+import type { Best } from '../shrink/pass.ts';
 import { evidenceOf } from '../shrink/probe.ts';
 import { inPlaceProber, type Prober } from '../shrink/prober.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../shrink/signature.ts';
-import type { Best } from '../shrink/pass.ts';
 import type {
   ConditionNecessity,
   Explanation,
@@ -18,8 +20,6 @@ import type {
 } from './explanation.ts';
 import { linksOf } from './links.ts';
 import { findNearestPassing, type PassingPlan } from './nearest-passing.ts';
-import type { System } from '../../system/system.ts';
-import { NANOS_PER_MICRO } from '../../support/units.ts';
 
 /** Options of an explanation. */
 export interface ExplainOptions extends Partial<LikelihoodBudget> {

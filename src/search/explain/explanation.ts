@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { ValidateFunction } from 'ajv';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
+import { compileSchema, COUNTS, fields, kinds, listOf } from '../../support/schemas.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import { parseJson, validateFile } from '../case-file.ts';
-import { compileSchema, COUNTS, fields, kinds, listOf } from '../schemas.ts';
+import { parseJson, validateFile } from '../cases/case-file.ts';
 import type { Signature } from '../shrink/signature.ts';
 
 /** A fault, and whether the anomaly needs it: the same run without it doesn't show the anomaly. */

@@ -1,7 +1,7 @@
+import type { Run } from '../../definition/run.ts';
 import type { History } from '../../history/history.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
-import type { Run } from '../../system/run.ts';
 import type { CausalEvent } from './explanation.ts';
 
 /** Maximum number of links. A case with more is too large to explain and must be shrunk first. */

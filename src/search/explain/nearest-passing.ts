@@ -1,10 +1,10 @@
+import type { Plan } from '../../definition/plan.ts';
+import type { Run } from '../../definition/run.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { Wording } from '../../history/text/wording.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import type { Plan } from '../../system/plan.ts';
-import type { Run } from '../../system/run.ts';
-import type { System } from '../../system/system.ts';
-import { Wording } from '../../text/wording.ts';
-import { simulate } from '../run-plan.ts';
+import { simulate } from '../plans/run-plan.ts';
 import type { NearestPassing } from './explanation.ts';
 
 /** A passing plan that differs from the failing one by one change. */

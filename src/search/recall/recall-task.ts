@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { INVARIANTS } from '../../checkers/invariants.ts';
+import { INVARIANTS } from '../../checkers/core/invariants.ts';
+import type { Plan } from '../../definition/plan.ts';
+import { findNamed, systemNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
-import { findNamed, systemNamed } from '../../system/look-up.ts';
-import type { Plan } from '../../system/plan.ts';
-import type { System } from '../../system/system.ts';
-import { drawPlan } from '../draw-plan.ts';
-import { simulate, simulatePlan } from '../run-plan.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import { simulate, simulatePlan } from '../plans/run-plan.ts';
 import { shrinkPlan } from '../shrink/shrink-plan.ts';
 import { shrunkFrom, type ShrunkFrom } from '../shrink/shrunk-from.ts';
 import type { Signature } from '../shrink/signature.ts';

@@ -1,8 +1,8 @@
+import type { Plan } from '../../definition/plan.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
-import type { Plan } from '../../system/plan.ts';
-import type { ObservedFault } from './probe.ts';
-import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
+import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
+import type { ObservedFault } from './probe.ts';
 
 /** Minimum duration of a shortened fault. */
 const SHORTEST_MICROS = 10_000;

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
-import { codeVersion } from '../code-version.ts';
-import type { Plan } from '../../system/plan.ts';
+import type { Plan } from '../../definition/plan.ts';
 import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
+import { codeVersion } from '../cases/code-version.ts';
 import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 

@@ -1,8 +1,8 @@
+import type { Plan } from '../../definition/plan.ts';
+import type { Topology } from '../../simulation/topology.ts';
 import { groupBy } from '../../support/group-by.ts';
-import type { Plan } from '../../system/plan.ts';
 import { withoutServer } from './faults.ts';
 import { dropInChunks, type Pass, tryEach } from './pass.ts';
-import type { Topology } from '../../simulation/topology.ts';
 
 /** Minimum number of voters in a shrunk cluster. With fewer, a majority is trivial. */
 const MIN_VOTERS = 3;

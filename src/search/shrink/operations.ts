@@ -1,6 +1,6 @@
+import type { Plan } from '../../definition/plan.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { afterDelay, type PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Plan } from '../../system/plan.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
 /** Drops operations in chunks. */

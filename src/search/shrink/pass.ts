@@ -1,4 +1,4 @@
-import type { Plan } from '../../system/plan.ts';
+import type { Plan } from '../../definition/plan.ts';
 import type { Evidence } from './probe.ts';
 
 /** The smallest failing plan so far, with data of its run. */

@@ -1,6 +1,6 @@
 import { workerData } from 'node:worker_threads';
-import { systemNamed } from '../../system/look-up.ts';
-import { loadCatalog, type Module } from '../catalog.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import { loadCatalog, type Module } from '../../runners/catalog.ts';
 import { type Probe, probe, type ProbeTask } from './probe.ts';
 
 const { systems } = await loadCatalog(workerData as readonly Module[]);

@@ -1,14 +1,14 @@
-import type { Anomaly } from '../../checkers/verdict.ts';
-import { checkClaim } from '../../claims/check-claim.ts';
-import type { ClaimResult } from '../../claims/claim-result.ts';
+import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
+import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Anomaly } from '../../checkers/core/verdict.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { Run } from '../../definition/run.ts';
+import type { System } from '../../definition/systems/system.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
-import type { Plan } from '../../system/plan.ts';
-import type { Run } from '../../system/run.ts';
-import type { System } from '../../system/system.ts';
-import { claimFor } from '../check-run.ts';
-import { execute } from '../run-plan.ts';
+import { claimFor } from '../plans/check-run.ts';
+import { execute } from '../plans/run-plan.ts';
 import { findAnomaly, type Signature } from './signature.ts';
 
 /** A plan to run, and the failure that it must show. */

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
+import type { System } from '../../definition/systems/system.ts';
+import type { Module } from '../../runners/catalog.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import type { System } from '../../system/system.ts';
+import { startThreads } from '../../support/thread-pool.ts';
 import { violationsOf } from '../campaign/failure-groups.ts';
-import type { Module } from '../catalog.ts';
-import type { CheckedRun } from '../check-run.ts';
-import { runAndSave, type SaveOptions } from '../saved-run.ts';
-import { startThreads } from '../thread-pool.ts';
+import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
+import type { CheckedRun } from '../plans/check-run.ts';
 import { evidenceOf, type Probe, probe, type ProbeTask } from './probe.ts';
 
 /** Runs probes, possibly in parallel. */

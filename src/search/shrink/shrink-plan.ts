@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
+import type { Plan } from '../../definition/plan.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-contract.ts';
-import { isExact } from '../../system/look-up.ts';
-import type { Plan } from '../../system/plan.ts';
-import type { System } from '../../system/system.ts';
 import { Random } from '../../workloads/random.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';

@@ -1,4 +1,4 @@
-import type { Plan } from '../../system/plan.ts';
+import type { Plan } from '../../definition/plan.ts';
 import type { Signature } from './signature.ts';
 
 /** The result of a search. */

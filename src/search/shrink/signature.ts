@@ -1,7 +1,7 @@
-import type { Anomaly } from '../../checkers/verdict.ts';
-import type { ClaimResult } from '../../claims/claim-result.ts';
-import type { System } from '../../system/system.ts';
-import { variantNamed } from '../../system/look-up.ts';
+import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Anomaly } from '../../checkers/core/verdict.ts';
+import { variantNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
 
 /** Identity of a failure: the violated guarantee and the kind of its anomaly. */
 export interface Signature {

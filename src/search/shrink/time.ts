@@ -1,8 +1,8 @@
+import type { Plan } from '../../definition/plan.ts';
+import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { afterDelay } from '../../workloads/planned-operation.ts';
-import type { Plan } from '../../system/plan.ts';
 import { type Best, type Pass, tryEach } from './pass.ts';
 
 /** Gaps up to this length are not shortened. */

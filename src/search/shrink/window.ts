@@ -1,6 +1,6 @@
 // A failure of a service usually arises within one burst of operations. Bisection finds that part of a run in a few
 // attempts, where dropping faults, clients and operations separately takes dozens.
-import type { Plan } from '../../system/plan.ts';
+import type { Plan } from '../../definition/plan.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { keepOperations, startOf } from './operations.ts';
 import type { Best, Pass, Trial } from './pass.ts';

@@ -1,7 +1,7 @@
-import { defineTest, type DefinedTest } from '../../system/define-test.ts';
-import type { Requirement } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
-import type { ClientContext, TestDefinition } from '../../system/test-definition.ts';
+import type { Requirement } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineTest, type DefinedTest } from '../../definition/tests/define-test.ts';
+import type { ClientContext, TestDefinition } from '../../definition/tests/test-definition.ts';
 import { waitUntil } from '../requests.ts';
 
 /** A bundled test of a store. */

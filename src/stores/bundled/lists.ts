@@ -1,7 +1,7 @@
 import { NO_LOST_COMMIT } from '../../checkers/commits/no-lost-commit.ts';
-import type { TestDefinition } from '../../system/test-definition.ts';
+import { outcomeOf, Refused } from '../../definition/clients/client-errors.ts';
+import type { TestDefinition } from '../../definition/tests/test-definition.ts';
 import { listAppend } from '../../workloads/catalogue/transactions.ts';
-import { outcomeOf, Refused } from '../../system/client-errors.ts';
 
 /** A step of a transaction. The list of a read is null until it has been performed. */
 export type Step =

@@ -1,6 +1,6 @@
 import { NO_LOST_COMMIT } from '../../checkers/commits/no-lost-commit.ts';
-import { Refused } from '../../system/client-errors.ts';
-import type { ClientFunctions, TestDefinition } from '../../system/test-definition.ts';
+import { Refused } from '../../definition/clients/client-errors.ts';
+import type { ClientFunctions, TestDefinition } from '../../definition/tests/test-definition.ts';
 import { casRegister, PRECONDITION_FAILED } from '../../workloads/catalogue/registers.ts';
 
 /** The keys of the workload, for stores that must create them. */

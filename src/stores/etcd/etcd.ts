@@ -1,4 +1,4 @@
-import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { classified, findHost } from '../requests.ts';
 

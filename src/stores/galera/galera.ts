@@ -1,5 +1,5 @@
-import type { NodeDefinition } from '../../system/node-definition.ts';
-import { ServiceError } from '../../system/service-error.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
 import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
 import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';

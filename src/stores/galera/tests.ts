@@ -1,5 +1,5 @@
 import type * as Mysql from 'mysql2/promise';
-import { outcomeOf, Refused } from '../../system/client-errors.ts';
+import { outcomeOf, Refused } from '../../definition/clients/client-errors.ts';
 import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
 import { lists } from '../bundled/lists.ts';
 import { registerFunctions, REGISTERS } from '../bundled/registers.ts';

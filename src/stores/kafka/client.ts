@@ -1,5 +1,5 @@
 import type * as KafkaJs from 'kafkajs';
-import type { ClientFunctions } from '../../system/test-definition.ts';
+import type { ClientFunctions } from '../../definition/tests/test-definition.ts';
 import { importPackage } from '../../support/machine.ts';
 
 export const PORT = 9092;

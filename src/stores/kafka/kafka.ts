@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import type { HostContext } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { HostContext } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { administer, PORT } from './client.ts';
 

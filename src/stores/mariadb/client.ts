@@ -1,4 +1,4 @@
-import type { ClientFunctions } from '../../system/test-definition.ts';
+import type { ClientFunctions } from '../../definition/tests/test-definition.ts';
 import { type ListSession, type Step, transact } from '../bundled/lists.ts';
 import { KEYS } from '../bundled/registers.ts';
 import { connect, query, queryValue } from './connection.ts';

@@ -1,8 +1,8 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { execute } from '../../support/processes.ts';
-import type { Argv, LiveHost, Requirement, RoleContext } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { query } from './connection.ts';
 

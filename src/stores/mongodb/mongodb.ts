@@ -1,5 +1,5 @@
-import type { RoleContext } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { RoleContext } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
 import { PORT, run } from './connection.ts';

@@ -1,5 +1,5 @@
-import type { HostContext } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { HostContext } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { describeStreams, manage, PORT } from './connection.ts';
 

@@ -1,5 +1,5 @@
 import { serialize } from 'pg-protocol';
-import type { DemotableSession, Peer, Session } from '../simulated/session.ts';
+import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
 import { encode, endsRequest, messageReader } from './wire.ts';
 
 const NAME = 'capcheck read-only';

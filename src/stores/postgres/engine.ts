@@ -1,5 +1,5 @@
-import type { Machine } from '../../system/node-definition.ts';
-import type { Peer, Session } from '../simulated/session.ts';
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import type { LockWait } from './lock-waits.ts';
 import type { Rows } from './wire.ts';
 

@@ -1,13 +1,13 @@
 import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../definition/nodes/live-role.ts';
+import type { SupervisedRole } from '../../definition/nodes/node-definition.ts';
+import { handlerFor } from '../../hosts/tcp/session.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { nodeArgv } from '../../support/processes.ts';
-import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../system/live-role.ts';
-import type { SupervisedRole } from '../../system/node-definition.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
-import { handlerFor } from '../simulated/session.ts';
 import { query } from './connection.ts';
 import { decodePostgres } from './decoder.ts';
 import { PORT, POSTGRES } from './engine.ts';

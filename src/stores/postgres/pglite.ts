@@ -1,10 +1,10 @@
 import type { Extension } from '@electric-sql/pglite';
 import type * as Library from '@electric-sql/pglite';
 import { serialize } from 'pg-protocol';
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { mix } from '../../simulation/hash.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import type { Machine } from '../../system/node-definition.ts';
-import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { type EmbeddedPackage, requireFrom } from '../simulated/embedded-package.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { SharedSession } from './shared-session.ts';

@@ -1,4 +1,4 @@
-import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
 import { decodePostgres } from './decoder.ts';
@@ -7,8 +7,8 @@ import { livePostgres, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
 import { queryPostgres } from './query.ts';
 import { applySchema, readSchema } from './schema.ts';
-import { hasRealPostgres, realPostgres } from './server.ts';
 import { serve } from './serve.ts';
+import { hasRealPostgres, realPostgres } from './server.ts';
 
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;

@@ -1,6 +1,6 @@
 import { serialize } from 'pg-protocol';
-import type { ConnectionHandler } from '../../system/node-definition.ts';
-import type { Peer, Session } from '../simulated/session.ts';
+import type { ConnectionHandler } from '../../definition/nodes/node-definition.ts';
+import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { POSTGRES } from './engine.ts';
 import { queryPostgres } from './query.ts';
 import { Startup } from './startup.ts';

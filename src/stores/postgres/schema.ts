@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { DatabaseError } from 'pg-protocol';
-import { ServiceError } from '../../system/service-error.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
 import type { Query } from './engine.ts';
 
 export interface SqlFile {

@@ -1,8 +1,8 @@
 import { DatabaseError } from 'pg-protocol';
-import type { BootedStore, Machine } from '../../system/node-definition.ts';
-import { ServiceError } from '../../system/service-error.ts';
+import type { BootedStore, Machine } from '../../definition/nodes/node-definition.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { handlerFor, type Peer } from '../../hosts/tcp/session.ts';
 import { SessionTable } from '../simulated/session-table.ts';
-import { handlerFor, type Peer } from '../simulated/session.ts';
 import { openDemotable } from './demotion.ts';
 import { type InspectableServer, PORT, POSTGRES, type PostgresServer } from './engine.ts';
 import { describeLockWaits } from './lock-waits.ts';

@@ -1,5 +1,5 @@
 import { serialize } from 'pg-protocol';
-import type { Peer, Session } from '../simulated/session.ts';
+import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import type { InspectableServer, Query } from './engine.ts';
 import type { LockWait } from './lock-waits.ts';
 import { SessionState, SettingUses } from './session-state.ts';

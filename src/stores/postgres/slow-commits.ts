@@ -1,6 +1,6 @@
 import { serialize } from 'pg-protocol';
-import type { Machine } from '../../system/node-definition.ts';
-import type { Peer, Session } from '../simulated/session.ts';
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { encode, endsRequest, type Message, messageReader, sqlOf } from './wire.ts';
 
 const SYNC = serialize.sync();

@@ -1,5 +1,5 @@
-import { ServiceError } from '../../system/service-error.ts';
-import type { Peer, Session } from '../simulated/session.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { POSTGRES, type PostgresServer } from './engine.ts';
 import { asksForEncryption, encode, fatalError, type Message, messageReader, parametersOf, REQUEST } from './wire.ts';
 

@@ -1,5 +1,5 @@
 // Features that would silently behave differently in the shared session of PGlite, or block it.
-import { ServiceError } from '../../system/service-error.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
 
 type Patterns = Readonly<Record<string, RegExp>>;
 

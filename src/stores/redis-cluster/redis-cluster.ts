@@ -1,5 +1,5 @@
-import type { RoleContext } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
+import type { RoleContext } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { commandStore, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { call, findMaster, IOREDIS, isInSync, PORT, REDIS_SERVER } from '../redis/connection.ts';
 import { configure, SERVER_ARGV } from '../redis/live.ts';

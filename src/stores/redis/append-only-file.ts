@@ -1,7 +1,7 @@
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Peer } from '../../hosts/tcp/session.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import type { Machine } from '../../system/node-definition.ts';
-import type { Peer } from '../simulated/session.ts';
 
 const LOG = 'appendonly.aof';
 

@@ -1,5 +1,5 @@
 import type * as Ioredis from 'ioredis';
-import type { Argv, LiveHost, Requirement } from '../../system/live-role.ts';
+import type { Argv, LiveHost, Requirement } from '../../definition/nodes/live-role.ts';
 import { importPackage } from '../../support/machine.ts';
 
 export const PORT = 6379;

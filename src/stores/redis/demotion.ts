@@ -1,6 +1,6 @@
 // Redis has no read-only connections. But a server that lacks replicas refuses the same commands as a replica, also in
 // scripts and transactions, and that can be switched on for one request.
-import type { DemotableSession, Peer, Session } from '../simulated/session.ts';
+import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
 
 /** The reply of a replica to a write, without its code. */
 export const READ_ONLY_TEXT = "You can't write against a read only replica.";

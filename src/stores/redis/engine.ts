@@ -1,5 +1,5 @@
-import type { Machine } from '../../system/node-definition.ts';
-import type { DemotableSession, Peer } from '../simulated/session.ts';
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { DemotableSession, Peer } from '../../hosts/tcp/session.ts';
 
 /** An implementation of Redis. Persistence and replication work on its records, which only the engine can read. */
 export interface RedisEngine {

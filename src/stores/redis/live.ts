@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { LiveHost, LiveRole, ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { execute } from '../../support/processes.ts';
-import type { LiveHost, LiveRole, ProcessCommand } from '../../system/live-role.ts';
 import { formatLines, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { PORT, REDIS_SERVER } from './connection.ts';
 import { formatSentinelConfig, SENTINEL_HOOKS } from './sentinel.ts';

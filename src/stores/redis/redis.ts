@@ -1,7 +1,9 @@
-import type { BootedStore, Machine, NodeDefinition } from '../../system/node-definition.ts';
-import { ServiceError } from '../../system/service-error.ts';
+import type { BootedStore, Machine, NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
+import { SessionTable } from '../simulated/session-table.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
 import { PORT } from './connection.ts';
 import { decodeRedis } from './decoder.ts';
@@ -10,8 +12,6 @@ import type { RedisEngine } from './engine.ts';
 import { LIVE_REPLICA, liveRedis } from './live.ts';
 import { bootReplica, decodeReplication, ReplicaLink } from './replication.ts';
 import { hasRealRedis, realRedis } from './server.ts';
-import { SessionTable } from '../simulated/session-table.ts';
-import { handlerFor } from '../simulated/session.ts';
 
 export interface RedisOptions extends StoreOptions {
   /**

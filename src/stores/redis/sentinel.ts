@@ -1,5 +1,5 @@
-import { Refused } from '../../system/client-errors.ts';
-import type { LiveHost, RoleHooks } from '../../system/live-role.ts';
+import { Refused } from '../../definition/clients/client-errors.ts';
+import type { LiveHost, RoleHooks } from '../../definition/nodes/live-role.ts';
 import { waitUntil } from '../requests.ts';
 import { call, findMaster, IOREDIS, isInSync, PORT, REDIS_SERVER } from './connection.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { ServiceError } from '../../definition/tests/service-error.ts';
 import { findPackage } from '../../support/machine.ts';
-import { ServiceError } from '../../system/service-error.ts';
 
 /**
  * The npm package of an embedded store. These are not peer dependencies: npm would refuse to install capcheck in a

@@ -1,6 +1,6 @@
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
 import { SESSION_DEMOTED, SESSION_TERMINATED, type StoreSessions } from '../../simulation/operating-system.ts';
-import type { Machine } from '../../system/node-definition.ts';
-import type { DemotableSession, Peer, Session } from './session.ts';
 
 const MILLION = 1_000_000;
 

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import type * as Net from 'node:net';
 import { text } from 'node:stream/consumers';
+import type { HostContext } from '../../definition/nodes/live-role.ts';
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { importPackage } from '../../support/machine.ts';
-import type { HostContext } from '../../system/live-role.ts';
-import type { NodeDefinition } from '../../system/node-definition.ts';
 import { commandStore, formatLines, type StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
 import { PORT, ZooKeeperSession } from './session.ts';

@@ -2,12 +2,12 @@
 import { toBalances } from '../../checkers/bank/bank-history.ts';
 import { checkBank } from '../../checkers/bank/check-bank.ts';
 import { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
-import { forEachKey } from '../../checkers/each-key.ts';
-import type { Guarantee } from '../../checkers/guarantee.ts';
+import { forEachKey } from '../../checkers/core/each-key.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
 import { IsolationError, parseLevel } from '../../checkers/isolation/level.ts';
 import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
-import { validated } from '../../checkers/validated.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';

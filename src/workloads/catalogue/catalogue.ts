@@ -1,13 +1,13 @@
-import { EXTERNAL_CONSISTENCY } from '../../checkers/timestamps/external-consistency.ts';
 import { LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
+import { EXTERNAL_CONSISTENCY } from '../../checkers/timestamps/external-consistency.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { isSteps } from '../../history/text/operation-sentence.ts';
 import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
-import { isSteps } from '../../text/operation-sentence.ts';
+import { withDeclaredOperations } from '../declared-operations.ts';
 import type { Workload } from '../workload.ts';
 import { bank, type BankWorkloadOptions, causalReverse, g2, longFork } from './anomalies.ts';
 import { convergent, type ConvergentOptions } from './convergent.ts';
-import { withDeclaredOperations } from '../declared-operations.ts';
 import { healthCheck } from './health-check.ts';
 import { limit, type LimitOptions } from './limit.ts';
 import { kafka, KAFKA_OPTIONS, type KafkaOptions, queue, type QueueOptions, stream } from './messaging.ts';

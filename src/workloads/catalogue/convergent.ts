@@ -1,8 +1,8 @@
-import type { EntryAccessor, KeyOperations } from '../../checkers/accesses.ts';
 import { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
 import { describeDifference } from '../../checkers/convergence/difference.ts';
-import { validated } from '../../checkers/validated.ts';
-import { type Verdict, withAssumptions, withHints } from '../../checkers/verdict.ts';
+import type { EntryAccessor, KeyOperations } from '../../checkers/core/operations/accesses.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { type Verdict, withAssumptions, withHints } from '../../checkers/core/verdict.ts';
 import { canonicalText, compareCanonically, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';

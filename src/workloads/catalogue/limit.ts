@@ -1,13 +1,13 @@
-import { Findings } from '../../checkers/findings.ts';
-import type { Guarantee } from '../../checkers/guarantee.ts';
-import { validated } from '../../checkers/validated.ts';
-import { verdictOf } from '../../checkers/verdict.ts';
+import { Findings } from '../../checkers/core/findings.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { verdictOf } from '../../checkers/core/verdict.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { isFields, phrase } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { isFields, phrase } from '../../text/values.ts';
 import type { Workload } from '../workload.ts';
 
 export interface LimitOptions {

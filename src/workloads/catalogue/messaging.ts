@@ -1,12 +1,12 @@
-import { forEachKey } from '../../checkers/each-key.ts';
-import type { Guarantee } from '../../checkers/guarantee.ts';
+import { forEachKey } from '../../checkers/core/each-key.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { verdictOf } from '../../checkers/core/verdict.ts';
 import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
 import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
 import { logGuarantees } from '../../checkers/log/guarantees.ts';
 import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
-import { validated } from '../../checkers/validated.ts';
-import { verdictOf } from '../../checkers/verdict.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { DrawnOperation } from '../planned-operation.ts';

@@ -1,7 +1,9 @@
+import { forEachKey } from '../../checkers/core/each-key.ts';
+import { isInteger } from '../../checkers/core/operations/integer.ts';
+import type { Shape } from '../../checkers/core/operations/signatures.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
 import { counterBounds } from '../../checkers/counter/check-counter.ts';
-import { forEachKey } from '../../checkers/each-key.ts';
 import { ECHO } from '../../checkers/echo/check-echo.ts';
-import { isInteger } from '../../checkers/integer.ts';
 import {
   LINEARIZABLE_OPTIONS,
   linearizable,
@@ -9,9 +11,7 @@ import {
 } from '../../checkers/linearizability/linearizable.ts';
 import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
-import type { Shape } from '../../checkers/signatures.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
-import { validated } from '../../checkers/validated.ts';
 import { checkOptionNames, checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 

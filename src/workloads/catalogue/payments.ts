@@ -1,8 +1,8 @@
-import { found, isFields, phrase, plainValue } from '../../text/values.ts';
+import { type CallRules, validated } from '../../checkers/core/operations/validated.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
-import { type CallRules, validated } from '../../checkers/validated.ts';
 import { effectF } from '../../history/effects.ts';
+import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 

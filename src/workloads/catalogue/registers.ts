@@ -1,7 +1,11 @@
-import { ignoringMisses, type KeyOperations, REGISTER_OPERATIONS } from '../../checkers/accesses.ts';
-import { HINT_ON_FAIL } from '../../checkers/describe.ts';
-import type { Guarantee } from '../../checkers/guarantee.ts';
-import { toInitialValues } from '../../checkers/initial-values.ts';
+import { HINT_ON_FAIL } from '../../checkers/core/describe.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { ignoringMisses, type KeyOperations, REGISTER_OPERATIONS } from '../../checkers/core/operations/accesses.ts';
+import { toInitialValues } from '../../checkers/core/operations/initial-values.ts';
+import type { CallShape } from '../../checkers/core/operations/signatures.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { withSecondary } from '../../checkers/core/untested.ts';
+import { withHints } from '../../checkers/core/verdict.ts';
 import {
   LINEARIZABLE_OPTIONS,
   linearizable,
@@ -10,14 +14,10 @@ import {
 import { noPhantomValues } from '../../checkers/phantoms/no-phantom-values.ts';
 import { SESSION_GUARANTEES, type SessionGuarantee } from '../../checkers/sessions/check-session-guarantees.ts';
 import { sessionGuarantees } from '../../checkers/sessions/session-guarantees.ts';
-import type { CallShape } from '../../checkers/signatures.ts';
 import { boundedStaleness } from '../../checkers/staleness/check-staleness.ts';
-import { withSecondary } from '../../checkers/untested.ts';
-import { validated } from '../../checkers/validated.ts';
-import { withHints } from '../../checkers/verdict.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import { isPair } from '../../text/values.ts';
+import { isPair } from '../../history/text/values.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';

@@ -1,18 +1,18 @@
-import { Findings } from '../../checkers/findings.ts';
-import type { Guarantee } from '../../checkers/guarantee.ts';
-import { validated } from '../../checkers/validated.ts';
-import { verdictOf } from '../../checkers/verdict.ts';
+import { Findings } from '../../checkers/core/findings.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { validated } from '../../checkers/core/operations/validated.ts';
+import { verdictOf } from '../../checkers/core/verdict.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { effectF } from '../../history/effects.ts';
-import { show } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { phrase } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { phrase } from '../../text/values.ts';
 import type { Workload } from '../workload.ts';
 
 export interface SemaphoreOptions {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { RunDocument } from '../../../src/reporters/json.ts';
+import type { RunDocument } from '../../../src/report/reporters/json.ts';
 import { type Finished, runBuiltCli } from '../run-built-cli.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { readResults } from './read-results.ts';

@@ -17,6 +17,6 @@ export function copyInstallation(options: { readonly change?: true; readonly wit
   for (const name of readdirSync(join(ROOT, 'node_modules')))
     if (options.without?.includes(name) !== true)
       symlinkSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name));
-  if (options.change === true) appendFileSync(join(folder, 'dist/index.js'), '// changed\n');
+  if (options.change === true) appendFileSync(join(folder, 'dist/api/index.js'), '// changed\n');
   return join(folder, 'dist/cli/main.js');
 }

@@ -1,4 +1,4 @@
-import { scoreRuns } from '../../../src/claims/scorecard.ts';
+import { scoreRuns } from '../../../src/checkers/core/claims/scorecard.ts';
 import type { CampaignSummary, KeptGroup, SettingScore } from '../../../src/search/campaign/summary.ts';
 import { sampleSeedResult, SPANNER, SPLIT_BRAIN, violatedResult } from './sample-outcomes.ts';
 

@@ -1,4 +1,6 @@
 import { Readable } from 'node:stream';
+import { checkGuarantees } from '../../../src/checkers/core/claims/check-claim.ts';
+import { overallVerdict, type Verdict } from '../../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../../src/checkers/isolation/check-isolation.ts';
 import { IsolationError, isolationLevels } from '../../../src/checkers/isolation/level.ts';
 import {
@@ -7,21 +9,19 @@ import {
 } from '../../../src/checkers/linearizability/check-linearizability.ts';
 import { checkWithPorcupine } from '../../../src/checkers/linearizability/second-opinion.ts';
 import { type SpecName, specNames, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
-import { overallVerdict, type Verdict } from '../../../src/checkers/verdict.ts';
-import { checkGuarantees } from '../../../src/claims/check-claim.ts';
-import { workloadNamed } from '../../../src/workloads/catalogue/catalogue.ts';
 import type { Columns } from '../../../src/history/columns.ts';
-import { HistoryError } from '../../../src/history/history-error.ts';
 import type { History } from '../../../src/history/history.ts';
+import { HistoryError } from '../../../src/history/history-error.ts';
 import { readColumns, readHistory } from '../../../src/history/read.ts';
 import { threadCpuMicros } from '../../../src/search/recall/recall-task.ts';
+import { workloadNamed } from '../../../src/workloads/catalogue/catalogue.ts';
 import { Random } from '../../../src/workloads/random.ts';
+import { systemNamed } from '../bundled.ts';
 import { withLargeIntegers } from '../linearizability/with-large-integers.ts';
 import { streamBytes } from '../text-stream.ts';
 import { HEAD_BYTES, mutateFile } from './mutate-file.ts';
 import { type Corpus, drawFile, jsonLinesOf, type SeedFile } from './seed-files.ts';
 import { withLargeAmounts } from './with-large-amounts.ts';
-import { systemNamed } from '../bundled.ts';
 
 /** What came of files: how many could be read, and how many verdicts of each kind there were. */
 export type InputTally = Record<string, number>;

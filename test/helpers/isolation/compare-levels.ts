@@ -1,3 +1,4 @@
+import type { Verdict } from '../../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../../src/checkers/isolation/check-isolation.ts';
 import {
   baseOf,
@@ -7,7 +8,6 @@ import {
   orderOf,
 } from '../../../src/checkers/isolation/level.ts';
 import type { TransactionKind } from '../../../src/checkers/isolation/transactions.ts';
-import type { Verdict } from '../../../src/checkers/verdict.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 import { microsOf } from './cited.ts';

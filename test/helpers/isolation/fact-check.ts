@@ -1,4 +1,4 @@
-import type { Anomaly, Verdict } from '../../../src/checkers/verdict.ts';
+import type { Anomaly, Verdict } from '../../../src/checkers/core/verdict.ts';
 import type { History } from '../../../src/history/history.ts';
 import { type Cited, findCited } from './cited.ts';
 

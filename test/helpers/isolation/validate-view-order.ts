@@ -1,4 +1,4 @@
-import type { CycleEdge } from '../../../src/checkers/verdict.ts';
+import type { CycleEdge } from '../../../src/checkers/core/verdict.ts';
 import type { History } from '../../../src/history/history.ts';
 import { findCited, microsOf, same, type Cited } from './cited.ts';
 

@@ -1,10 +1,10 @@
+import type { Verdict, VerdictKind } from '../../../src/checkers/core/verdict.ts';
 import { linearizable } from '../../../src/checkers/linearizability/linearizable.ts';
 import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
-import type { Verdict, VerdictKind } from '../../../src/checkers/verdict.ts';
 import { History } from '../../../src/history/history.ts';
 import { monitorAll, onSeparateKeys, prefixOf } from '../online.ts';
-import { randomHistory, type Subject } from './random-history.ts';
 import { Random } from './random.ts';
+import { randomHistory, type Subject } from './random-history.ts';
 
 const COUNTS = ['operations', 'ok', 'fail', 'info', 'keys', 'reads', 'concurrentPairs', 'unknownWrites', 'rejections'];
 

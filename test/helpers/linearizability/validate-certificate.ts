@@ -1,12 +1,12 @@
+import type { Verdict } from '../../../src/checkers/core/verdict.ts';
 import type { Core } from '../../../src/checkers/linearizability/certificate.ts';
 import type { Call, SeparateValues, Spec } from '../../../src/checkers/linearizability/spec.ts';
 import { canonicalText } from '../../../src/history/canonical.ts';
+import type { History } from '../../../src/history/history.ts';
 import { hasOrder, keyOf } from './brute-force.ts';
 import { beginningsOf, type IndexedCall, isOmittable, withoutOthers } from './core-parts.ts';
 import { coversBeginning } from './covers-beginning.ts';
 import { staysAllowed } from './stays-allowed.ts';
-import type { History } from '../../../src/history/history.ts';
-import type { Verdict } from '../../../src/checkers/verdict.ts';
 
 /** The calls of a history on one object that may have taken effect. */
 export function callsOf(history: History, key?: unknown): readonly IndexedCall[] {

@@ -1,18 +1,18 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import { declarationsFor } from '../../../src/claims/declare.ts';
+import { declarationsFor } from '../../../src/checkers/core/claims/declare.ts';
+import { command } from '../../../src/definition/nodes/command.ts';
+import type { Plan } from '../../../src/definition/plan.ts';
+import type { Ending } from '../../../src/definition/run.ts';
+import type { System } from '../../../src/definition/systems/system.ts';
+import { asServiceTest, completeTest } from '../../../src/definition/tests/load-test.ts';
+import type { ServiceTest, TestDefinition } from '../../../src/definition/tests/test-definition.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
-import { withClientView } from '../../../src/live/fault-effects.ts';
-import { liveSystem } from '../../../src/live/live-system.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import { asServiceTest, completeTest } from '../../../src/system/load-test.ts';
-import { command } from '../../../src/system/nodes/command.ts';
-import type { Plan } from '../../../src/system/plan.ts';
-import type { Ending } from '../../../src/system/run.ts';
-import type { System } from '../../../src/system/system.ts';
-import type { ServiceTest, TestDefinition } from '../../../src/system/test-definition.ts';
+import { withClientView } from '../../../src/runners/live/fault-effects.ts';
+import { liveSystem } from '../../../src/runners/live/live-system.ts';
 import { counter } from '../../../src/workloads/catalogue/objects.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

@@ -1,22 +1,22 @@
-import { checkClaim } from '../../../src/claims/check-claim.ts';
-import type { ClaimResult } from '../../../src/claims/claim-result.ts';
+import { checkClaim } from '../../../src/checkers/core/claims/check-claim.ts';
+import type { ClaimResult } from '../../../src/checkers/core/claims/claim-result.ts';
+import { defineSystem } from '../../../src/definition/systems/define-system.ts';
 import type { History } from '../../../src/history/history.ts';
-import { type Body, bodyOf, type Envelope, envelopeOf } from '../../../src/program/protocol/envelope.ts';
-import { Wire } from '../../../src/program/protocol/wire.ts';
-import { addServices } from '../../../src/program/services/services.ts';
-import { maelstromWorkload } from '../../../src/program/workloads/catalogue.ts';
-import type { MaelstromOptions } from '../../../src/program/workloads/options.ts';
-import { FINAL_OPERATIONS_MICROS } from '../../../src/program/workloads/program-workload.ts';
-import { scheduleOperations } from '../../../src/program/workloads/schedule.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { runPhases } from '../../../src/system/run-phases.ts';
+import { type Body, bodyOf, type Envelope, envelopeOf } from '../../../src/runners/maelstrom/protocol/envelope.ts';
+import { Wire } from '../../../src/runners/maelstrom/protocol/wire.ts';
+import { addServices } from '../../../src/runners/maelstrom/services/services.ts';
+import { maelstromWorkload } from '../../../src/runners/maelstrom/workloads/catalogue.ts';
+import type { MaelstromOptions } from '../../../src/runners/maelstrom/workloads/options.ts';
+import { FINAL_OPERATIONS_MICROS } from '../../../src/runners/maelstrom/workloads/program-workload.ts';
+import { scheduleOperations } from '../../../src/runners/maelstrom/workloads/schedule.ts';
+import { runPhases } from '../../../src/runners/run-phases.ts';
+import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import type { Future } from '../../../src/simulation/future.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Program } from '../../../src/simulation/node.ts';
 import type { Message } from '../../../src/simulation/request.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { buildTopology, zonePlace } from '../../../src/simulation/topology.ts';
-import { defineSystem } from '../../../src/system/define-system.ts';
 import { addClients, phasesOf } from '../../../src/workloads/client-program.ts';
 
 /** The library of a node that runs in the test's process. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Guarantee } from '../../../src/checkers/guarantee.ts';
+import type { Guarantee } from '../../../src/checkers/core/guarantee.ts';
 import type { History } from '../../../src/history/history.ts';
 import { queue, stream } from '../../../src/workloads/catalogue/messaging.ts';
 import { payments } from '../../../src/workloads/catalogue/payments.ts';

@@ -1,5 +1,5 @@
-import type { Guarantee } from '../../../src/checkers/guarantee.ts';
-import type { Verdict } from '../../../src/checkers/verdict.ts';
+import type { Guarantee } from '../../../src/checkers/core/guarantee.ts';
+import type { Verdict } from '../../../src/checkers/core/verdict.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 

@@ -1,5 +1,5 @@
+import type { Plan, Settings } from '../../../src/definition/plan.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import type { Plan, Settings } from '../../../src/system/plan.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';
 import { drawPlan } from '../bundled.ts';
 

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { AxeBuilder } from '@axe-core/playwright';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect } from 'vitest';
-import type { Page as ReportPage } from '../../../src/report/write-report.ts';
+import type { Page as ReportPage } from '../../../src/report/html/write-report.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 
 export const CHROMIUM = '/usr/bin/chromium';

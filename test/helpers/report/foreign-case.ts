@@ -1,8 +1,8 @@
-import type { FailureCase } from '../../../src/report/report-view.ts';
+import type { FailureCase } from '../../../src/report/html/report-view.ts';
+import { prose } from '../anomalies.ts';
 import { HistoryBuilder } from './history-builder.ts';
 import { caseOf } from './sample-cases.ts';
 import { sampleResult } from './sample-results.ts';
-import { prose } from '../anomalies.ts';
 
 const UNKNOWN_EVERY = 25;
 

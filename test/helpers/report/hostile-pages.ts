@@ -1,11 +1,11 @@
-import type { Anomaly } from '../../../src/checkers/verdict.ts';
-import type { Measured } from '../../../src/report/report-view.ts';
-import { type Page, renderReport } from '../../../src/report/write-report.ts';
+import type { Anomaly } from '../../../src/checkers/core/verdict.ts';
+import type { Measured } from '../../../src/report/html/report-view.ts';
+import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
+import { prose } from '../anomalies.ts';
 import { HistoryBuilder } from './history-builder.ts';
 import { caseOf } from './sample-cases.ts';
 import { sampleResult } from './sample-results.ts';
 import { SAMPLE_SYSTEMS } from './sample-systems.ts';
-import { prose } from '../anomalies.ts';
 
 const SCRIPT = '<script>alert(1)</script>';
 const BREAKOUT = `"'><img src=x onerror=alert(2)>`;

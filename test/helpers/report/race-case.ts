@@ -1,4 +1,4 @@
-import type { FailureCase } from '../../../src/report/report-view.ts';
+import type { FailureCase } from '../../../src/report/html/report-view.ts';
 import type { TracedMessage } from '../../../src/simulation/trace.ts';
 import { prose } from '../anomalies.ts';
 import { HistoryBuilder } from './history-builder.ts';

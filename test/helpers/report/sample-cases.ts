@@ -1,11 +1,11 @@
-import type { Anomaly } from '../../../src/checkers/verdict.ts';
+import { labelSource, labelVerdict } from '../../../src/checkers/core/claims/labels.ts';
+import type { Anomaly } from '../../../src/checkers/core/verdict.ts';
 import type { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
-import type { FailureCase } from '../../../src/report/report-view.ts';
-import type { RunResult } from '../../../src/search/run-result.ts';
+import { cite, sentence } from '../../../src/history/text/sentence.ts';
+import type { FailureCase } from '../../../src/report/html/report-view.ts';
+import type { RunResult } from '../../../src/search/plans/run-result.ts';
 import type { Topology } from '../../../src/simulation/topology.ts';
-import { labelSource, labelVerdict } from '../../../src/claims/labels.ts';
-import { cite, sentence } from '../../../src/text/sentence.ts';
 import { HistoryBuilder, indicesWhere } from './history-builder.ts';
 import { sampleDynamoResult, sampleClaimResult, sampleResult } from './sample-results.ts';
 

@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
-import { loadFailureCase } from '../../../src/cli/failing-case.ts';
-import { composeRecall } from '../../../src/cli/recall-document.ts';
-import type { FailureCase, Measured } from '../../../src/report/report-view.ts';
-import { type Page, renderReport } from '../../../src/report/write-report.ts';
-import { measureBoundary } from '../../../src/search/boundary.ts';
-import type { PlanRequest } from '../../../src/system/plan.ts';
+import { loadFailureCase } from '../../../src/cli/cases/failing-case.ts';
+import { composeRecall } from '../../../src/cli/recall/recall-document.ts';
+import type { PlanRequest } from '../../../src/definition/plan.ts';
+import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
+import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
+import { measureBoundary } from '../../../src/search/campaign/boundary.ts';
+import type { RunResult } from '../../../src/search/plans/run-result.ts';
 import { recall } from '../../../src/search/recall/recall.ts';
-import type { RunResult } from '../../../src/search/run-result.ts';
 import { ALL_SYSTEMS, drawPlan, readCase, simulatePlan, systemNamed, SYSTEMS } from '../bundled.ts';
 
 /** Saved cases, one for each distinct feature of a page. */

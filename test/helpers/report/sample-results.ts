@@ -1,5 +1,5 @@
-import type { ClaimResult, AvailabilityCost } from '../../../src/claims/claim-result.ts';
-import type { RunResult } from '../../../src/search/run-result.ts';
+import type { ClaimResult, AvailabilityCost } from '../../../src/checkers/core/claims/claim-result.ts';
+import type { RunResult } from '../../../src/search/plans/run-result.ts';
 
 const COST: AvailabilityCost = {
   operations: 200,

@@ -1,5 +1,5 @@
 import { VOCABULARY } from '../../../src/models/dynamo/operations.ts';
-import type { SystemFacts } from '../../../src/report/report-view.ts';
+import type { SystemFacts } from '../../../src/report/html/report-view.ts';
 import { guaranteesNamed, tradeoffsNamed } from '../bundled-guarantees.ts';
 
 /** Two systems that exist for tests of the report only. */

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import type { RunDocument } from '../../../src/reporters/json.ts';
+import type { RunDocument } from '../../../src/report/reporters/json.ts';
 import { runBuiltCli } from '../run-built-cli.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
+import type { Machine, NodeDefinition, PreparedNode } from '../../../src/definition/nodes/node-definition.ts';
 import { packageFile } from '../../../src/support/package-files.ts';
-import type { Machine, NodeDefinition, PreparedNode } from '../../../src/system/node-definition.ts';
 import { runHosts, type RunOptions } from '../service-run.ts';
 
 const ROOT = fileURLToPath(packageFile(''));

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { Terminal } from '../../../src/cli/output/terminal.ts';
 import { runCli } from '../../../src/cli/run-cli.ts';
-import type { Terminal } from '../../../src/cli/terminal.ts';
+import { BUNDLED_MODULE } from '../../helpers/bundled.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
-import { BUNDLED_MODULE } from '../../helpers/bundled.ts';
 
 /** Lists that grow with the project; their contents are tested where they are defined. */
 const GROWING = /Available: (spanner|--variant|init|none|external-consistency|disks-of-all-replicas), .*\.$/m;

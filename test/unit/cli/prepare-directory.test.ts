@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { prepareDirectory } from '../../../src/cli/campaign-options.ts';
+import { prepareDirectory } from '../../../src/cli/options/campaign-options.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 test('accepts a folder that another process creates at the same time', () => {

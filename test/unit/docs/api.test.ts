@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import * as stable from '../../../src/index.ts';
+import * as stable from '../../../src/api/index.ts';
 import { publicEntries } from '../../../src/support/package-files.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/reference/api.md', import.meta.url), 'utf8');

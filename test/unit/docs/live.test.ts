@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { LIVE_KINDS } from '../../../src/live/doctor.ts';
-import { DEFINITE_FAILURES } from '../../../src/system/client-errors.ts';
+import { DEFINITE_FAILURES } from '../../../src/definition/clients/client-errors.ts';
+import { LIVE_KINDS } from '../../../src/runners/live/doctor.ts';
 
 /** A page's tables, one row per line, without column padding. */
 function rowsOf(page: string): string {

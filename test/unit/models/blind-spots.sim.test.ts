@@ -1,12 +1,12 @@
-// Behaviour needed to detect the bugs in scripts/listed-bugs.ts. Correct systems pass without any of it.
+// Behaviour needed to detect the bugs in scripts/mutation/listed-bugs.ts. Correct systems pass without any of it.
 import { expect, test } from 'vitest';
-import { checkTwoPhaseCommit } from '../../../src/models/spanner/checks/two-phase-commit.ts';
-import { checkConfiguredReplication } from '../../../src/models/dynamo/checks/configured-replication.ts';
 import { checkLeaseDisjointness } from '../../../src/checkers/leases/lease-disjointness.ts';
+import type { Plan } from '../../../src/definition/plan.ts';
 import { History } from '../../../src/history/history.ts';
-import type { Plan } from '../../../src/system/plan.ts';
-import { drawPlan, simulate } from '../../helpers/bundled.ts';
+import { checkConfiguredReplication } from '../../../src/models/dynamo/checks/configured-replication.ts';
+import { checkTwoPhaseCommit } from '../../../src/models/spanner/checks/two-phase-commit.ts';
 import type { MicroOperation } from '../../../src/models/spanner/workload.ts';
+import { drawPlan, simulate } from '../../helpers/bundled.ts';
 
 const OPERATIONS = 100;
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { finalInvocations } from '../../../src/checkers/cluster/final-phase.ts';
+import { finalInvocations } from '../../../src/checkers/core/cluster/final-phase.ts';
+import type { Plan } from '../../../src/definition/plan.ts';
 import { ATTEMPT_MICROS } from '../../../src/models/dynamodb/servers/config.ts';
-import { renderReport } from '../../../src/report/write-report.ts';
-import type { Plan } from '../../../src/system/plan.ts';
+import { renderReport } from '../../../src/report/html/write-report.ts';
 import { drawPlan, simulatePlan, SYSTEMS } from '../../helpers/bundled.ts';
 
 function planOf(system: string, variant: string | null, preset: string, seed = 1): Plan {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { positiveSettings } from '../../../src/system/system.ts';
+import { positiveSettings } from '../../../src/definition/systems/system.ts';
 
 test('returns exactly the requested settings', () => {
   expect(positiveSettings(['replicas'], { replicas: 3, other: true })).toEqual({ replicas: 3 });

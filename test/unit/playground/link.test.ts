@@ -2,9 +2,9 @@ import { systems } from 'capcheck/systems';
 import { describe, expect, test } from 'vitest';
 import { planOf } from '../../../playground/edit-plan.ts';
 import { formatLink, parseLink } from '../../../playground/link.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
-import type { Plan } from '../../../src/system/plan.ts';
-import { systemNamed } from '../../../src/system/look-up.ts';
+import type { Plan } from '../../../src/definition/plan.ts';
+import { systemNamed } from '../../../src/definition/systems/look-up.ts';
+import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 
 function planIn(fragment: string): Plan {
   const { request } = parseLink(fragment)!;

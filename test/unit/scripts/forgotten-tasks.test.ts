@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, test } from 'vitest';
-import { findForgottenTasks } from '../../../scripts/forgotten-tasks.ts';
+import { findForgottenTasks } from '../../../scripts/lint/forgotten-tasks.ts';
 
 const FILE = fileURLToPath(new URL('snippet.ts', import.meta.url));
 

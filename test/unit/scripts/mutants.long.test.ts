@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/listed-bugs.ts';
-import { tallyOf, type Trial } from '../../../scripts/listed-bugs/table.ts';
-import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/inject-mutants.ts';
-import { filesOf } from '../../../scripts/system-files.ts';
-import { tryMutant } from '../../../scripts/try-mutant.ts';
-import type { PlanRequest } from '../../../src/system/plan.ts';
+import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/mutation/inject-mutants.ts';
+import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/mutation/listed-bugs.ts';
+import { tallyOf, type Trial } from '../../../scripts/mutation/listed-bugs/table.ts';
+import { filesOf } from '../../../scripts/mutation/system-files.ts';
+import { tryMutant } from '../../../scripts/mutation/try-mutant.ts';
+import type { PlanRequest } from '../../../src/definition/plan.ts';
 import { systemNamed } from '../../helpers/bundled.ts';
 
 const HEAD = 'class Server { #host; constructor(host) { this.#host = host; } *run(a, b) { ';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { isRejection, Refused } from '../../../src/definition/clients/client-errors.ts';
+import { asServiceTest, loadTests } from '../../../src/definition/tests/load-test.ts';
 import { type ListSession, type Step, transact } from '../../../src/stores/bundled/lists.ts';
 import { STORE_NAMES, storeFile } from '../../../src/stores/catalogue.ts';
-import { isRejection, Refused } from '../../../src/system/client-errors.ts';
-import { asServiceTest, loadTests } from '../../../src/system/load-test.ts';
 import { STORE_CASES } from '../../helpers/live/store-cases.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/reference/live-stores.md', import.meta.url), 'utf8');

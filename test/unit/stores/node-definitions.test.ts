@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import * as capcheck from '../../../src/index.ts';
-import type { NodeDefinition } from '../../../src/system/node-definition.ts';
-import { isSupervised } from '../../../src/system/test-definition.ts';
+import * as capcheck from '../../../src/api/index.ts';
+import type { NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
+import { isSupervised } from '../../../src/definition/tests/test-definition.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 const { postgres, redis, etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats } = capcheck;

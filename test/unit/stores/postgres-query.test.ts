@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import type { Connection, ConnectionHandler, QueryResult } from '../../../src/definition/nodes/node-definition.ts';
 import { queryPostgres } from '../../../src/stores/postgres/query.ts';
 import { encode } from '../../../src/stores/postgres/wire.ts';
-import type { Connection, ConnectionHandler, QueryResult } from '../../../src/system/node-definition.ts';
 
 const READY = { type: 'Z', body: Buffer.from('I') };
 /** A RowDescription with the text column `x`: the count, the name, and 18 bytes of attributes. */

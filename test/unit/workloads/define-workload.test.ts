@@ -1,9 +1,9 @@
 import { expect, expectTypeOf, test } from 'vitest';
-import { verdictOf } from '../../../src/checkers/verdict.ts';
+import { verdictOf } from '../../../src/checkers/core/verdict.ts';
 import { RECOVERY } from '../../../src/checkers/recovery/recovery.ts';
-import { defineTest } from '../../../src/system/define-test.ts';
-import { invariant } from '../../../src/system/invariants/invariant.ts';
-import { node } from '../../../src/system/nodes/node.ts';
+import { invariant } from '../../../src/definition/invariants/invariant.ts';
+import { node } from '../../../src/definition/nodes/node.ts';
+import { defineTest } from '../../../src/definition/tests/define-test.ts';
 import { defineWorkload, type InputContext } from '../../../src/workloads/define-workload.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { unlessSkipped } from '../../../src/workloads/skipped-operations.ts';

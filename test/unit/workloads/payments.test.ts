@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { HINT_ON_FINAL } from '../../../src/checkers/final-reads.ts';
+import { HINT_ON_FINAL } from '../../../src/checkers/core/operations/final-reads.ts';
 import { payments } from '../../../src/workloads/catalogue/payments.ts';
 import { script, summaryOf, verdictsOn } from '../../helpers/messaging/script.ts';
 import { monitorAll } from '../../helpers/online.ts';

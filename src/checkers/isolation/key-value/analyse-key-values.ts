@@ -1,9 +1,9 @@
-import type { Anomaly } from '../../verdict.ts';
-import { Findings } from '../../findings.ts';
+import { Findings } from '../../core/findings.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { analyseReads, type RegisterAnalysis } from '../analyse-registers.ts';
 import { UNUSABLE } from '../dependencies.ts';
-import type { Analysis, Explain, IsRuledOut, LevelBudget, LevelDecision } from '../level-placement.ts';
 import { type BaseLevel, baseOf, type IsolationLevel, orderOf, strongerLevels } from '../level.ts';
+import type { Analysis, Explain, IsRuledOut, LevelBudget, LevelDecision } from '../level-placement.ts';
 import { decidePerKey, groupByKey } from '../per-key.ts';
 import { isSearched } from '../search/event-graph.ts';
 import { searchOrder } from '../search/search-order.ts';

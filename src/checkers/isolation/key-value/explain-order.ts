@@ -1,5 +1,5 @@
-import { cite, sentence } from '../../../text/sentence.ts';
-import type { Anomaly } from '../../verdict.ts';
+import { cite, sentence } from '../../../history/text/sentence.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { citedIndex, introduceStep } from '../describe.ts';
 import { type IsRuledOut, type LevelBudget, withinSteps } from '../level-placement.ts';
 import { type OrderSearch, searchOrder } from '../search/search-order.ts';

@@ -1,13 +1,13 @@
-import type { Anomaly } from '../../verdict.ts';
+import { cite, type Sentence, sentence, sentenceOf } from '../../../history/text/sentence.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { INITIAL } from '../dependencies.ts';
-import { cite, type Sentence, sentence, sentenceOf } from '../../../text/sentence.ts';
 import { citedIndex, citeKey, describeStep, introduceStep, ownerOf } from '../describe.ts';
-import { describeInternal } from '../read-anomalies.ts';
-import { type IsRuledOut, type LevelBudget, type LevelDecision, withinSteps } from '../level-placement.ts';
 import { forbiddenCycles } from '../level.ts';
+import { type IsRuledOut, type LevelBudget, type LevelDecision, withinSteps } from '../level-placement.ts';
+import { describeInternal } from '../read-anomalies.ts';
 import { READ, type Transactions } from '../transactions.ts';
-import { agrees, ANY_INTEGER, Condition } from './values.ts';
 import { groupReads, type Refutation, type SourceQuestion, SourceSearch } from './source-search.ts';
+import { agrees, ANY_INTEGER, Condition } from './values.ts';
 import type { Versions } from './versions.ts';
 
 /** The anomaly if every possible source of a read leads to a different contradiction. */

@@ -1,5 +1,5 @@
-import { cite, sentence } from '../../../text/sentence.ts';
-import type { Findings } from '../../findings.ts';
+import { cite, sentence } from '../../../history/text/sentence.ts';
+import type { Findings } from '../../core/findings.ts';
 import { UNUSABLE } from '../dependencies.ts';
 import { introduceStep } from '../describe.ts';
 import {

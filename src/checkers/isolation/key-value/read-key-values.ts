@@ -1,10 +1,10 @@
 import { compareCanonically, identityOf } from '../../../history/canonical.ts';
-import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History } from '../../../history/history.ts';
+import { HistoryError, show } from '../../../history/history-error.ts';
 import { parseJson } from '../../../history/json/exact-json.ts';
-import { type InitialValues, nameOfKey } from '../../initial-values.ts';
-import { describeUncheckedResult, hasUncheckedResult } from '../../signatures.ts';
-import { withOtherType } from '../../values.ts';
+import { type InitialValues, nameOfKey } from '../../core/operations/initial-values.ts';
+import { describeUncheckedResult, hasUncheckedResult } from '../../core/operations/signatures.ts';
+import { withOtherType } from '../../core/operations/values.ts';
 import { microOperations, SINGLE_SIGNATURES } from '../micro-operations.ts';
 import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';

@@ -1,5 +1,5 @@
-import type { StepBudget } from '../../graph/path.ts';
-import { noteSearchSteps } from '../../long-search.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
+import { noteSearchSteps } from '../../core/long-search.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import type { RegisterReads } from '../register-versions.ts';

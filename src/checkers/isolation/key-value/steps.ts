@@ -1,8 +1,8 @@
 import { identityOf, sameValue } from '../../../history/canonical.ts';
 import { HistoryError, type HistoryPlace, show } from '../../../history/history-error.ts';
+import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
-import { type Integer, isInteger } from '../../integer.ts';
+import { type Integer, isInteger } from '../../core/operations/integer.ts';
 import type { MicroOperation } from '../micro-operations.ts';
 import { fitsBounds, isWithin, parseRange, type Range, RANGE_FORM, reachedBy } from './range.ts';
 import {

@@ -1,7 +1,7 @@
 import { identityOf } from '../../../history/canonical.ts';
-import { sentence } from '../../../text/sentence.ts';
-import { EdgeList } from '../../graph/graph.ts';
-import { add, isInteger } from '../../integer.ts';
+import { sentence } from '../../../history/text/sentence.ts';
+import { EdgeList } from '../../core/graph/graph.ts';
+import { add, isInteger } from '../../core/operations/integer.ts';
 import { INITIAL, WR } from '../dependencies.ts';
 import { type Accesses, membersOf, OPEN, type Values } from '../search/accesses.ts';
 import { READ, type Transactions } from '../transactions.ts';

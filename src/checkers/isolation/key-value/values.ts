@@ -1,6 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
-import { type Sentence, sentence } from '../../../text/sentence.ts';
-import { add, type Integer, isInteger } from '../../integer.ts';
+import { type Sentence, sentence } from '../../../history/text/sentence.ts';
+import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
 
 /** A read that does not reveal the value, only that it passes a test. Null stands for a missing key. */
 export class Condition {

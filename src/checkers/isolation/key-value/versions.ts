@@ -1,5 +1,5 @@
 import { identityOf } from '../../../history/canonical.ts';
-import { add, type Integer } from '../../integer.ts';
+import { add, type Integer } from '../../core/operations/integer.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import { laterWrites, READ, type Transactions, WRITE } from '../transactions.ts';
 import { ABSENT, agrees, Condition, Increment } from './values.ts';

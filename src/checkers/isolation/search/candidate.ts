@@ -1,5 +1,5 @@
-import type { Graph } from '../../graph/graph.ts';
-import type { StepBudget } from '../../graph/path.ts';
+import type { Graph } from '../../core/graph/graph.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import type { EventGraph } from './event-graph.ts';
 import type { Literals } from './literals.ts';
 import type { Pruning } from './pruning.ts';

@@ -1,5 +1,5 @@
-import { EdgeList } from '../../graph/graph.ts';
-import type { StepBudget } from '../../graph/path.ts';
+import { EdgeList } from '../../core/graph/graph.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import type { Chains } from './chains.ts';
 
 export const BYTES_PER_CLOCK_ENTRY = 8;

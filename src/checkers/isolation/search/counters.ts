@@ -1,4 +1,4 @@
-import { compareIntegers, isInteger } from '../../integer.ts';
+import { compareIntegers, isInteger } from '../../core/operations/integer.ts';
 import { INITIAL } from '../dependencies.ts';
 import { ANY_INTEGER } from '../key-value/values.ts';
 import type { Candidate } from './candidate.ts';

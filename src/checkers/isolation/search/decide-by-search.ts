@@ -1,12 +1,12 @@
+import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
-import type { Anomaly } from '../../verdict.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { type BaseKind, baseKinds, kindOf, REPORTED } from '../cycle-search.ts';
 import { PROCESS, REALTIME, WW } from '../dependencies.ts';
 import { citedIndex, citeKey, describeWrite, nameOf } from '../describe.ts';
 import { describeCycle } from '../explain-cycle.ts';
-import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import { forbiddenCycles } from '../level.ts';
+import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import { edgeOf, type ExplainDependency, type Link, linkOf } from '../links.ts';
 import { lastWriteOf, type Transactions } from '../transactions.ts';
 import { EventGraph } from './event-graph.ts';

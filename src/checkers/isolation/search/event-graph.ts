@@ -1,5 +1,5 @@
-import { buildGraph, EdgeList, type Graph } from '../../graph/graph.ts';
-import { IntHeap } from '../../int-heap.ts';
+import { buildGraph, EdgeList, type Graph } from '../../core/graph/graph.ts';
+import { IntHeap } from '../../core/int-heap.ts';
 import type { RespectedOrder } from '../cycle-search.ts';
 import { addRealtimeEdges, addSessionEdges, FAN, RW, WR, WR_BENEATH, WW } from '../dependencies.ts';
 import type { BaseLevel } from '../level.ts';

@@ -1,5 +1,5 @@
-import type { StepBudget } from '../../graph/path.ts';
-import { IntHeap } from '../../int-heap.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
+import { IntHeap } from '../../core/int-heap.ts';
 import { FAN, PROCESS, REALTIME } from '../dependencies.ts';
 import { type EventGraph, WITHIN } from './event-graph.ts';
 import type { Pruning } from './pruning.ts';

@@ -1,5 +1,5 @@
-import type { Graph } from '../../graph/graph.ts';
 import { groupBy } from '../../../support/group-by.ts';
+import type { Graph } from '../../core/graph/graph.ts';
 import { type EventGraph, sortTopologically } from './event-graph.ts';
 import type { Pruning } from './pruning.ts';
 

@@ -1,4 +1,4 @@
-import type { StepBudget } from '../../graph/path.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import { INITIAL } from '../dependencies.ts';
 import { agrees, Increment } from '../key-value/values.ts';
 import type { Clocks } from './clocks.ts';

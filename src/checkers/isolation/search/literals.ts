@@ -1,4 +1,4 @@
-import type { StepBudget } from '../../graph/path.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import { INITIAL } from '../dependencies.ts';
 import type { Pruning } from './pruning.ts';
 import { FALSE, type Solver, TRUE } from './solver.ts';

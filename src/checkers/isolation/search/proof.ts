@@ -1,9 +1,9 @@
-import { buildGraph, findComponents } from '../../graph/graph.ts';
-import type { StepBudget } from '../../graph/path.ts';
 import { groupBy } from '../../../support/group-by.ts';
+import { buildGraph, findComponents } from '../../core/graph/graph.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import { FAN, INITIAL, PROCESS, REALTIME, RW, WW } from '../dependencies.ts';
-import { EvidencePaths } from './evidence-paths.ts';
 import { WITHIN } from './event-graph.ts';
+import { EvidencePaths } from './evidence-paths.ts';
 import { OVERWRITES, type Pruning, SEEN_BY_READER } from './pruning.ts';
 
 /** An edge between two transactions. `key` is -1 if the edge is certain, and otherwise the key of a forced order. */

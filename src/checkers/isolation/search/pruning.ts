@@ -1,6 +1,6 @@
-import { buildGraph, EdgeList } from '../../graph/graph.ts';
-import type { StepBudget } from '../../graph/path.ts';
-import { noteSearchSteps } from '../../long-search.ts';
+import { buildGraph, EdgeList } from '../../core/graph/graph.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
+import { noteSearchSteps } from '../../core/long-search.ts';
 import { INITIAL, RW, WR, WW } from '../dependencies.ts';
 import type { LevelBudget } from '../level-placement.ts';
 import { OPEN } from './accesses.ts';

@@ -1,6 +1,6 @@
-import { buildGraph } from '../../graph/graph.ts';
-import { IncrementalOrder } from '../../graph/incremental-order.ts';
-import type { StepBudget } from '../../graph/path.ts';
+import { buildGraph } from '../../core/graph/graph.ts';
+import { IncrementalOrder } from '../../core/graph/incremental-order.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import type { Candidate } from './candidate.ts';
 import { CausalReads } from './causal-reads.ts';
 import { reversed } from './event-graph.ts';

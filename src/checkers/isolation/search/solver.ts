@@ -1,4 +1,4 @@
-import { noteSearchSteps } from '../../long-search.ts';
+import { noteSearchSteps } from '../../core/long-search.ts';
 import type { LevelBudget } from '../level-placement.ts';
 
 /** Variable v has the literals 2v and 2v + 1, which negate each other. Variable 0 is the constant. */

@@ -1,4 +1,4 @@
-import type { StepBudget } from '../../graph/path.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import type { Dependencies } from '../dependencies.ts';
 import { NO_KEY, visibilityOrder, writes, type EmitOrder, type Observations } from './views.ts';
 

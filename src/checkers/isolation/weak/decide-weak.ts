@@ -1,13 +1,15 @@
-import { buildGraph, EdgeList, findComponents } from '../../graph/graph.ts';
-import { PathFinder, sourceOf, type StepBudget } from '../../graph/path.ts';
+import { cite, sentence } from '../../../history/text/sentence.ts';
+import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
+import { PathFinder, sourceOf, type StepBudget } from '../../core/graph/path.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { kindOf, type RespectedOrder } from '../cycle-search.ts';
 import { type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
 import { citeKey, describeStep, nameOf } from '../describe.ts';
 import { describeCycle } from '../explain-cycle.ts';
 import { headlineOf } from '../headlines.ts';
-import { type ExplainDependency, type Link, linkOf } from '../links.ts';
-import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import type { BaseLevel } from '../level.ts';
+import type { LevelBudget, LevelDecision } from '../level-placement.ts';
+import { type ExplainDependency, type Link, linkOf } from '../links.ts';
 import { lastWriteOf, READ } from '../transactions.ts';
 import { clockBytes, emitCausalOrders, emitCausalOrdersWithoutSessions } from './causal-orders.ts';
 import {
@@ -19,8 +21,6 @@ import {
   type Observations,
   observe,
 } from './views.ts';
-import type { Anomaly } from '../../verdict.ts';
-import { cite, sentence } from '../../../text/sentence.ts';
 
 /** Label of an order that the level forces, in addition to the data. */
 const FORCED = 64;

@@ -1,4 +1,4 @@
-import { buildGraph, EdgeList, findComponents } from '../../graph/graph.ts';
+import { buildGraph, EdgeList, findComponents } from '../../core/graph/graph.ts';
 import { addSessionEdges, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
 

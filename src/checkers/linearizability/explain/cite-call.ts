@@ -1,9 +1,9 @@
 import { sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
-import { clipped } from '../../../text/plain-text.ts';
-import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
-import { type Fields, isFields, valueText } from '../../../text/values.ts';
+import { clipped } from '../../../history/text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
+import { type Fields, isFields, valueText } from '../../../history/text/values.ts';
 import type { Call, Spec } from '../spec.ts';
 
 const SHOWN_ENDS = 28;

@@ -1,21 +1,21 @@
 import type { Columns } from '../../../history/columns.ts';
-import type { StepBudget } from '../../graph/path.ts';
+import { sentence } from '../../../history/text/sentence.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
+import type { Anomaly } from '../../core/verdict.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { Core, CoreOperation } from '../certificate.ts';
 import type { Refutation } from '../engine/decision.ts';
 import type { MemoizedModel } from '../engine/memoized-model.ts';
 import type { FastViolation } from '../fast/fast-checker.ts';
 import type { Partition } from '../partition.ts';
-import { describePlainly } from './describe-plainly.ts';
 import { citeAt, onKey } from './cite-call.ts';
+import { describePlainly } from './describe-plainly.ts';
 import { explainCore, rowCiter } from './explanation.ts';
 import { describeLoss, findLoss } from './lost-write.ts';
 import { minimize } from './minimize.ts';
-import { Oracle } from './oracle.ts';
 import { nameViolation } from './name-violation.ts';
+import { Oracle } from './oracle.ts';
 import { cutAt, type Subhistory, subhistoryOf } from './subhistory.ts';
-import type { Anomaly } from '../../verdict.ts';
-import { sentence } from '../../../text/sentence.ts';
 
 // The steps for a counterexample: at most ORACLE_STEPS plus ORACLE_FACTOR times those of the proof, from a budget that all
 // objects share. When that is spent, each object still gets steps in proportion to its size.

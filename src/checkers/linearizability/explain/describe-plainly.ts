@@ -1,6 +1,6 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
-import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
+import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import { citeAt, citeState } from './cite-call.ts';
 import { rowCiter } from './explanation.ts';

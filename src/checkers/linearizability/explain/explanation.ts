@@ -1,6 +1,6 @@
 import type { Columns } from '../../../history/columns.ts';
-import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
-import type { StepBudget } from '../../graph/path.ts';
+import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import { IMPOSSIBLE, type MemoizedModel } from '../engine/memoized-model.ts';
 import type { Root } from '../engine/timeline.ts';

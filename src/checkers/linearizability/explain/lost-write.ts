@@ -1,5 +1,5 @@
 import { sameValue } from '../../../history/canonical.ts';
-import { type Sentence, sentence } from '../../../text/sentence.ts';
+import { type Sentence, sentence } from '../../../history/text/sentence.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { MemoizedModel } from '../engine/memoized-model.ts';
 import type { Call } from '../spec.ts';

@@ -1,4 +1,4 @@
-import type { StepBudget } from '../../graph/path.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import { Decision } from '../engine/decision.ts';
 import type { FastOutcome } from '../fast/fast-checker.ts';

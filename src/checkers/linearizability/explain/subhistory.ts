@@ -1,4 +1,4 @@
-import type { StepBudget } from '../../graph/path.ts';
+import type { StepBudget } from '../../core/graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { MemoizedModel } from '../engine/memoized-model.ts';
 import type { Problem, Root } from '../engine/timeline.ts';

@@ -1,8 +1,8 @@
-import { add, type Integer, isInteger } from '../../integer.ts';
 import { canonicalText } from '../../../history/canonical.ts';
+import { IntHeap } from '../../core/int-heap.ts';
+import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
 import { type CallTable, NEVER, sweepEvents, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { IntHeap } from '../../int-heap.ts';
 
 const READ = 0;
 

@@ -1,4 +1,4 @@
-import { compareIntegers, type Integer, isInteger } from '../../integer.ts';
+import { compareIntegers, type Integer, isInteger } from '../../core/operations/integer.ts';
 import { type CallTable, NEVER, NONE, pointOf, PointOrder, UNKNOWN, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 

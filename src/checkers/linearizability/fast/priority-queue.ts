@@ -1,4 +1,5 @@
-import { compareIntegers, type Integer } from '../../integer.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
+import { compareIntegers, type Integer } from '../../core/operations/integer.ts';
 import {
   type CallTable,
   NEVER,
@@ -12,7 +13,6 @@ import {
 import { BitTree } from './bit-tree.ts';
 import { coverOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { partitionPoint } from '../../../support/binary-search.ts';
 
 /**
  * Decides a priority queue in O(n log n), provided that no item is inserted twice. An item must be taken at an instant

@@ -1,8 +1,8 @@
 import { canonicalText } from '../../../history/canonical.ts';
+import { IntHeap } from '../../core/int-heap.ts';
 import { type CallTable, LocalNumbers, NEVER, NONE, sweepEvents, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { checkGrowOnlySet } from './grow-only-set.ts';
-import { IntHeap } from '../../int-heap.ts';
 
 const ADD = 0;
 const REMOVE = 1;

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../../support/binary-search.ts';
+import { powerOfTwoFrom } from '../../core/capacity.ts';
 import {
   type CallTable,
   NEVER,
@@ -11,8 +13,6 @@ import {
 import { BitTree } from './bit-tree.ts';
 import { barriersOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { powerOfTwoFrom } from '../../capacity.ts';
-import { partitionPoint } from '../../../support/binary-search.ts';
 
 const POP = 0;
 const EMPTY = 1;

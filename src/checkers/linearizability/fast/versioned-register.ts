@@ -1,4 +1,4 @@
-import { add, compareIntegers, type Integer, isInteger } from '../../integer.ts';
+import { add, compareIntegers, type Integer, isInteger } from '../../core/operations/integer.ts';
 import { type CallTable, contradictionIn, NEVER, NONE, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 

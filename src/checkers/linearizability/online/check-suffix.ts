@@ -1,8 +1,8 @@
 import { History } from '../../../history/history.ts';
 import { HistoryError } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
-import type { Anomaly, Verdict, Violated } from '../../verdict.ts';
+import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
+import type { Anomaly, Verdict, Violated } from '../../core/verdict.ts';
 import type { Core } from '../certificate.ts';
 import { checkLinearizability } from '../check-linearizability.ts';
 import { citeStates, describeCall, onKey } from '../explain/cite-call.ts';

@@ -1,12 +1,12 @@
-import { showKey } from '../../describe.ts';
-import type { Verdict, Violated } from '../../verdict.ts';
+import { showKey } from '../../core/describe.ts';
+import type { Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { checkSuffix, unexplainedViolation } from './check-suffix.ts';
 import { type CallClass, CrashedCalls } from './crashed-calls.ts';
 import { Frontier } from './frontier.ts';
 import type { ObjectRules } from './object-rules.ts';
-import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts';
 import type { RecentCalls } from './recent-calls.ts';
+import { type Cut, isInert, returnOf, type TrackedCall } from './tracked-call.ts';
 
 /** The steps that a frontier earns with each call, and the most that it can save up. */
 const STEPS_PER_CALL = 400;

@@ -1,19 +1,19 @@
 import { sameValue, ValueTable } from '../../../history/canonical.ts';
 import { errorLabels } from '../../../history/error-names.ts';
 import type { Invocation } from '../../../history/history.ts';
-import type { Operation } from '../../../history/operation.generated.ts';
 import { splitPair } from '../../../history/operation.ts';
-import type { IncrementalCheck, OnlineCheck } from '../../online/incremental-check.ts';
-import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../signatures.ts';
-import type { Exercised, Verdict, Violated } from '../../verdict.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import type { IncrementalCheck, OnlineCheck } from '../../core/online/incremental-check.ts';
+import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../core/operations/signatures.ts';
+import type { Exercised, Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';
 import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
 import { checkSuffix } from './check-suffix.ts';
 import { afterLoneCall, ObjectMonitor, type QuietObject } from './object-monitor.ts';
 import { type ObjectRules, objectRules, type OnlineOptions } from './object-rules.ts';
-import type { TrackedCall } from './tracked-call.ts';
 import { RecentCalls } from './recent-calls.ts';
+import type { TrackedCall } from './tracked-call.ts';
 
 const HINT_ON_UNKNOWN = '; a check of the saved history may decide it';
 

@@ -1,5 +1,5 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
-import type { Shape } from '../../signatures.ts';
+import type { Shape } from '../../core/operations/signatures.ts';
 import { checkBag } from '../fast/bag.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkFifoQueue } from '../fast/fifo-queue.ts';

@@ -1,4 +1,4 @@
-import { add, type Integer } from '../../integer.ts';
+import { add, type Integer } from '../../core/operations/integer.ts';
 import { checkCounter } from '../fast/counter.ts';
 import { type Call, exactNumber, exceptFor, type Spec } from '../spec.ts';
 

@@ -1,4 +1,4 @@
-import type { Integer } from '../../integer.ts';
+import type { Integer } from '../../core/operations/integer.ts';
 import { checkFencedLease } from '../fast/fenced-lease.ts';
 import { type Call, needsSecondCall, type Spec, token as tokenShape } from '../spec.ts';
 

@@ -1,5 +1,5 @@
 import { isPlainObject, sameValue } from '../../../history/canonical.ts';
-import type { Shape } from '../../signatures.ts';
+import type { Shape } from '../../core/operations/signatures.ts';
 import type { Call, SeparateValues, Spec } from '../spec.ts';
 
 type Registers = Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
-import { isInteger } from '../../integer.ts';
-import type { Shape } from '../../signatures.ts';
+import { isInteger } from '../../core/operations/integer.ts';
+import type { Shape } from '../../core/operations/signatures.ts';
 import { type Call, existence, type Spec } from '../spec.ts';
 
 /** The version is 0 if the object does not exist, and null after a write of unknown outcome, until a read shows it. */

@@ -1,5 +1,5 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
-import type { CallShape } from '../../signatures.ts';
+import type { CallShape } from '../../core/operations/signatures.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkSet } from '../fast/set.ts';
 import { type Call, listOf, type Spec } from '../spec.ts';

@@ -1,5 +1,5 @@
 import { sameValue } from '../../../history/canonical.ts';
-import { add, type Integer, isInteger } from '../../integer.ts';
+import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
 import { existence, type Spec } from '../spec.ts';
 import { versioned } from './versioned-register.ts';
 

@@ -1,7 +1,7 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
-import { add, type Integer, isInteger } from '../../integer.ts';
-import type { Shape } from '../../signatures.ts';
+import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
+import type { Shape } from '../../core/operations/signatures.ts';
 import { checkVersionedRegister, unseenVersionOf, type Versioned } from '../fast/versioned-register.ts';
 import { type Call, existence, type SeparateValues, type Spec } from '../spec.ts';
 

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { Job, Queue, QueueEvents } from 'bullmq';
+import { type PlanRequest, requestOf } from '../../../definition/plan.ts';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine } from '../../campaign/results-line.ts';
-import { codeVersion } from '../../code-version.ts';
-import { type PlanRequest, requestOf } from '../../../system/plan.ts';
-import type { RunOutcome } from '../../run-batch.ts';
-import { settingKey } from '../../setting.ts';
+import { codeVersion } from '../../cases/code-version.ts';
+import { settingKey } from '../../plans/setting.ts';
 import { type Engine, LostBatchError } from '../engine.ts';
+import type { RunOutcome } from '../run-batch.ts';
 import { explainRefusal, loadBullmq } from './redis.ts';
 
 /** About a second of work, which limits the number of requests to Redis. */

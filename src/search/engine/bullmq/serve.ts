@@ -1,6 +1,6 @@
 import type { Job, Worker } from 'bullmq';
-import { MAX_OPERATIONS } from '../../../system/plan.ts';
-import { codeVersion } from '../../code-version.ts';
+import { MAX_OPERATIONS } from '../../../definition/plan.ts';
+import { codeVersion } from '../../cases/code-version.ts';
 import type { Engine } from '../engine.ts';
 import {
   type BatchJob,

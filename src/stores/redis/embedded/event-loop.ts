@@ -1,8 +1,8 @@
 import type * as Library from 'js-redis-server/core';
+import type { Machine } from '../../../definition/nodes/node-definition.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import type { DemotableSession, Peer } from '../../../hosts/tcp/session.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
-import type { Machine } from '../../../system/node-definition.ts';
-import { ServiceError } from '../../../system/service-error.ts';
-import type { DemotableSession, Peer } from '../../simulated/session.ts';
 import { READ_ONLY_TEXT } from '../demotion.ts';
 import type { StartOptions } from '../engine.ts';
 import { BlockedClients } from './blocked-clients.ts';

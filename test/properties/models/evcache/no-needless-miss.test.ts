@@ -1,8 +1,8 @@
 // `no-needless-miss` against its definition, in one region of three zones where one thing happens each second.
 import fc from 'fast-check';
 import { test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { noNeedlessMiss } from '../../../../src/models/evcache/checks/no-needless-miss.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { expectSameAnomaly } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { readBank } from '../../../../src/checkers/bank/bank-history.ts';
 import { checkBank, type BankOptions } from '../../../../src/checkers/bank/check-bank.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
+import { replayTransfers } from '../../../../src/checkers/bank/replay.ts';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { timeline, type Step } from '../../../helpers/timeline.ts';
-import { readBank } from '../../../../src/checkers/bank/bank-history.ts';
-import { replayTransfers } from '../../../../src/checkers/bank/replay.ts';
 
 function read(balances: Readonly<Record<string, number>>, from: number, to: number): Step {
   return { client: 100 + from, from, to, f: 'read', value: balances };

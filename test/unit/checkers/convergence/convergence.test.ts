@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkConvergence, convergence, entry, historyFrom } from '../../../../src/index.ts';
-import { unordered } from '../../../../src/checkers/index.ts';
+import { checkConvergence, convergence, entry, historyFrom } from '../../../../src/api/index.ts';
+import { unordered } from '../../../../src/api/unstable/checkers.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { counterBounds } from '../../../../src/checkers/counter/check-counter.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
 const add = (amount: number, outcome = 'ok', process = 1): string[] => [

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { exactlyOnce } from '../../../../src/checkers/exactly-once/exactly-once.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
+import type { ExactlyOnceOptions } from '../../../../src/checkers/exactly-once/options.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
-import type { ExactlyOnceOptions } from '../../../../src/checkers/exactly-once/options.ts';
 
 const charge = (key: string, amount = 100): object => ({ key, amount });
 const CHARGES = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { EdgeList } from '../../../../src/checkers/graph/graph.ts';
-import { WR } from '../../../../src/checkers/isolation/dependencies.ts';
+import { EdgeList } from '../../../../src/checkers/core/graph/graph.ts';
 import { orderInTime } from '../../../../src/checkers/isolation/cyclic-part.ts';
+import { WR } from '../../../../src/checkers/isolation/dependencies.ts';
 import { readTransactions } from '../../../../src/checkers/isolation/read-transactions.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';

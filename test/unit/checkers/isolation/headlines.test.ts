@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Verdict, Violated } from '../../../../src/checkers/core/verdict.ts';
 import { checkIsolation, type IsolationOptions } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
-import type { Verdict, Violated } from '../../../../src/checkers/verdict.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
 import { History } from '../../../../src/history/history.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
 import { timeline, type Step } from '../../../helpers/timeline.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Anomaly, SerialOrderCertificate } from '../../../../src/checkers/core/verdict.ts';
 import { checkIsolation, type IsolationOptions } from '../../../../src/checkers/isolation/check-isolation.ts';
 import { orderOf } from '../../../../src/checkers/isolation/level.ts';
-import type { Anomaly, SerialOrderCertificate } from '../../../../src/checkers/verdict.ts';
 import { History } from '../../../../src/history/history.ts';
 import { replaySerialOrder } from '../../../helpers/isolation/replay-serial-order.ts';
 import {

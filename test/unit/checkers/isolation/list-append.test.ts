@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { Anomaly } from '../../../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
-import type { Anomaly } from '../../../../src/checkers/verdict.ts';
 import { History } from '../../../../src/history/history.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 import { timeline } from '../../../helpers/timeline.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import type { SerialOrderCertificate } from '../../../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { replaySerialOrder } from '../../../helpers/isolation/replay-serial-order.ts';
 import { Random } from '../../../helpers/linearizability/random.ts';
-import type { SerialOrderCertificate } from '../../../../src/checkers/verdict.ts';
 
 type Step = readonly unknown[];
 

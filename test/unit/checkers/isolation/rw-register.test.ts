@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { Anomaly, Verdict } from '../../../../src/checkers/core/verdict.ts';
 import type { Assumption } from '../../../../src/checkers/isolation/assumptions.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
-import type { Anomaly, Verdict } from '../../../../src/checkers/verdict.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 
 interface Question {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { generate, registers } from '../../../../bench/linearizability/histories.ts';
 import {
   checkLinearizability,
   checkLinearizabilityOfColumns,
@@ -6,7 +7,6 @@ import {
 import type { Spec } from '../../../../src/checkers/linearizability/spec.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { linesOf } from '../../../helpers/linearizability/lines-of.ts';
-import { generate, registers } from '../../../../bench/linearizability-histories.ts';
 
 const staleRead = historyOf(
   '0 invoke write 1',

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { generate, registers, withStaleRead } from '../../../../bench/linearizability-histories.ts';
+import { generate, registers, withStaleRead } from '../../../../bench/linearizability/histories.ts';
 import { checkColumns, verdictOn } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import { joinFindings, partsOf } from '../../../../src/checkers/linearizability/parts.ts';
 import { INVOKE } from '../../../../src/history/operation.ts';

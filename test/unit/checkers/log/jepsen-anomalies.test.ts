@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
 import {

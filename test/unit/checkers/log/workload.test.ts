@@ -1,7 +1,7 @@
 // The guarantees of `check --workload kafka`, without any dialect.
 import { describe, expect, test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { logGuarantees } from '../../../../src/checkers/log/guarantees.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { assign, poll, send } from '../../../helpers/log.ts';
 import { Recording } from '../../../helpers/recording.ts';

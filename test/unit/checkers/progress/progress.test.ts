@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { operationsSucceed } from '../../../../src/checkers/progress/check-progress.ts';
 import { measureProgress } from '../../../../src/checkers/progress/measure-progress.ts';
 import { progressNotes } from '../../../../src/checkers/progress/progress-text.ts';
 import { timelyRecovery } from '../../../../src/checkers/recovery/timely-recovery.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyFrom } from '../../../../src/history/read.ts';
 import { Random } from '../../../helpers/linearizability/random.ts';
 import { timedRecords } from '../../../helpers/timed-records.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { ignoringMisses, REGISTER_OPERATIONS } from '../../../../src/checkers/core/operations/accesses.ts';
 import { sessionAnomalies } from '../../../../src/checkers/sessions/check-session-guarantees.ts';
 import {
   checkSessionGuarantees,
   SESSION_GUARANTEES,
 } from '../../../../src/checkers/sessions/check-session-guarantees.ts';
-import { ignoringMisses, REGISTER_OPERATIONS } from '../../../../src/checkers/accesses.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { SET_FULL } from '../../../../src/checkers/set-full/check-set-full.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
 const add = (item: number, outcome = 'ok'): string[] => [

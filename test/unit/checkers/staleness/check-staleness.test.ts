@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { boundedStaleness, checkStaleness, entry, historyFrom, ignoringMisses } from '../../../../src/index.ts';
-import { visibility } from '../../../../src/checkers/index.ts';
-import type { KeyOperations } from '../../../../src/checkers/index.ts';
+import { boundedStaleness, checkStaleness, entry, historyFrom, ignoringMisses } from '../../../../src/api/index.ts';
+import { visibility } from '../../../../src/api/unstable/checkers.ts';
+import type { KeyOperations } from '../../../../src/api/unstable/checkers.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

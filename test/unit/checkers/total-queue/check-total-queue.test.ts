@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { totalQueue } from '../../../../src/checkers/total-queue/check-total-queue.ts';
-import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
 const enqueue = (item: number, outcome = 'ok'): string[] => [

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { checkClaim } from '../../../../src/claims/check-claim.ts';
+import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
+import type { Run } from '../../../../src/definition/run.ts';
 import type { History } from '../../../../src/history/history.ts';
-import { CADENCE } from '../../../../src/models/cadence/system.ts';
 import {
   DAY_MICROS,
   HOUR_MICROS,
@@ -11,9 +11,9 @@ import {
   TIMEOUT_ROUNDS,
 } from '../../../../src/models/cadence/servers/config.ts';
 import type { WorkflowEvent } from '../../../../src/models/cadence/servers/messages.ts';
+import { CADENCE } from '../../../../src/models/cadence/system.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import { simulate } from '../../../../src/search/run-plan.ts';
-import type { Run } from '../../../../src/system/run.ts';
+import { simulate } from '../../../../src/search/plans/run-plan.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { drawPlan } from '../../../helpers/bundled.ts';
 

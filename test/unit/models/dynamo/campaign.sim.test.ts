@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Plan } from '../../../../src/system/plan.ts';
+import type { Plan } from '../../../../src/definition/plan.ts';
 import { drawPlan, simulate } from '../../../helpers/bundled.ts';
 
 /** Marks that a handful of runs must hit; otherwise a mechanism is never exercised. */

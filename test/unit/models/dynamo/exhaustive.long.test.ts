@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { DYNAMO } from '../../../../src/models/dynamo/system.ts';
-import { ExhaustiveTally, runEverySchedule, type SmallScope } from '../../../../src/search/exhaustive.ts';
-import { simulate } from '../../../../src/search/run-plan.ts';
+import { ExhaustiveTally, runEverySchedule, type SmallScope } from '../../../../src/search/campaign/exhaustive.ts';
+import { simulate } from '../../../../src/search/plans/run-plan.ts';
 
 const TWO: SmallScope = { servers: 3, operations: 2, deviations: 1 };
 const HEAL_NANOS = 10_000_000_000;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { checkClaim } from '../../../../src/claims/check-claim.ts';
+import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
+import type { SystemPlan } from '../../../../src/definition/systems/system.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { CardNetwork } from '../../../../src/models/stripe/servers/card-network.ts';
 import { STRIPE } from '../../../../src/models/stripe/system.ts';
 import { makeTopology } from '../../../../src/models/stripe/workload.ts';
-import type { SystemPlan } from '../../../../src/system/system.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Message } from '../../../../src/simulation/request.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { TOTAL_AVAILABILITY } from '../../../../src/checkers/availability/total-availability.ts';
-import { checkClaim } from '../../../../src/claims/check-claim.ts';
+import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
 import { TWITTER } from '../../../../src/models/twitter/system.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { drawPlan, simulate } from '../../../helpers/bundled.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { checkClaim } from '../../../../src/claims/check-claim.ts';
+import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
+import type { SystemPlan } from '../../../../src/definition/systems/system.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
-import type { SystemPlan } from '../../../../src/system/system.ts';
 import { Directory } from '../../../../src/models/whatsapp/servers/directory.ts';
-import { makeTopology } from '../../../../src/models/whatsapp/workload.ts';
 import { WHATSAPP } from '../../../../src/models/whatsapp/system.ts';
+import { makeTopology } from '../../../../src/models/whatsapp/workload.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { inVariant } from '../../../helpers/models/in-variant.ts';

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readFaultStates } from '../../../../src/checkers/cluster/fault-states.ts';
+import { readFaultStates } from '../../../../src/checkers/core/cluster/fault-states.ts';
 import { History } from '../../../../src/history/history.ts';
 import { drawFault, type FaultField } from '../../../../src/nemesis/draw-fault.ts';
 import { type Fault, type FaultKind, FAULTS, supportsInSimulation } from '../../../../src/nemesis/faults/catalogue.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { type Plan, type PlanRequest, requestOf } from '../../../../src/definition/plan.ts';
 import { type FailureGroup, FailureGroups, necessaryFaults } from '../../../../src/search/campaign/failure-groups.ts';
-import { type Plan, type PlanRequest, requestOf } from '../../../../src/system/plan.ts';
-import { runBatch } from '../../../../src/search/run-batch.ts';
+import { runBatch } from '../../../../src/search/engine/run-batch.ts';
 import { findAnomaly } from '../../../../src/search/shrink/signature.ts';
 import { ALL_SYSTEMS, drawPlan, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
 

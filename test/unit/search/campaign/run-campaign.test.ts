@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import type { PlanRequest } from '../../../../src/definition/plan.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
 import { type Engine, inPlaceEngine, LostBatchError } from '../../../../src/search/engine/engine.ts';
-import type { PlanRequest } from '../../../../src/system/plan.ts';
-import type { RunOutcome } from '../../../../src/search/run-batch.ts';
+import type { RunOutcome } from '../../../../src/search/engine/run-batch.ts';
+import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 import { outcome, sampleSeedResult } from '../../../helpers/campaign/sample-outcomes.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';
-import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
 const NEVER = new AbortController().signal;
 

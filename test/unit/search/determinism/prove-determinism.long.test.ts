@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import type { PlanRequest } from '../../../../src/definition/plan.ts';
 import { proveDeterminism } from '../../../../src/search/determinism/prove-determinism.ts';
-import type { PlanRequest } from '../../../../src/system/plan.ts';
 
 const LEAKS = ['clock', 'random', 'locale', 'iteration', 'promise'];
 const SEEDS = [1, 2];

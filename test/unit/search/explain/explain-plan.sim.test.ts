@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import type { CaseFile } from '../../../../src/search/case-file.ts';
+import type { CaseFile } from '../../../../src/search/cases/case-file.ts';
 import { type ExplainOptions, explainPlan, steepestRise } from '../../../../src/search/explain/explain-plan.ts';
 import type { Explanation } from '../../../../src/search/explain/explanation.ts';
 import type { Signature } from '../../../../src/search/shrink/signature.ts';

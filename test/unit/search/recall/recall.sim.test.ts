@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { composeRecall } from '../../../../src/cli/recall-document.ts';
-import { formatRecall, formatRecallPage } from '../../../../src/cli/recall-text.ts';
+import { composeRecall } from '../../../../src/cli/recall/recall-document.ts';
+import { formatRecall, formatRecallPage } from '../../../../src/cli/recall/recall-text.ts';
+import type { System } from '../../../../src/definition/systems/system.ts';
 import { DYNAMO } from '../../../../src/models/dynamo/system.ts';
-import type { System } from '../../../../src/system/system.ts';
-import { threadCpuMicros } from '../../../../src/search/recall/recall-task.ts';
+import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
+import { simulatePlan } from '../../../../src/search/plans/run-plan.ts';
 import { median, recall, type RecallOptions } from '../../../../src/search/recall/recall.ts';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
-import { simulatePlan } from '../../../../src/search/run-plan.ts';
+import { threadCpuMicros } from '../../../../src/search/recall/recall-task.ts';
 
 const EFFORT: RecallOptions = {
   ...{ ranges: 2, seeds: 30, operations: 60, cleanSeeds: 2, shrinkBudget: 300, workers: 1 },

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import type { Plan } from '../../../../src/definition/plan.ts';
 import { LEASE_MICROS } from '../../../../src/models/twitter/servers/config.ts';
-import type { Plan } from '../../../../src/system/plan.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
 import { type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
-import { crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 import { systemNamed } from '../../../helpers/bundled.ts';
+import { crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 
 const WRITES = Array.from({ length: 20 }, (_, id) => plannedWrite(id, 'c1'));
 const PLAN: Plan = {

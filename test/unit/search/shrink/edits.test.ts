@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import type { Plan } from '../../../../src/definition/plan.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import type { Plan } from '../../../../src/system/plan.ts';
 import { fixFaults, mergeFaults, simplerValues, withoutServer } from '../../../../src/search/shrink/faults.ts';
 import { dropIdleClients, dropServers } from '../../../../src/search/shrink/nodes.ts';
 import { dropSteps, keepOperations, numberValues } from '../../../../src/search/shrink/operations.ts';
 import type { Best, Pass } from '../../../../src/search/shrink/pass.ts';
 import { narrowTime, roundTimes } from '../../../../src/search/shrink/time.ts';
-import { bestOf, crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 import { buildTopology, serverRow } from '../../../../src/simulation/topology.ts';
+import { bestOf, crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 
 /** All plans that a pass tries when none shows the anomaly. */
 function triedBy(pass: Pass, best: Best): readonly Plan[] {

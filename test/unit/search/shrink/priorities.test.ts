@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Plan } from '../../../../src/system/plan.ts';
+import type { Plan } from '../../../../src/definition/plan.ts';
 import { dropIdleClients, dropServers } from '../../../../src/search/shrink/nodes.ts';
 import type { Best, Pass } from '../../../../src/search/shrink/pass.ts';
 import { dropPriorities, narrowTime } from '../../../../src/search/shrink/time.ts';

@@ -1,10 +1,10 @@
 import { beforeAll, expect, test } from 'vitest';
+import type { Plan } from '../../../../src/definition/plan.ts';
 import { probe, type ProbeTask } from '../../../../src/search/shrink/probe.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
 import { keyOf, type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
 import type { Shrunk } from '../../../../src/search/shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../../../../src/search/shrink/signature.ts';
-import type { Plan } from '../../../../src/system/plan.ts';
 import { drawPlan, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
 
 const SIGNATURE: Signature = { guarantee: 'total-availability', kind: 'refused' };

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Plan } from '../../../../src/system/plan.ts';
+import type { Plan } from '../../../../src/definition/plan.ts';
 import { dropOperations } from '../../../../src/search/shrink/operations.ts';
 import type { Pass } from '../../../../src/search/shrink/pass.ts';
 import { bestOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { generate, registers, type Workload } from '../../../../../bench/linearizability-histories.ts';
-import { registerCases, textCases } from '../../../../../bench/timeout-cases.ts';
+import { generate, registers, type Workload } from '../../../../../bench/linearizability/histories.ts';
+import { registerCases, textCases } from '../../../../../bench/linearizability/timeout-cases.ts';
 import { checkLinearizabilityOfColumns } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { Decision } from '../../../../../src/checkers/linearizability/engine/decision.ts';
 import { Search } from '../../../../../src/checkers/linearizability/engine/search.ts';

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { generate, registers } from '../../../../../bench/linearizability-histories.ts';
+import { generate, registers } from '../../../../../bench/linearizability/histories.ts';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { Search } from '../../../../../src/checkers/linearizability/engine/search.ts';
 import { timelineOf } from '../../../../../src/checkers/linearizability/engine/timeline.ts';
 import { problemOf, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
 import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { columnsOf } from '../../../../../src/history/columns.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';
-import { columnsOf } from '../../../../../src/history/columns.ts';
 
 describe('more pending calls than bits in a word', () => {
   const clients = Array.from({ length: 40 }, (_, client) => client);

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { generate, registers, withStaleRead } from '../../../../../bench/linearizability/histories.ts';
 import {
   checkLinearizability,
   checkLinearizabilityOfColumns,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { type SpecName, specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { columnsOf } from '../../../../../src/history/columns.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { faultOf } from '../../../../helpers/linearizability/validate-certificate.ts';
-import { generate, registers, withStaleRead } from '../../../../../bench/linearizability-histories.ts';
-import { columnsOf } from '../../../../../src/history/columns.ts';
 
 /** What a violation cites. */
 function citedBy(spec: SpecName, ...lines: readonly string[]): { kind: string; operations: readonly number[] } {

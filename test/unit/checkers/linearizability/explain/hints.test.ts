@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
+import { HINT_ON_FAIL } from '../../../../../src/checkers/core/describe.ts';
+import { INDEPENDENT_HINT } from '../../../../../src/checkers/linearizability/advice.ts';
 import {
   checkLinearizability,
   type LinearizabilityOptions,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { INDEPENDENT_HINT } from '../../../../../src/checkers/linearizability/advice.ts';
-import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
-import { HINT_ON_FAIL } from '../../../../../src/checkers/describe.ts';
+import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 
 /** Like a custom spec, this one does not refuse a read with an argument. */
 const ANY_ARGUMENT = { ...specOf('register'), takesNothing: [] };

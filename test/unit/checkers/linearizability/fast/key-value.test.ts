@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import type { Verdict } from '../../../../../src/checkers/core/verdict.ts';
 import {
   checkLinearizability,
   checkColumns,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { TextPieces } from '../../../../../src/checkers/linearizability/fast/append-chains.ts';
-import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
-import type { Verdict } from '../../../../../src/checkers/verdict.ts';
+import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 
 const check = (lines: readonly string[], initial: unknown = ''): Verdict =>
   checkLinearizability(historyOf(...lines), { spec: 'key-value', initial });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import type { Verdict } from '../../../../../src/checkers/core/verdict.ts';
 import {
   checkLinearizability,
   checkColumns,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { columnsOf } from '../../../../../src/history/columns.ts';
 import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { columnsOf } from '../../../../../src/history/columns.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { linesOf } from '../../../../helpers/linearizability/lines-of.ts';
-import type { Verdict } from '../../../../../src/checkers/verdict.ts';
 
 function check(spec: SpecName, calls: readonly string[]): Verdict {
   return checkLinearizability(historyOf(...linesOf(...calls)), { spec });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { IntHeap } from '../../../../../src/checkers/core/int-heap.ts';
 import { BitTree } from '../../../../../src/checkers/linearizability/fast/bit-tree.ts';
-import { IntHeap } from '../../../../../src/checkers/int-heap.ts';
 import { CoverageTree, MinimumTree } from '../../../../../src/checkers/linearizability/fast/stack.ts';
 
 const BOUND = 1_100;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Verdict } from '../../../../../src/checkers/verdict.ts';
+import type { Verdict } from '../../../../../src/checkers/core/verdict.ts';
 import { History } from '../../../../../src/history/history.ts';
 import { CONFIGURED_REPLICATION } from '../../../../../src/models/dynamo/checks/configured-replication.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';

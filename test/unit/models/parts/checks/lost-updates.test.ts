@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { REGISTER_OPERATIONS } from '../../../../../src/checkers/accesses.ts';
-import { lostUpdates } from '../../../../../src/models/parts/checks/lost-updates.ts';
+import { REGISTER_OPERATIONS } from '../../../../../src/checkers/core/operations/accesses.ts';
 import { History } from '../../../../../src/history/history.ts';
 import type { Operation } from '../../../../../src/history/operation.generated.ts';
+import { lostUpdates } from '../../../../../src/models/parts/checks/lost-updates.ts';
 import { operationsOf } from '../../../../helpers/operations.ts';
 
 const LOST_UPDATES = lostUpdates(REGISTER_OPERATIONS);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { rateText } from '../../../../../src/checkers/core/claims/claim-result.ts';
 import { detectorAccuracy } from '../../../../../src/models/ringpop/checks/detector-accuracy.ts';
 import {
   DETECTION_TIME,
@@ -7,7 +8,6 @@ import {
 } from '../../../../../src/models/ringpop/checks/detector-quality.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
-import { rateText } from '../../../../../src/claims/claim-result.ts';
 
 const checkDetectorAccuracy = detectorAccuracy({ toleratedMicros: 100_000, lookBackTolerances: 8 }).check;
 

@@ -1,0 +1,83 @@
+// Builds dist/: esbuild makes the JavaScript, tsc the declarations of the public entry points. Types are not checked
+// here; `npm run typecheck` does that. With --no-types, the declarations stay as they are.
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { build } from 'esbuild';
+import manifest from '../../package.json' with { type: 'json' };
+import { STORE_NAMES, storeEntry } from '../../src/stores/catalogue.ts';
+import { packageFile, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
+import { bundleClient } from './bundle-client.ts';
+import { TSC } from './compilers.ts';
+
+const ROOT = fileURLToPath(packageFile(''));
+const DIST = join(ROOT, 'dist');
+
+/** Some public types use those of Node, which TypeScript 6 no longer includes by default. */
+const NODE_TYPES = '/// <reference types="node" />\n';
+const RELATIVE_IMPORT = /(?:from |import[ (])['"](\.[^'"]*)\.tsx?['"]/g;
+
+const sourceOf = (entry: string): string => join(ROOT, 'src', `${entry}.ts`);
+
+function removeOutputs(pattern: RegExp): void {
+  mkdirSync(DIST, { recursive: true });
+  for (const path of readdirSync(DIST, { recursive: true, encoding: 'utf8' }))
+    if (pattern.test(path)) rmSync(join(DIST, path));
+}
+
+async function bundle(): Promise<void> {
+  removeOutputs(/\.(js|map)$/);
+  const common = { absWorkingDir: ROOT, outbase: 'src', outdir: DIST, format: 'esm', platform: 'node' } as const;
+  const { command, ...programs } = PROGRAMS;
+  await build({ ...common, entryPoints: [sourceOf(command)] });
+  const entries = [...Object.values(publicEntries()), ...Object.values(programs), ...STORE_NAMES.map(storeEntry)];
+  // The nodes of a test load these at each start, so they must not import the shared chunk.
+  const runsOnNodes = (entry: string): boolean =>
+    entry === 'api/runtime' || entry.startsWith('hosts/guest/') || entry === PROGRAMS.tlsFront;
+  await build({ ...common, entryPoints: entries.filter(runsOnNodes).map(sourceOf), bundle: true, target: 'node20' });
+  await build({
+    ...common,
+    entryPoints: entries.filter((entry) => !runsOnNodes(entry)).map(sourceOf),
+    inject: ['scripts/build/shared-chunk.ts'],
+    bundle: true,
+    // The command and the library share their modules, since a system of `--module` uses both.
+    splitting: true,
+    chunkNames: 'chunks/[name]-[hash]',
+    target: 'node20',
+    external: Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
+    // Names are kept for stack traces without source maps, and lines stay short for the excerpts in uncaught errors.
+    minifyWhitespace: true,
+    lineLimit: 120,
+    sourcemap: true,
+    sourcesContent: false,
+    logLevel: 'warning',
+  });
+  await bundleClient();
+}
+
+function emitDeclarations(): void {
+  removeOutputs(/\.d\.ts$/);
+  const emitted = mkdtempSync(join(tmpdir(), 'capcheck-types-'));
+  try {
+    const flags = ['--noEmit', 'false', '--noCheck', '--emitDeclarationOnly', '--rootDir', ROOT, '--outDir', emitted];
+    execFileSync(process.execPath, [TSC, '--project', ROOT, ...flags], { stdio: 'inherit' });
+    const entries = Object.values(publicEntries()).map((entry) => join(`${entry}.d.ts`));
+    // Most modules have no public type, so only those are kept that another declaration imports.
+    const kept = new Set(entries);
+    for (const path of kept) {
+      const text = readFileSync(join(emitted, 'src', path), 'utf8');
+      mkdirSync(dirname(join(DIST, path)), { recursive: true });
+      writeFileSync(join(DIST, path), entries.includes(path) ? NODE_TYPES + text : text);
+      for (const [, module] of text.matchAll(RELATIVE_IMPORT)) kept.add(join(dirname(path), `${module}.d.ts`));
+    }
+  } finally {
+    rmSync(emitted, { recursive: true, force: true });
+  }
+}
+
+const { values } = parseArgs({ options: { 'no-types': { type: 'boolean' } } });
+await bundle();
+if (values['no-types'] !== true) emitDeclarations();

@@ -1,0 +1,41 @@
+// Runs every system under the preset `everything` and lists the hit count of each coverage mark (`sometimes`,
+// `reachable`). Fails if a mark in histories/marks.json is no longer reached.
+// Run: npx tsx scripts/cases/marks.ts [--write]
+import { readFileSync, writeFileSync } from 'node:fs';
+import { countBests, countMarks, missedMarks } from '../../src/search/campaign/mark-counts.ts';
+import { measureVariety, type Variety } from '../../src/search/plans/variety.ts';
+import { drawPlan, simulate, SYSTEMS } from '../../test/helpers/bundled.ts';
+
+const SEEDS = 40;
+const EXPECTED = new URL('../../histories/marks.json', import.meta.url);
+
+const isWriting = process.argv.includes('--write');
+const expected = isWriting ? {} : (JSON.parse(readFileSync(EXPECTED, 'utf8')) as Record<string, readonly string[]>);
+const met: Record<string, readonly string[]> = {};
+for (const { name: system } of SYSTEMS) {
+  const runs = Array.from({ length: SEEDS }, (_, i) => {
+    const request = { system, variant: null, seed: i + 1, preset: 'everything', pastContract: null } as const;
+    return simulate(drawPlan({ ...request, operations: 200 }));
+  });
+  console.log(`${system}  workload: ${describeVariety(runs.map(({ history }) => measureVariety(history)))}`);
+  const counts = countMarks(runs);
+  for (const { name, runs: inRuns, times } of counts)
+    console.log(`${system}  ${name}: ${times === 0 ? 'NEVER' : `${times} times in ${inRuns} of ${SEEDS} runs`}`);
+  for (const { name, runs: inRuns, median, furthest } of countBests(runs))
+    console.log(`${system}  max ${name}: ${furthest}, median of ${inRuns} runs ${median}`);
+  met[system] = counts.flatMap(({ name, times }) => (times > 0 ? [name] : []));
+  const missed = missedMarks(expected[system] ?? [], counts);
+  for (const name of missed) console.error(`${system}  ${name}: is no longer reached`);
+  if (missed.length > 0) process.exitCode = 1;
+}
+if (isWriting) writeFileSync(EXPECTED, `${JSON.stringify(met, undefined, 2)}\n`);
+
+/** Means over all runs, on one line. */
+function describeVariety(all: readonly Variety[]): string {
+  const mean = (of: (variety: Variety) => number): number => all.reduce((sum, it) => sum + of(it), 0) / all.length;
+  const percent = (of: (variety: Variety) => number): string => `${Math.round(100 * mean(of))} %`;
+  const shapes = [...new Set(all.flatMap((it) => Object.keys(it.shapes)))].sort();
+  const mix = shapes.map((f) => `${f} ${percent((it) => (it.shapes[f] ?? 0) / it.operations)}`).join(', ');
+  const keys = `${mean((it) => it.keys).toFixed(1)} keys, the hottest with ${percent((it) => it.hottestKey)} of all uses`;
+  return `${mix}; ${keys}; contended ${percent((it) => it.contended)}; unknown ${percent((it) => it.unknown)}`;
+}

@@ -1,0 +1,121 @@
+import { compileFromFile } from 'json-schema-to-typescript';
+import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
+import { format, resolveConfig } from 'prettier';
+import { formatMeasurements } from '../../bench/real-software/tables.ts';
+import type { FaultFields } from '../../src/nemesis/fault-definition.ts';
+import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
+import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
+import { SCOPES } from '../../src/nemesis/targets.ts';
+import { groupBy } from '../../src/support/group-by.ts';
+
+interface GeneratedFile {
+  /** From the root of the repository. */
+  readonly path: string;
+  generate(): Promise<string>;
+}
+
+/** Files that are derived from others, wholly or in part, each after those it is derived from. */
+export const GENERATED: readonly GeneratedFile[] = [
+  { path: 'histories/schema/case.schema.json', generate: generateCaseSchema },
+  { path: 'histories/schema/scenario.schema.json', generate: generateScenarioSchema },
+  { path: 'docs/reference/nemesis.md', generate: generateFaultTable },
+  { path: 'docs/explanation/real-software.md', generate: generateBugTables },
+  { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
+  { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
+];
+
+export function locationOf(path: string): URL {
+  return new URL(`../../${path}`, import.meta.url);
+}
+
+/** The TypeScript source of types, generated from their JSON schema. An open object may have fields beside its own. */
+function generateTypes(schema: string, isOpen: boolean): Promise<string> {
+  const path = `histories/schema/${schema}.schema.json`;
+  return compileFromFile(fileURLToPath(locationOf(path)), {
+    bannerComment: `// Generated from ${path} by \`npm run schema\`. Do not edit.`,
+    style: { printWidth: 120, singleQuote: true, trailingComma: 'all' },
+    additionalProperties: isOpen,
+  });
+}
+
+interface CaseSchema {
+  readonly definitions: { shape: object; builtInFault: { oneOf: readonly object[] } };
+}
+
+/** The faults of a plan: one schema for all kinds that have the same fields. */
+async function generateCaseSchema(): Promise<string> {
+  const path = 'histories/schema/case.schema.json';
+  const schema = JSON.parse(await readFile(locationOf(path), 'utf8')) as CaseSchema;
+  const kindsByFields = groupBy(FAULTS, ({ fields }) => JSON.stringify(fields));
+  schema.definitions.shape = { enum: PARTITION_SHAPES };
+  schema.definitions.builtInFault.oneOf = [...kindsByFields].map(([fields, faults]) =>
+    faultSchema(
+      faults.map(({ kind }) => kind),
+      JSON.parse(fields) as FaultFields,
+    ),
+  );
+  return formatted(path, JSON.stringify(schema, null, 2));
+}
+
+function faultSchema(kinds: readonly string[], fields: FaultFields): object {
+  const interval = { id: 'count', atMicros: 'micros', durationMicros: 'micros' };
+  const all = Object.entries({ ...interval, ...fields });
+  return {
+    type: 'object',
+    required: ['kind', ...all.filter(([, type]) => type !== 'optionalCount').map(([name]) => name)],
+    additionalProperties: false,
+    properties: {
+      kind: { enum: kinds },
+      ...Object.fromEntries(all.map(([name, type]) => [name, { $ref: `#/definitions/${type}` }])),
+    },
+  };
+}
+
+interface ScenarioSchema {
+  readonly definitions: {
+    readonly step: {
+      readonly properties: {
+        readonly fault: { readonly anyOf: readonly [{ enum: readonly string[] }] };
+        readonly target: { readonly anyOf: readonly [{ enum: readonly string[] }] };
+        readonly shape: { enum: readonly string[] };
+      };
+    };
+  };
+}
+
+async function generateScenarioSchema(): Promise<string> {
+  const path = 'histories/schema/scenario.schema.json';
+  const schema = JSON.parse(await readFile(locationOf(path), 'utf8')) as ScenarioSchema;
+  const { fault, target, shape } = schema.definitions.step.properties;
+  fault.anyOf[0].enum = FAULTS.map(({ kind }) => kind);
+  target.anyOf[0].enum = SCOPES;
+  shape.enum = PARTITION_SHAPES;
+  return formatted(path, JSON.stringify(schema, null, 2));
+}
+
+/** The page with its table of faults written again. */
+async function generateFaultTable(): Promise<string> {
+  const path = 'docs/reference/nemesis.md';
+  const page = await readFile(locationOf(path), 'utf8');
+  const rows = FAULTS.map(({ kind, effect, end }) => `| \`${kind}\` | ${effect} | ${end} |`);
+  const table = ['| kind | effect | at its end |', '| --- | --- | --- |', ...rows].join('\n');
+  return formatted(
+    path,
+    page.replace(/(?<=^## Faults\n\n)(\|.*\n)+/m, () => `${table}\n`),
+  );
+}
+
+/** The page with the recorded results of the benchmark between its markers. */
+async function generateBugTables(): Promise<string> {
+  const path = 'docs/explanation/real-software.md';
+  let page = await readFile(locationOf(path), 'utf8');
+  for (const [name, text] of Object.entries(formatMeasurements()))
+    page = page.replace(new RegExp(`(?<=<!-- ${name} -->).*(?=<!-- end of ${name} -->)`, 's'), () => `\n\n${text}\n\n`);
+  return formatted(path, page);
+}
+
+async function formatted(path: string, content: string): Promise<string> {
+  const filepath = fileURLToPath(locationOf(path));
+  return format(content, { ...(await resolveConfig(filepath)), filepath });
+}

@@ -1,0 +1,101 @@
+// Packs the package and uses it in other projects, with npm and pnpm, and with the oldest and newest peers that
+// package.json allows. Needs a complete build, redis-server and a package registry.
+// Run: npx tsx scripts/package/check-package.ts
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { packageFile, readManifest } from '../../src/support/package-files.ts';
+import { Project } from './project.ts';
+import {
+  useCommand,
+  useDeterminism,
+  useEmbeddedRedis,
+  useLibrary,
+  useMatchers,
+  useQueue,
+  useRunner,
+  useService,
+} from './uses.ts';
+
+const NODE_PACKAGE = `node-${process.platform}-${process.arch}`;
+
+/** These are not development dependencies, which every `npm ci` would install. */
+const TOOLS = { '@arethetypeswrong/cli': '0.18.5', publint: '0.3.25', pnpm: '10.34.10', [NODE_PACKAGE]: '24.24.0' };
+
+/** pnpm also warns about a slow or failed request, which is unrelated to the package. */
+const WARNING = /warn(?!\s+(?:Request took|Tarball download|GET ))|unmet|ignored build/i;
+
+type Use = (project: Project) => void | Promise<void>;
+
+interface Setup {
+  readonly peers: Readonly<Record<string, string>>;
+  /** The package managers that run on Node 24, with their projects. Others use the Node of this script. */
+  readonly onNode24: readonly Manager[];
+  readonly npm: readonly Use[];
+  readonly pnpm: readonly Use[];
+}
+
+type Manager = 'npm' | 'pnpm';
+
+/** Both package managers install each setup; to save time, they divide its uses between them. */
+const SETUPS: readonly Setup[] = [
+  {
+    peers: {},
+    onNode24: ['pnpm'],
+    npm: [useLibrary, useCommand, useRunner],
+    pnpm: [useLibrary, useCommand, useService, useDeterminism],
+  },
+  {
+    peers: { vitest: '3.2.0', ioredis: '5.4.1', bullmq: '5.50.0' },
+    onNode24: [],
+    npm: [useMatchers],
+    pnpm: [useQueue],
+  },
+  {
+    peers: { vitest: '4.1.12', ioredis: '5.11.1', bullmq: '6.0.0' },
+    onNode24: [],
+    npm: [useQueue],
+    pnpm: [useMatchers],
+  },
+  {
+    peers: { vitest: '5.1.2', ioredis: '6.2.0', bullmq: '6.9.0' },
+    onNode24: ['npm', 'pnpm'],
+    npm: [useMatchers, useEmbeddedRedis],
+    pnpm: [useQueue],
+  },
+];
+
+const folder = mkdtempSync(join(tmpdir(), 'capcheck-package-'));
+try {
+  const tools = new Project(join(folder, 'tools'), TOOLS, []);
+  tools.run('npm', ['install', '--no-bin-links']);
+  const tool = (path: string): string => join(tools.folder, 'node_modules', path);
+
+  tools.run('npm', ['pack', '--ignore-scripts', fileURLToPath(packageFile(''))]);
+  const tarball = join(tools.folder, `capcheck-${readManifest().version}.tgz`);
+  tools.run('node', [tool('publint/src/cli.js'), '--strict', tarball]);
+  tools.run('node', [tool('@arethetypeswrong/cli/dist/index.js'), '--profile', 'esm-only', tarball]);
+  console.log('ok: publint, attw');
+
+  for (const [index, setup] of SETUPS.entries()) {
+    for (const manager of ['npm', 'pnpm'] as const) {
+      const node = setup.onNode24.includes(manager) ? tool(`${NODE_PACKAGE}/bin/node`) : process.execPath;
+      const project = new Project(join(folder, `${manager}-${index}`), setup.peers, [dirname(node)]);
+      const install = (...args: readonly string[]): string =>
+        manager === 'npm' ? project.run('npm', args) : project.run('node', [tool('pnpm/bin/pnpm.cjs'), ...args]);
+      // The peers come first, since their own warnings do not count.
+      if (Object.keys(setup.peers).length > 0) install('install');
+      assert.doesNotMatch(install('add', '--save-dev', tarball), WARNING);
+      for (const use of setup[manager]) await use(project);
+      const peers = Object.entries(setup.peers).map((peer) => peer.join(' '));
+      const version = project.run('node', ['--version']).trim();
+      console.log(
+        `ok: ${[manager, `Node ${version}`, ...peers].join(', ')}: ${setup[manager].map(({ name }) => name).join(', ')}`,
+      );
+    }
+  }
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}

@@ -1,0 +1,22 @@
+// The entry `capcheck/unstable/search`: the steps of the commands, for programs that compose them differently.
+export { writeEdnHistory } from '../../history/write.ts';
+export type { FailureCase } from '../../report/html/report-view.ts';
+export { writeCasePage, writeHistoryPage, writeReport } from '../../report/html/write-report.ts';
+export { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
+export type { PartialRequest, PlanRequest } from '../../definition/plan.ts';
+export { SimulationError } from '../../runners/run-phases.ts';
+export type { RunOptions, SimulateOptions } from '../../definition/run.ts';
+export { type CampaignOptions, runCampaign } from '../../search/campaign/run-campaign.ts';
+export { CaseError, type CaseFile, caseOf, readCase, writeCase } from '../../search/cases/case-file.ts';
+export { type Catalog, loadCatalog } from '../../runners/catalog.ts';
+export type { CheckedRun } from '../../search/plans/check-run.ts';
+export { type DrawOptions, drawPlan } from '../../search/plans/draw-plan.ts';
+export { type Engine, inPlaceEngine, threadEngine } from '../../search/engine/engine.ts';
+export { type ExplainOptions, explainPlan } from '../../search/explain/explain-plan.ts';
+export type { Explanation } from '../../search/explain/explanation.ts';
+export type { RunOutcome } from '../../search/engine/run-batch.ts';
+export { runPlan, simulate, simulatePlan } from '../../search/plans/run-plan.ts';
+export type { RunResult } from '../../search/plans/run-result.ts';
+export { type ShrinkOptions, shrinkPlan } from '../../search/shrink/shrink-plan.ts';
+export { type Shrunk, shrunkFrom, type ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
+export { type Signature, signatureOf } from '../../search/shrink/signature.ts';

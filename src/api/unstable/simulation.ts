@@ -1,0 +1,66 @@
+// The `capcheck/unstable/simulation` entry point: the API for writing a simulated system.
+export { EVERYDAY_FAULTS, type Fault, type FaultKind, faultsOf, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
+export type { Configurable } from '../../nemesis/faults/process.ts';
+export type { CustomFaultDefinition } from '../../nemesis/faults/custom.ts';
+export { type Preset, PRESETS } from '../../nemesis/preset.ts';
+export type { Scenario } from '../../nemesis/scenario.generated.ts';
+export type {
+  ClaimDefinition,
+  DefinedSystem,
+  NodeContext,
+  PresetDefinition,
+  SystemDefinition,
+  VariantDefinition,
+} from '../../definition/systems/definition.ts';
+export type { Override } from '../../definition/systems/overrides.ts';
+export type { Settings } from '../../definition/plan.ts';
+export { defineSystem } from '../../definition/systems/define-system.ts';
+export {
+  positiveSettings,
+  type SmallWorkload,
+  type System,
+  type SystemPlan,
+  type Variant,
+} from '../../definition/systems/system.ts';
+export { causalReverse, g2, longFork } from '../../workloads/catalogue/anomalies.ts';
+export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../../workloads/catalogue/catalogue.ts';
+export { echo } from '../../workloads/catalogue/objects.ts';
+export { listAppend } from '../../workloads/catalogue/transactions.ts';
+export { addClients, type Client, ClientProgram, type Phases, phasesOf } from '../../workloads/client-program.ts';
+export { mix, type Share } from '../../workloads/mix.ts';
+export { hasShortTimeout, timeoutOf } from '../../workloads/timeouts.ts';
+export type { Completion, DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
+export { Random } from '../../workloads/random.ts';
+export { reserve, type Reservation } from '../../workloads/reserve.ts';
+export { type Pace, stagger } from '../../workloads/stagger.ts';
+export { untilOk } from '../../workloads/until-ok.ts';
+export type {
+  GeneratedOperation,
+  RunOutline,
+  SystemGenerator,
+  SystemWorkload,
+} from '../../workloads/plan-operations.ts';
+export type { OperationGenerator, Workload } from '../../workloads/workload.ts';
+export { zipf } from '../../workloads/zipf.ts';
+export { CLOCK_START_MICROS } from '../../simulation/clock.ts';
+export { Condition } from '../../simulation/condition.ts';
+export type { TimeWindow } from '../../simulation/deviations.ts';
+export type { Future } from '../../simulation/future.ts';
+export { NondeterminismError } from '../../simulation/guards.ts';
+export { hashText, mix as mixHashes } from '../../simulation/hash.ts';
+export type { Host, ProgramFactory } from '../../simulation/host.ts';
+export type { Node, Place, Program, Role } from '../../simulation/node.ts';
+export type { QuorumReply, QuorumResult } from '../../simulation/quorum.ts';
+export type { Message, MessageOf, ReplyTo, Request, Responder } from '../../simulation/request.ts';
+export { Simulation } from '../../simulation/simulation.ts';
+export type { Task, Wait } from '../../simulation/task.ts';
+export {
+  buildTopology,
+  type ClientPlacement,
+  type PlannedClient,
+  type PlannedNode,
+  type PlannedServer,
+  serverRow,
+  type Topology,
+  zonePlace,
+} from '../../simulation/topology.ts';

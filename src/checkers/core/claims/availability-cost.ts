@@ -1,0 +1,96 @@
+import { classOf } from '../../../history/declarations.ts';
+import type { History, Invocation } from '../../../history/history.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { NANOS_PER_MICRO } from '../../../support/units.ts';
+import { hasOnlyReads, isAnswered, requestsOf } from '../../availability/answers.ts';
+import { MinoritySide } from '../../availability/minority-side.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { finalPhaseStart } from '../cluster/final-phase.ts';
+import type { AvailabilityCost } from './claim-result.ts';
+
+/** Computes the cost of the CAP choice in one run, from operations that sent a request to a server. */
+export function computeAvailabilityCost(history: History): AvailabilityCost {
+  const invocations = requestsOf(history);
+  const recorded = Cluster.of(history);
+  // Without voters there is no majority from which a client could be cut off.
+  const cluster = recorded?.topology.servers.some(({ votes }) => votes) === true ? recorded : undefined;
+  const side = cluster === undefined ? undefined : new MinoritySide(history, cluster);
+  const minority = invocations.filter((invocation) => side?.has(invocation, 0) === true);
+  const minorityReads = minority.filter((invocation) => isRead(history, invocation));
+  const unanswered = invocations.filter((invocation) => !isAnswered(history, invocation));
+  return {
+    operations: invocations.length,
+    answered: invocations.length - unanswered.length,
+    refused: countOutcomes(unanswered, 'fail'),
+    unknown: countOutcomes(unanswered, 'info'),
+    minorityOperations: minority.length,
+    minorityAnswered: minority.filter((invocation) => isAnswered(history, invocation)).length,
+    minorityReads: minorityReads.length,
+    minorityReadsAnswered: minorityReads.filter((invocation) => isAnswered(history, invocation)).length,
+    serveAgainMicros: cluster === undefined ? undefined : longestReturn(history, invocations, cluster),
+  };
+}
+
+function isRead(history: History, invocation: Invocation): boolean {
+  const { access, requires, readSteps } = classOf(history, invocation);
+  if (access === 'read' || readSteps === undefined) return access === 'read';
+  if (requires !== 'quorum-to-write') return hasOnlyReads(invocation.invoke.value, readSteps);
+  // Its steps are only known once it is answered.
+  return isAnswered(history, invocation) && hasOnlyReads(invocation.completion?.value, readSteps);
+}
+
+function countOutcomes(invocations: readonly Invocation[], outcome: Invocation['outcome']): number {
+  return invocations.filter((invocation) => invocation.outcome === outcome).length;
+}
+
+/**
+ * The longest time from the end of a client's isolation to its first success. Idle time is excluded, both before its
+ * first request and between final requests, which may be hours apart. Undefined if no client was isolated, or none sent
+ * requests afterwards.
+ */
+function longestReturn(history: History, invocations: readonly Invocation[], cluster: Cluster): number | undefined {
+  const finalIndex = finalPhaseStart(history) ?? Infinity;
+  let longest: number | undefined;
+  for (const [client, own] of groupBy(invocations, (invocation) => cluster.clientOf(invocation))) {
+    for (const [index, nanos] of returnsOf(client, cluster)) {
+      const later = own.filter(({ completion }) => (completion?.index ?? Infinity) > index);
+      const waited = waitedUntilServed(history, later, nanos, finalIndex);
+      if (waited !== undefined) longest = Math.max(longest ?? 0, Math.round(waited / NANOS_PER_MICRO));
+    }
+  }
+  return longest;
+}
+
+/**
+ * The time until a client's first success, from the given time or its first request after it; undefined if it had no
+ * success.
+ */
+function waitedUntilServed(
+  history: History,
+  later: readonly Invocation[],
+  nanos: number,
+  finalIndex: number,
+): number | undefined {
+  const begun = Math.max(nanos, later[0]?.invoke.time ?? nanos);
+  let waited = 0;
+  for (const invocation of later) {
+    const { invoke, completion } = invocation;
+    if (completion === undefined) continue;
+    if (invoke.index < finalIndex) waited = completion.time - begun;
+    else waited += completion.time - invoke.time;
+    if (isAnswered(history, invocation)) return waited;
+  }
+  return undefined;
+}
+
+/** The moments at which a client reconnected to the majority, as index in the history and time. */
+function returnsOf(client: number, cluster: Cluster): readonly (readonly [index: number, nanos: number])[] {
+  const returns: (readonly [number, number])[] = [];
+  let wasCutOff = false;
+  for (const state of cluster.states) {
+    const isCutOff = cluster.isCutOff(client, [state]);
+    if (wasCutOff && !isCutOff) returns.push([state.from, state.fromNanos]);
+    wasCutOff = isCutOff;
+  }
+  return returns;
+}

@@ -1,0 +1,144 @@
+import { declarationsOf, withDeclarations } from '../../../history/declarations.ts';
+import { History } from '../../../history/history.ts';
+import { HistoryError, show } from '../../../history/history-error.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import { describeExit } from '../../../history/text/exit.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { withInvariants } from '../invariants.ts';
+import { overallVerdict, type Verdict } from '../verdict.ts';
+import { computeAvailabilityCost } from './availability-cost.ts';
+import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
+import { declarationsFor } from './declare.ts';
+import { labelSentence, labelSource, labelVerdict } from './labels.ts';
+import type { Claim } from './vocabulary.ts';
+
+/**
+ * Checks a history against each guarantee of a claim, and measures each trade-off and the availability.
+ *
+ * @throws HistoryError for an operation that neither the history nor the claim declares; TypeError for an invalid verdict
+ */
+export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 'tradeoffs' | 'caveats'>): ClaimResult {
+  const history = declared(recorded, claim);
+  const labels = labelSource(history, claim);
+  const availabilityCost = computeAvailabilityCost(history);
+  const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
+    resultOf(guarantee, labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels)),
+  );
+  const caveats = [...(claim.caveats ?? []), ...caveatsOf(history)];
+  return {
+    verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)),
+    guarantees,
+    tradeoffs: claim.tradeoffs.map(({ name, rate, measure }) => {
+      const { example, ...counts } = measure(history);
+      return {
+        name,
+        ...(rate && { rate }),
+        ...counts,
+        example: example && labelSentence(example, labels).message,
+      };
+    }),
+    availabilityCost,
+    ...(caveats.length > 0 && { caveats }),
+  };
+}
+
+/** @throws TypeError if a check, which may be a user's, returned something else than a consistent verdict */
+function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
+  const { verdict: kind, anomalies = [], exercised } = Object(verdict) as Record<string, unknown>;
+  const hasAnomalies = Array.isArray(anomalies) && anomalies.length > 0;
+  const isKnown = kind === 'holds' || kind === 'violated' || kind === 'unknown' || kind === 'vacuous';
+  if (isKnown && hasAnomalies === (kind === 'violated') && typeof exercised === 'object') return verdict;
+  throw new TypeError(
+    `the check of guarantee ${name} returned ${show(verdict)}; expected a verdict such as verdictOf(anomalies, exercised), which has anomalies exactly if it is "violated"`,
+  );
+}
+
+/** The messages of V8 for a misspelled name or a missing value. A history does not have the classes of errors. */
+const CODING_ERROR = / is not (a function|a constructor|defined|iterable)|Cannot (read|set|destructure) propert/;
+
+/**
+ * The recorded caveats, each process that ended by itself, and each kind of operation that ended in a coding error. No
+ * guarantee forbids those, but they are rarely intended.
+ */
+export function caveatsOf(history: History): readonly string[] {
+  const recorded = history
+    .nemesis()
+    .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
+  // Errors often differ only in an id, so each process and code has one note, with its first error.
+  const kindOf = ({ process, value }: Operation): string => `${process} ${String(Reflect.get(Object(value), 'code'))}`;
+  const exits = [...groupBy(history.observations('exit'), kindOf).values()].map(
+    ([first]) => `${first!.process} exited by itself${describeExit(first!.value)}`,
+  );
+  const thrown = history.operations.filter(({ error }) => typeof error === 'string' && CODING_ERROR.test(error));
+  const errors = [...groupBy(thrown, ({ f }) => f)].map(
+    ([f, [first]]) => `${f} ended with what looks like a coding error: ${first!.error as string}`,
+  );
+  return [...new Set([...recorded, ...exits, ...errors])];
+}
+
+/** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */
+export type CheckedClaim = Pick<Claim, 'guarantees'> &
+  Partial<Pick<Claim, 'cap' | 'operations' | 'observations' | 'units'>>;
+
+/** The history with the claim's declarations of operations, where it lacks its own. */
+export function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {
+  const known = declarationsOf(history) ?? {};
+  if (operations === undefined || Object.keys(operations).every((f) => Object.hasOwn(known, f))) return history;
+  const { hasRealTime } = history;
+  const entries = withDeclarations(history.operations, declarationsFor({ cap, operations }));
+  return new History(entries, { hasRealTime, approximateTime: true });
+}
+
+/** The result of a guarantee in a claim's report. */
+export function resultOf({ name, evidence, parameters }: Guarantee, verdict: Verdict): GuaranteeResult {
+  return { name, evidence, ...(parameters && { parameters }), verdict };
+}
+
+/**
+ * Checks a history from another source against the guarantees of a claim. Checkers do not validate all values that a
+ * system's own servers report, so a malformed file can make them throw a TypeError.
+ *
+ * @throws HistoryError for an operation whose value a checker cannot read
+ */
+export function checkGuarantees(recorded: History, claim: CheckedClaim): readonly GuaranteeResult[] {
+  const history = declared(recorded, claim);
+  const labels = labelSource(history, claim);
+  return withInvariants(claim.guarantees, history).map((guarantee) => {
+    const { name, check } = guarantee;
+    try {
+      return resultOf(guarantee, labelVerdict(check(history), labels));
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+      const operation = findUnreadable(history.operations, check);
+      const value = show(history.operations[operation]?.value);
+      throw new HistoryError(`invalid value for guarantee ${name}: ${value}`, { operation, field: 'value' });
+    }
+  });
+}
+
+/**
+ * Finds an operation that a checker cannot read, by binary search for a readable prefix that becomes unreadable with
+ * it.
+ */
+function findUnreadable(operations: readonly Operation[], check: Guarantee['check']): number {
+  let readable = 0;
+  let unreadable = operations.length;
+  while (unreadable - readable > 1) {
+    const middle = (readable + unreadable) >> 1;
+    try {
+      check(new History(operations.slice(0, middle), { approximateTime: true }));
+      readable = middle;
+    } catch {
+      unreadable = middle;
+    }
+  }
+  return unreadable - 1;
+}
+
+/** Drops the certificate, which is as long as the history. Callers of a checker and of `checkGuarantees` get it. */
+function withoutCertificate(verdict: Verdict): Verdict {
+  if (!('certificate' in verdict)) return verdict;
+  const { certificate: _, ...rest } = verdict;
+  return rest;
+}

@@ -1,0 +1,131 @@
+import { countText, listText, partOf } from '../../../history/text/plain-text.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import type { Guarantee, Rate } from '../guarantee.ts';
+import { overallVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
+
+/** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
+export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters'>> {
+  readonly name: string;
+  readonly verdict: Verdict;
+}
+
+/** The frequency of a documented trade-off: `observed` of `of` opportunities. */
+export interface TradeoffMeasure extends Share {
+  readonly name: string;
+  readonly rate?: Rate;
+  /** An example in words, if the trade-off was observed. */
+  readonly example: string | undefined;
+}
+
+/**
+ * The cost of the CAP choice in one run. Counts client operations that sent a request to a server; times are in
+ * microseconds.
+ */
+export interface AvailabilityCost {
+  readonly operations: number;
+  /** Answered with success, or with a decision to reject: `sold out`, `card declined`. */
+  readonly answered: number;
+  /** Refused because the system could not serve them. */
+  readonly refused: number;
+  readonly unknown: number;
+  /**
+   * Operations invoked while their client's side of a partition had no majority of voters, and the number of those that
+   * were answered.
+   */
+  readonly minorityOperations: number;
+  readonly minorityAnswered: number;
+  /** The reads among them, including read-only transactions. All others are writes. */
+  readonly minorityReads: number;
+  readonly minorityReadsAnswered: number;
+  /** The longest time from the end of a client's isolation, or its first request after that, to its first success. */
+  readonly serveAgainMicros: number | undefined;
+}
+
+/** A share with its sample size. */
+export interface Share {
+  readonly observed: number;
+  readonly of: number;
+}
+
+/** The answered writes and reads of clients that were cut off from the majority. */
+export function minorityShares(cost: AvailabilityCost): { readonly writes: Share; readonly reads: Share } {
+  const reads = { observed: cost.minorityReadsAnswered, of: cost.minorityReads };
+  return {
+    writes: { observed: cost.minorityAnswered - reads.observed, of: cost.minorityOperations - reads.of },
+    reads,
+  };
+}
+
+/** The same in words, such as `0 of 17 writes and 3 of 20 reads`; empty if no client was cut off. */
+export function minorityText(cost: AvailabilityCost): string {
+  const { writes, reads } = minorityShares(cost);
+  const text = ({ observed, of }: Share, noun: string) => (of === 0 ? [] : [partOf(observed, of, noun)]);
+  return listText([...text(writes, 'write'), ...text(reads, 'read')]);
+}
+
+/** A kind of fault that was requested, but did not occur. */
+export interface SkippedFault {
+  readonly kind: string;
+  readonly reason: string;
+}
+
+/** One sentence for each reason, such as `skipped crash and pause: all nodes are stores`. */
+export function describeSkipped(skipped: readonly SkippedFault[] = []): readonly string[] {
+  return [...groupBy(skipped, ({ reason }) => reason)].map(
+    ([reason, own]) => `skipped ${listText(own.map(({ kind }) => kind))}: ${reason}`,
+  );
+}
+
+/** The faults of one kind in a live run, and what clients saw of them. */
+export interface FaultEffect {
+  readonly kind: string;
+  readonly count: number;
+  /** `errors` or `latency` if clients had clearly more of it during these faults than between faults. */
+  readonly effect: 'errors' | 'latency' | 'none';
+}
+
+/** Client errors whose messages differ at most in numbers and ids. */
+export interface ErrorCount {
+  /** The message of the first one. */
+  readonly error: string;
+  readonly count: number;
+}
+
+/** The verdicts and measurements of one run. */
+export interface ClaimResult {
+  /** The worst verdict, in the order violated, unknown, holds, vacuous. */
+  readonly verdict: VerdictKind;
+  readonly guarantees: readonly GuaranteeResult[];
+  readonly tradeoffs: readonly TradeoffMeasure[];
+  readonly availabilityCost: AvailabilityCost;
+  /** Things that the run could not test, and processes that exited, as sentences. */
+  readonly caveats?: readonly string[];
+  readonly skippedFaults?: readonly SkippedFault[];
+  /** For a live run: the faults that were injected, by kind. */
+  readonly faultEffects?: readonly FaultEffect[];
+  /** For a live run: the most frequent errors of its clients. */
+  readonly clientErrors?: readonly ErrorCount[];
+}
+
+/** Restricts a result to some guarantees, and recomputes the verdict. */
+export function narrowResult(claimResult: ClaimResult, names: readonly string[]): ClaimResult {
+  const guarantees = claimResult.guarantees.filter(({ name }) => names.includes(name));
+  return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
+}
+
+/** The result of a run that tested nothing: what held is `vacuous`. A violation stands, whatever else went wrong. */
+export function untestedResult(claimResult: ClaimResult, reason: string): ClaimResult {
+  if (claimResult.verdict === 'violated') return claimResult;
+  const guarantees = claimResult.guarantees.map((result): GuaranteeResult => {
+    const { verdict, exercised } = result.verdict;
+    return verdict === 'holds' ? { ...result, verdict: { verdict: 'vacuous', exercised, reason } } : result;
+  });
+  return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
+}
+
+/** A measure with its unit, such as `12 per hour`; undefined if it is a share or was never exercised. */
+export function rateText({ observed, of, rate }: Omit<TradeoffMeasure, 'example'>): string | undefined {
+  if (rate === undefined || of === 0) return undefined;
+  const [whole, ...fraction] = ((observed / of) * rate.factor).toFixed(rate.decimals).split('.');
+  return `${[countText(Number(whole)), ...fraction].join('.')} ${rate.unit}`;
+}

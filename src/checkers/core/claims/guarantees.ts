@@ -1,0 +1,18 @@
+import type { Guarantee } from '../guarantee.ts';
+import { INVARIANTS } from '../invariants.ts';
+import type { Claim } from './vocabulary.ts';
+
+/** A guarantee of a claim by name. Results of another version of the system may name one that it no longer has. */
+export function findGuarantee(name: string, claim: Pick<Claim, 'guarantees'> | undefined): Guarantee | undefined {
+  return [...(claim?.guarantees ?? []), INVARIANTS].find((guarantee) => guarantee.name === name);
+}
+
+/** The explanation that a guarantee gives for a kind of anomaly; undefined for a kind that it does not list. */
+export function anomalySentence(
+  guarantee: string,
+  kind: string,
+  claim: Pick<Claim, 'guarantees'> | undefined,
+): string | undefined {
+  const anomalies = findGuarantee(guarantee, claim)?.anomalies ?? {};
+  return Object.hasOwn(anomalies, kind) ? anomalies[kind] : undefined;
+}

@@ -1,0 +1,212 @@
+import { patternOf } from '../../../history/text/plain-text.ts';
+import { type Anomaly, type Exercised, overallVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
+import type {
+  AvailabilityCost,
+  ClaimResult,
+  ErrorCount,
+  FaultEffect,
+  GuaranteeResult,
+  SkippedFault,
+  TradeoffMeasure,
+} from './claim-result.ts';
+
+/** The result of one run. */
+export interface ScoredRun {
+  readonly seed: number;
+  readonly claimResult: ClaimResult;
+  /** The kinds of faults in its plan. */
+  readonly faults?: readonly string[];
+}
+
+/** The results of many runs for one guarantee. */
+export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
+  /** The worst verdict of all runs, in the order violated, unknown, holds, vacuous. */
+  readonly verdict: VerdictKind;
+  readonly runs: Readonly<Record<VerdictKind, number>>;
+  /** Totals over all runs. */
+  readonly exercised: Exercised;
+  readonly firstFailingSeed: number | undefined;
+  /** The anomalies of the first failing run. */
+  readonly anomalies: readonly Anomaly[];
+  /** The reason of the first unknown run, or of the first run if all are vacuous. */
+  readonly reason: string | undefined;
+}
+
+/** The combined results of many runs of one system. */
+export interface Score extends Pick<ClaimResult, 'faultEffects' | 'clientErrors'> {
+  readonly verdict: VerdictKind;
+  readonly runs: number;
+  readonly guarantees: readonly GuaranteeScore[];
+  readonly tradeoffs: readonly TradeoffMeasure[];
+  /** Totals over all runs; for `serveAgainMicros`, the maximum. */
+  readonly availabilityCost: AvailabilityCost;
+  /** The distinct caveats of all runs. One that only some runs have says which. */
+  readonly caveats?: readonly string[];
+  /** The requested kinds of faults that occurred in none of the runs. */
+  readonly skippedFaults?: readonly SkippedFault[];
+}
+
+/** Combines the results of many runs of one system, in the order of its claim. */
+export function scoreRuns(runs: readonly ScoredRun[]): Score {
+  const tally = new ScoreTally();
+  for (const run of runs) tally.add(run);
+  return tally.score();
+}
+
+/**
+ * The score of runs that are only a part of those requested: what held so far is `unknown`, since a missing run may
+ * have violated it.
+ *
+ * @param reason why runs are missing; if undefined, none is, and the score is unchanged
+ */
+export function partialScore(score: Score, reason: string | undefined): Score {
+  if (reason === undefined) return score;
+  const guarantees = score.guarantees.map((guarantee): GuaranteeScore =>
+    guarantee.verdict === 'holds' ? { ...guarantee, verdict: 'unknown', reason } : guarantee,
+  );
+  const verdict = overallVerdict([score.verdict, 'unknown']);
+  return { ...score, verdict, guarantees, caveats: [...(score.caveats ?? []), reason] };
+}
+
+const KINDS: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
+
+/** The verdict of one run on one guarantee. */
+interface CheckedSeed {
+  readonly seed: number;
+  readonly verdict: Verdict;
+}
+
+/** Combines results one at a time. It stores only sums and the first run of each verdict. */
+export class ScoreTally {
+  readonly #guarantees = new Map<string, GuaranteeTally>();
+  readonly #tradeoffs = new Map<string, TradeoffMeasure>();
+  readonly #caveats = new Map<string, { readonly runs: number; readonly seed: number }>();
+  readonly #skipped = new Map<string, SkippedFault>();
+  readonly #injected = new Set<string>();
+  readonly #effects = new Map<string, FaultEffect>();
+  readonly #errors = new Map<string, ErrorCount>();
+  #runs = 0;
+  #availabilityCost: AvailabilityCost = NO_COST;
+
+  add({ seed, claimResult, faults = [] }: ScoredRun): void {
+    this.#runs++;
+    for (const { verdict, ...guarantee } of claimResult.guarantees) {
+      const { name } = guarantee;
+      let tally = this.#guarantees.get(name);
+      if (tally === undefined) this.#guarantees.set(name, (tally = new GuaranteeTally(guarantee)));
+      tally.add({ seed, verdict });
+    }
+    for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
+    for (const caveat of claimResult.caveats ?? []) {
+      const { runs, seed: first } = this.#caveats.get(caveat) ?? { runs: 0, seed };
+      this.#caveats.set(caveat, { runs: runs + 1, seed: Math.min(first, seed) });
+    }
+    const { skippedFaults = [] } = claimResult;
+    for (const skipped of skippedFaults) if (!this.#skipped.has(skipped.kind)) this.#skipped.set(skipped.kind, skipped);
+    for (const kind of faults) if (skippedFaults.every((skipped) => skipped.kind !== kind)) this.#injected.add(kind);
+    for (const { kind, count, effect } of claimResult.faultEffects ?? []) {
+      const sum = this.#effects.get(kind) ?? { count: 0, effect };
+      this.#effects.set(kind, { kind, count: sum.count + count, effect: effect === 'none' ? sum.effect : effect });
+    }
+    for (const { error, count } of claimResult.clientErrors ?? []) {
+      const sum = this.#errors.get(patternOf(error)) ?? { error, count: 0 };
+      this.#errors.set(patternOf(error), { ...sum, count: sum.count + count });
+    }
+    this.#availabilityCost = addCosts(this.#availabilityCost, claimResult.availabilityCost);
+  }
+
+  score(): Score {
+    const guarantees = [...this.#guarantees.values()].map((tally) => tally.score());
+    const caveats = [...this.#caveats].map(([text, { runs, seed }]) =>
+      runs === this.#runs ? text : `${text} (${runs} of ${this.#runs} runs, first with seed ${seed})`,
+    );
+    const skippedFaults = [...this.#skipped.values()].filter(({ kind }) => !this.#injected.has(kind));
+    return {
+      verdict: overallVerdict(guarantees.map(({ verdict }) => verdict)),
+      runs: this.#runs,
+      guarantees,
+      tradeoffs: [...this.#tradeoffs.values()],
+      availabilityCost: this.#availabilityCost,
+      ...(caveats.length > 0 && { caveats }),
+      ...(skippedFaults.length > 0 && { skippedFaults }),
+      ...(this.#effects.size > 0 && { faultEffects: [...this.#effects.values()] }),
+      ...(this.#errors.size > 0 && { clientErrors: [...this.#errors.values()].sort((a, b) => b.count - a.count) }),
+    };
+  }
+
+  #addTradeoff(measure: TradeoffMeasure): void {
+    const { name, observed, of, example } = measure;
+    const sum = this.#tradeoffs.get(name) ?? { name, observed: 0, of: 0, example: undefined };
+    this.#tradeoffs.set(name, {
+      ...measure,
+      observed: sum.observed + observed,
+      of: sum.of + of,
+      example: sum.example ?? example,
+    });
+  }
+}
+
+class GuaranteeTally {
+  readonly #guarantee: Omit<GuaranteeResult, 'verdict'>;
+  readonly #runs: Record<VerdictKind, number> = { holds: 0, violated: 0, unknown: 0, vacuous: 0 };
+  readonly #first = new Map<VerdictKind, CheckedSeed>();
+  readonly #exercised: Record<string, number> = {};
+
+  constructor(guarantee: Omit<GuaranteeResult, 'verdict'>) {
+    this.#guarantee = guarantee;
+  }
+
+  add(run: CheckedSeed): void {
+    const kind = run.verdict.verdict;
+    this.#runs[kind]++;
+    if (!this.#first.has(kind)) this.#first.set(kind, run);
+    addExercised(this.#exercised, run.verdict.exercised);
+  }
+
+  score(): GuaranteeScore {
+    const verdict = overallVerdict(KINDS.filter((kind) => this.#runs[kind] > 0));
+    const first = this.#first.get(verdict);
+    const undecided = (this.#first.get('unknown') ?? first)?.verdict;
+    return {
+      ...this.#guarantee,
+      verdict,
+      runs: { ...this.#runs },
+      exercised: { ...this.#exercised },
+      firstFailingSeed: verdict === 'violated' ? first?.seed : undefined,
+      anomalies: first?.verdict.verdict === 'violated' ? first.verdict.anomalies : [],
+      reason: undecided !== undefined && 'reason' in undecided ? undecided.reason : undefined,
+    };
+  }
+}
+
+function addExercised(sums: Record<string, number>, exercised: Exercised): void {
+  for (const [what, times] of Object.entries(exercised)) sums[what] = (sums[what] ?? 0) + times;
+}
+
+const NO_COST: AvailabilityCost = {
+  operations: 0,
+  answered: 0,
+  refused: 0,
+  unknown: 0,
+  minorityOperations: 0,
+  minorityAnswered: 0,
+  minorityReads: 0,
+  minorityReadsAnswered: 0,
+  serveAgainMicros: undefined,
+};
+
+/** Adds the counts; keeps the longest recovery time. */
+function addCosts(a: AvailabilityCost, b: AvailabilityCost): AvailabilityCost {
+  const returns = [a.serveAgainMicros, b.serveAgainMicros].filter((micros) => micros !== undefined);
+  return {
+    operations: a.operations + b.operations,
+    answered: a.answered + b.answered,
+    refused: a.refused + b.refused,
+    unknown: a.unknown + b.unknown,
+    minorityOperations: a.minorityOperations + b.minorityOperations,
+    minorityAnswered: a.minorityAnswered + b.minorityAnswered,
+    minorityReads: a.minorityReads + b.minorityReads,
+    minorityReadsAnswered: a.minorityReadsAnswered + b.minorityReadsAnswered,
+    serveAgainMicros: returns.length === 0 ? undefined : Math.max(...returns),
+  };
+}

@@ -1,0 +1,94 @@
+import type { History, Invocation } from '../../../history/history.ts';
+import { type FaultState, readFaultStates, statesDuring } from './fault-states.ts';
+import { isMinority, serversHeard, serversInReach, usableServers } from './sides.ts';
+import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
+
+/** The connectivity of a cluster over time, as a history records it. */
+export class Cluster {
+  readonly topology: RecordedTopology;
+  readonly states: readonly FaultState[];
+  readonly #voters: readonly RecordedVoters[];
+  /** Cached results, by client and states. */
+  readonly #cutOff = new Map<string, boolean>();
+  readonly #deaf = new Map<string, boolean>();
+
+  constructor(history: History, topology: RecordedTopology) {
+    this.topology = topology;
+    this.#voters = readVoters(history);
+    this.states = readFaultStates(history, topology);
+  }
+
+  /** Undefined if the history records no topology. */
+  static of(history: History): Cluster | undefined {
+    return history.view(readCluster);
+  }
+
+  /** The number of the operation's client, or -1. */
+  clientOf({ invoke }: Invocation): number {
+    return clientOf(this.topology, invoke.process);
+  }
+
+  statesDuring({ invoke, completion }: Invocation, lookBackNanos = 0): readonly FaultState[] {
+    return statesDuring(this.states, invoke, completion, lookBackNanos);
+  }
+
+  /** Whether a client had no two-way connection to a majority of the voters in any of these states. */
+  isCutOff(client: number, states: readonly FaultState[]): boolean {
+    return this.#isOnMinority(client, states, serversInReach, this.#cutOff);
+  }
+
+  /** Whether a client received no messages from a majority of the voters in any of these states. */
+  isDeaf(client: number, states: readonly FaultState[]): boolean {
+    return this.#isOnMinority(client, states, serversHeard, this.#deaf);
+  }
+
+  #isOnMinority(
+    client: number,
+    states: readonly FaultState[],
+    sideOf: typeof serversHeard,
+    known: Map<string, boolean>,
+  ): boolean {
+    const home = this.topology.homes[client];
+    if (home === undefined || states.length === 0) return false;
+    const key = `${client} ${states[0]!.from} ${states.at(-1)!.from}`;
+    const answer =
+      known.get(key) ?? this.#isMinority(states, sideOf(this.topology, states, home), this.topology.quorums[client]);
+    known.set(key, answer);
+    return answer;
+  }
+
+  /**
+   * If replicas move, a side is a minority only if it is a minority of every voter set that a group had during these
+   * states.
+   */
+  #isMinority(states: readonly FaultState[], side: readonly number[], quorum: string | undefined): boolean {
+    const [begin, end] = [states[0]?.from ?? 0, states.at(-1)?.until ?? Infinity];
+    const current = this.#voters.filter(({ from, until }) => from < end && until > begin);
+    if (current.length === 0) return isMinority(this.topology, side, quorum);
+    const names = side.map((server) => this.topology.servers[server]?.name);
+    return current.every(({ voters }) => 2 * names.filter((name) => voters.includes(name)).length <= voters.length);
+  }
+
+  /**
+   * Whether the client of an operation could reach at least one server throughout. Clogs lose nothing, so they count
+   * only if they delay the messages of all these servers for more than half of the time that the client waited.
+   */
+  canReachAnyone(invocation: Invocation): boolean {
+    const home = this.topology.homes[this.clientOf(invocation)];
+    if (home === undefined) return false;
+    const [begin, end] = [invocation.invoke.time, invocation.completion?.time ?? Infinity];
+    let cloggedNanos = 0;
+    for (const state of this.statesDuring(invocation)) {
+      const servers = usableServers(this.topology, state, home);
+      if (servers.length === 0) return false;
+      if (servers.every((server) => state.clogged[server] === 1))
+        cloggedNanos += Math.min(end, state.untilNanos) - Math.max(begin, state.fromNanos);
+    }
+    return cloggedNanos !== Infinity && 2 * cloggedNanos <= end - begin;
+  }
+}
+
+function readCluster(history: History): Cluster | undefined {
+  const topology = readTopology(history);
+  return topology === undefined ? undefined : new Cluster(history, topology);
+}

@@ -1,0 +1,32 @@
+import type { History, Invocation } from '../../../history/history.ts';
+import { HistoryError, show } from '../../../history/history-error.ts';
+import { clientOf, readTopology } from './topology.ts';
+
+/**
+ * The servers that healed, if the nemesis reports that only some did. Guarantees for the final phase then cover only
+ * these servers and their clients. Undefined if all faults ended.
+ *
+ * @throws HistoryError if the core is not a list of names
+ */
+export function readCore(history: History): ReadonlySet<string> | undefined {
+  const heal = history.nemesis().find(({ f }) => f === 'heal');
+  const { core }: { core?: unknown } = heal?.value ?? {};
+  if (heal === undefined || core === undefined) return undefined;
+  if (!Array.isArray(core) || !core.every((name) => typeof name === 'string'))
+    throw new HistoryError(`invalid heal ${show(heal.value)}; expected null or { core: [server, …] }`, {
+      operation: heal.index,
+      field: 'value',
+    });
+  return new Set(core);
+}
+
+/**
+ * Whether an operation's client is local to a server that healed. Always true if all servers healed or the history
+ * records no topology.
+ */
+export function isOfCore(history: History): (invocation: Invocation) => boolean {
+  const core = readCore(history);
+  const topology = core === undefined ? undefined : readTopology(history);
+  if (core === undefined || topology === undefined) return () => true;
+  return ({ invoke }) => core.has(topology.homes[clientOf(topology, invoke.process)] ?? '');
+}

@@ -1,0 +1,22 @@
+import type { History, Invocation } from '../../../history/history.ts';
+import { isOfCore } from './core.ts';
+
+/**
+ * Index in the history at which the final phase begins: all faults are healed and the recovery time has passed. This is
+ * the nemesis event `final`.
+ */
+export function finalPhaseStart(history: History): number | undefined {
+  return history.nemesis().find(({ f }) => f === 'final')?.index;
+}
+
+/**
+ * Invocations of these operations in the final phase. If only a core of the cluster healed, only those of its local
+ * clients: the others have no guarantees.
+ */
+export function finalInvocations(history: History, ...fs: readonly string[]): readonly Invocation[] {
+  const start = finalPhaseStart(history);
+  if (start === undefined) return [];
+  const isPromised = isOfCore(history);
+  const invocations = fs.length === 0 ? history.invocations : history.of(...fs);
+  return invocations.filter((invocation) => invocation.invoke.index > start && isPromised(invocation));
+}

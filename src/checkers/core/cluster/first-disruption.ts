@@ -1,0 +1,24 @@
+import type { History, Invocation } from '../../../history/history.ts';
+import { resultOf } from '../operations/values.ts';
+import { readFaultIntervals } from './fault-states.ts';
+
+/**
+ * Index in the history of the first fault; `Infinity` if there is none.
+ *
+ * @param observations the names of observations that also count, such as membership changes
+ */
+export function firstDisruption(history: History, ...observations: readonly string[]): number {
+  const fault = history.nemesis().find(({ f }) => f.startsWith('start-'));
+  return Math.min(fault?.index ?? Infinity, ...observations.map((f) => history.observations(f)[0]?.index ?? Infinity));
+}
+
+/** Whether only harmless kinds of faults were active during an operation and for some time before it. */
+export function isUndisturbed(
+  history: History,
+  beforeNanos: number,
+  harmless: readonly string[] = [],
+): (operation: Invocation) => boolean {
+  const faults = readFaultIntervals(history, harmless);
+  return (operation) =>
+    faults.every(({ from, until }) => from > resultOf(operation).time || until < operation.invoke.time - beforeNanos);
+}

@@ -1,0 +1,185 @@
+import { identityOf } from '../../history/canonical.ts';
+import { History, type Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { cite, type Sentence, sentence, sentenceOf } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Guarantee } from './guarantee.ts';
+import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
+import { hasFinalMarks } from './operations/final-reads.ts';
+import { type Anomaly, overallVerdict, type Unknown, type Vacuous, type Verdict, type Violated } from './verdict.ts';
+
+interface KeyResult {
+  readonly key: unknown;
+  readonly verdict: Verdict;
+}
+
+/**
+ * Checks the guarantee separately for each `key` of a history, like Jepsen's independent keys. A history without keys is
+ * one object.
+ */
+export function forEachKey(guarantee: Guarantee): Guarantee {
+  const { online } = guarantee;
+  return {
+    ...guarantee,
+    check: (history) => checkEachKey(history, guarantee.check),
+    ...(online && { online: { ...online, start: () => new KeyedCheck(online.start) } }),
+  };
+}
+
+interface KeyCheck {
+  readonly key: unknown;
+  readonly check: IncrementalCheck;
+}
+
+/** Passes each call to the check of its key. */
+class KeyedCheck implements IncrementalCheck {
+  readonly #start: () => IncrementalCheck;
+  readonly #checks = new Map<unknown, KeyCheck>();
+  /** The keys with a completion since the last thorough check, and in the last two periods of `forget`. */
+  readonly #unchecked = new Set<KeyCheck>();
+  #active = new Set<KeyCheck>();
+  #activeBefore = new Set<KeyCheck>();
+  #latest: KeyCheck | undefined;
+  #isMarked = false;
+
+  constructor(start: () => IncrementalCheck) {
+    this.#start = start;
+  }
+
+  invoke(call: Invocation): () => void {
+    const { key } = call.invoke;
+    const keyed = this.#checks.get(identityOf(key)) ?? { key, check: this.#start() };
+    this.#checks.set(identityOf(key), keyed);
+    this.#isMarked ||= hasFinalMarks([call]);
+    const complete = keyed.check.invoke(call);
+    return () => {
+      complete?.();
+      this.#isMarked ||= hasFinalMarks([call]);
+      this.#latest = keyed;
+      this.#unchecked.add(keyed);
+      this.#active.add(keyed);
+    };
+  }
+
+  violation(isThorough: boolean): Violated | undefined {
+    const changed = isThorough ? [...this.#unchecked] : this.#latest === undefined ? [] : [this.#latest];
+    if (isThorough) this.#unchecked.clear();
+    this.#latest = undefined;
+    for (const { key, check } of changed) {
+      const verdict = check.violation(isThorough);
+      if (verdict !== undefined) return ifViolated(merge([{ key, verdict }]));
+    }
+    return undefined;
+  }
+
+  forget(before: number): void {
+    for (const { check } of new Set([...this.#activeBefore, ...this.#active])) check.forget?.(before);
+    this.#activeBefore = this.#active;
+    this.#active = new Set();
+  }
+
+  get warning(): string | undefined {
+    return [...this.#active].find(({ check }) => check.warning !== undefined)?.check.warning;
+  }
+
+  end(): Verdict {
+    if (this.#checks.size === 0) return this.#start().end();
+    return merge([...this.#checks.values()].map(({ key, check }) => ({ key, verdict: check.end(this.#isMarked) })));
+  }
+}
+
+function checkEachKey(history: History, check: Guarantee['check']): Verdict {
+  if (history.invocations.every(({ invoke }) => invoke['key'] === undefined)) return check(history);
+  const results = groupByKey(history).map(({ key, operations }): KeyResult => ({
+    key,
+    verdict: check(new History(operations, { approximateTime: true, hasRealTime: history.hasRealTime })),
+  }));
+  return merge(results);
+}
+
+function merge(results: readonly KeyResult[]): Verdict {
+  if (results.length === 1 && results[0]!.key === undefined) return results[0]!.verdict;
+  const exercised: Record<string, number> = { keys: results.length };
+  for (const { verdict } of results)
+    for (const [name, count] of Object.entries(verdict.exercised)) exercised[name] = (exercised[name] ?? 0) + count;
+  const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
+  if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, reason: reasonFor(kind, results) };
+  const assumed = assumptionsOf(results);
+  const warnings = results.flatMap(({ key, verdict }) =>
+    'reason' in verdict ? [] : (verdict.warnings ?? []).map((warning) => onKey(key, warning)),
+  );
+  const common = { exercised, ...(assumed.length > 0 && { assumed }), ...(warnings.length > 0 && { warnings }) };
+  if (kind === 'holds') return { verdict: kind, ...common };
+  const all = results.flatMap(({ key, verdict }) =>
+    verdict.verdict === 'violated' ? verdict.anomalies.map((one): Anomaly => ({ ...one, ...onKey(key, one) })) : [],
+  );
+  const hints = [
+    ...new Set(results.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? (verdict.hints ?? []) : []))),
+  ];
+  const totals = new Map([...new Set(all.map((anomaly) => anomaly.kind))].map((one) => [one, total(results, one)]));
+  const [first, ...rest] = all.map((anomaly) => ({ ...anomaly, ...totals.get(anomaly.kind) }));
+  return { verdict: kind, ...common, anomalies: [first!, ...rest], ...(hints.length > 0 ? { hints } : {}) };
+}
+
+function onKey(key: unknown, { parts, operations }: Sentence): Sentence {
+  return sentence`Key ${cite.key(key)}: ${sentenceOf(parts, operations)}`;
+}
+
+const MAX_LISTED = 5;
+
+function citeKeys(results: readonly KeyResult[]): string {
+  const keys = cite.list(
+    results.map(({ key }) => cite.key(key)),
+    MAX_LISTED,
+  );
+  return `${results.length === 1 ? 'key' : 'keys'} ${keys.message}`;
+}
+
+function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): string {
+  const first = results.find(({ verdict }) => verdict.verdict === kind)!;
+  return `${citeKeys([first])}: ${(first.verdict as Unknown | Vacuous).reason}`;
+}
+
+/** Each assumption once, with the keys that it concerns. A key that was not tested is one, too. */
+function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
+  const all = results.flatMap((result) => {
+    const { verdict } = result;
+    const texts = 'reason' in verdict ? [`not checked, since ${verdict.reason}`] : (verdict.assumed ?? []);
+    return texts.map((text) => ({ ...result, text }));
+  });
+  return [...groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);
+}
+
+/** The anomalies of one kind on all keys. Within a key, each `count` is already the total. */
+function total(results: readonly KeyResult[], kind: string): Pick<Anomaly, 'count' | 'occurrences'> {
+  const byKey = results.map(({ verdict }) =>
+    verdict.verdict === 'violated' ? verdict.anomalies.filter((anomaly) => anomaly.kind === kind) : [],
+  );
+  const occurrences = byKey.flat().flatMap((one) => one.occurrences ?? [Math.max(...one.operations)]);
+  return {
+    count: byKey.reduce((sum, alike) => sum + (alike[0]?.count ?? alike.length), 0),
+    occurrences: occurrences.sort((a, b) => a - b),
+  };
+}
+
+interface KeyOperations {
+  readonly key: unknown;
+  readonly operations: Operation[];
+}
+
+/** The operations of clients by the key of their invocation; a completion with an unknown result may have none. */
+function groupByKey({ operations, pairs, invocations }: History): readonly KeyOperations[] {
+  const groups = new Map<unknown, KeyOperations>();
+  // A key without a final read must not look like a history that does not mark them.
+  const isMarked = hasFinalMarks(invocations);
+  operations.forEach((entry, position) => {
+    if (typeof entry.process === 'string') return;
+    const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;
+    const { key } = operation.type === 'invoke' ? operation : operations[pairs[position]!]!;
+    const identity = identityOf(key);
+    const known = groups.get(identity);
+    if (known === undefined) groups.set(identity, { key, operations: [operation] });
+    else known.operations.push(operation);
+  });
+  return [...groups.values()];
+}

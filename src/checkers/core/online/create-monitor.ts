@@ -1,0 +1,45 @@
+import { locate } from '../../../history/history-error.ts';
+import { Intake } from '../../../history/intake.ts';
+import type { OperationRecord } from '../../../history/read.ts';
+import type { LinearizabilityOptions } from '../../linearizability/check-linearizability.ts';
+import { linearizable } from '../../linearizability/linearizable.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { type Monitor, OperationMonitor } from './monitor.ts';
+
+/**
+ * Creates a monitor, which checks a history while it is recorded and does not keep it. As in a file, an entry needs
+ * only `process`, `type` and `f`, and clients may have names. See docs/how-to/online.md.
+ *
+ * ```ts
+ * const monitor = createMonitor({ spec: 'cas-register', independent: true });
+ * for await (const entry of entries) if (monitor.add(entry)) break;
+ * assertHolds(monitor.end());
+ * ```
+ *
+ * @param checked the options of `checkLinearizability`, or a guarantee that has an `online` check
+ * @throws TypeError for a guarantee that needs the whole history
+ */
+export function createMonitor(
+  checked: Guarantee | (LinearizabilityOptions & { readonly independent?: boolean }),
+): Monitor<OperationRecord> {
+  const { name, online } = 'spec' in checked ? linearizable(checked) : checked;
+  if (online === undefined)
+    throw new TypeError(`the guarantee ${name} needs the whole history; record it and call the guarantee's check`);
+  const monitor = new OperationMonitor(online.start());
+  const intake = new Intake({ renumber: true, independent: false });
+  return {
+    add(entry) {
+      const operation = intake.sequence.nextIndex;
+      try {
+        return monitor.add(intake.accept(entry));
+      } catch (error) {
+        throw locate(error, { operation });
+      }
+    },
+    check: () => monitor.check(),
+    end: () => monitor.end(),
+    get warning() {
+      return monitor.warning;
+    },
+  };
+}

@@ -1,0 +1,68 @@
+import type { History, Invocation } from '../../../history/history.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import type { Verdict, Violated } from '../verdict.ts';
+
+/** The form of a check that takes a history one entry at a time. */
+export interface OnlineCheck {
+  /** The data that the check keeps in memory, as a noun phrase. */
+  readonly keeps: string;
+  readonly start: () => IncrementalCheck;
+}
+
+/** The state of a check of one history. */
+export interface IncrementalCheck {
+  /**
+   * Takes the next invocation. Until the call completes, it may have no `completion` and the outcome `info`.
+   *
+   * @returns the function to call at its completion, if that matters to the check
+   */
+  invoke(call: Invocation): (() => void) | undefined;
+  /** Takes the next entry of a process that is not a client. */
+  observe?(entry: Operation): void;
+  /**
+   * Returns a violation that no continuation of the history can undo.
+   *
+   * @param isThorough whether to check everything so far. Otherwise the check postpones work that it cannot amortize.
+   */
+  violation(isThorough: boolean): Violated | undefined;
+  /**
+   * The verdict on the complete history.
+   *
+   * @param hasFinalMarks whether a read of another key of the history was marked `final?`
+   */
+  end(hasFinalMarks?: boolean): Verdict;
+  /** Releases the entries before an index, as far as only explanations need them. */
+  forget?(before: number): void;
+  /** The reason why the check keeps more than usual, if it does. */
+  readonly warning?: string | undefined;
+}
+
+/** Runs an incremental check on a complete history. */
+function foldHistory({ operations, pairs, invocations }: History, check: IncrementalCheck): Verdict {
+  const onCompletion = new Map<number, () => void>();
+  let next = 0;
+  operations.forEach((entry, position) => {
+    if (typeof entry.process === 'string') check.observe?.(entry);
+    else if (entry.type === 'invoke') {
+      const complete = check.invoke(invocations[next++]!);
+      if (complete !== undefined) onCompletion.set(pairs[position]!, complete);
+    } else {
+      onCompletion.get(position)?.();
+      onCompletion.delete(position);
+    }
+  });
+  return check.end();
+}
+
+/** The two forms of a guarantee's check, from the incremental one. */
+export function checkedOnline(
+  keeps: string,
+  start: () => IncrementalCheck,
+): { readonly online: OnlineCheck; readonly check: (history: History) => Verdict } {
+  return { online: { keeps, start }, check: (history) => foldHistory(history, start()) };
+}
+
+/** The verdict if it is a violation. */
+export function ifViolated(verdict: Verdict): Violated | undefined {
+  return verdict.verdict === 'violated' ? verdict : undefined;
+}

@@ -1,0 +1,91 @@
+import { type Invocation, Processes } from '../../../history/history.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import type { Verdict, Violated } from '../verdict.ts';
+import type { IncrementalCheck } from './incremental-check.ts';
+
+/** Checks a history while it is recorded. After the first violation, every method returns that violation. */
+export interface Monitor<Entry = Operation> {
+  /**
+   * Takes the next entry of the history, and returns a violation that no later entry can undo. To keep its cost low, it
+   * may report a violation some entries late, usually when the concurrent operations have completed.
+   *
+   * @throws HistoryError for an entry that is malformed, contradicts earlier ones, or is unknown to the check
+   */
+  add(entry: Entry): Violated | undefined;
+  /** Checks all entries so far, including those that `add` has postponed. Call it when no entry is waiting. */
+  check(): Violated | undefined;
+  /** The verdict on the complete history. Operations that are still open have an unknown outcome. */
+  end(): Verdict;
+  /** The reason why memory grows with the history, if it does although the check usually avoids that. */
+  readonly warning: string | undefined;
+}
+
+/** Explanations can cite at least this many of the latest entries. */
+const EXPLAINED_ENTRIES = 16_384;
+
+interface OpenCall {
+  readonly call: { -readonly [Field in keyof Invocation]: Invocation[Field] };
+  readonly complete: (() => void) | undefined;
+}
+
+/** Pairs the entries of a history for an incremental check, and lets it release old ones. */
+export class OperationMonitor implements Monitor {
+  readonly #check: IncrementalCheck;
+  readonly #window: number;
+  readonly #processes = new Processes();
+  /** By the number of the client in `#processes`. */
+  readonly #open: (OpenCall | undefined)[] = [];
+  #length = 0;
+  /** The index at which the current window began. */
+  #windowStart = 0;
+  #violation: Violated | undefined;
+  #verdict: Verdict | undefined;
+
+  /** @param window number of entries between two calls of `forget` */
+  constructor(check: IncrementalCheck, window: number = EXPLAINED_ENTRIES) {
+    this.#check = check;
+    this.#window = window;
+  }
+
+  get warning(): string | undefined {
+    return this.#check.warning;
+  }
+
+  add(entry: Operation): Violated | undefined {
+    if (this.#verdict !== undefined) throw new TypeError('cannot add an operation to a monitor after end()');
+    if (this.#violation !== undefined) return this.#violation;
+    this.#take(entry);
+    this.#violation = this.#check.violation(false);
+    if (this.#violation === undefined && this.#length % this.#window === 0) {
+      this.#check.forget?.(this.#windowStart);
+      this.#windowStart = entry.index;
+    }
+    return this.#violation;
+  }
+
+  check(): Violated | undefined {
+    if (this.#verdict !== undefined) return this.#verdict.verdict === 'violated' ? this.#verdict : undefined;
+    return (this.#violation ??= this.#check.violation(true));
+  }
+
+  end(): Verdict {
+    return (this.#verdict ??= this.#violation ?? this.#check.end());
+  }
+
+  #take(entry: Operation): void {
+    const { process, type } = entry;
+    const client = this.#processes.idOf(process);
+    this.#processes.add(entry, this.#length++);
+    if (client < 0) this.#check.observe?.(entry);
+    else if (type === 'invoke') {
+      const call: OpenCall['call'] = { invoke: entry, completion: undefined, outcome: 'info' };
+      this.#open[client] = { call, complete: this.#check.invoke(call) };
+    } else {
+      const { call, complete } = this.#open[client]!;
+      this.#open[client] = undefined;
+      call.completion = entry;
+      call.outcome = type;
+      complete?.();
+    }
+  }
+}

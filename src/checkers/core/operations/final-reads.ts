@@ -1,0 +1,27 @@
+import type { Invocation } from '../../../history/history.ts';
+
+/** The hint for a violation that rests on final reads in a history without marks. */
+export const HINT_ON_FINAL =
+  'no read is marked `final?`, so the last reads count as final; if replicas may lag, end the test with marked reads after they have caught up';
+
+/** Whether an operation is marked `final?`, Jepsen's flag for reads that follow the recovery from all faults. */
+export function isMarkedFinal({ invoke, completion }: Invocation): boolean {
+  return invoke['final?'] === true || completion?.['final?'] === true;
+}
+
+/** Whether the history states which reads are final: at least one has the field `final?`, even if it is false. */
+export function hasFinalMarks(reads: readonly Invocation[]): boolean {
+  return reads.some((read) => isMarkedFinal(read) || read.invoke['final?'] === false);
+}
+
+/**
+ * The successful reads that must reflect every update, even if replicas may lag. If the history {@link hasFinalMarks},
+ * these are the marked ones. Otherwise each process has at most one: its last read, if that began after all updates had
+ * ended. If the last read failed, the one before it does not take its place.
+ */
+export function finalReads(reads: readonly Invocation[], updates: readonly Invocation[]): readonly Invocation[] {
+  if (hasFinalMarks(reads)) return reads.filter((read) => read.outcome === 'ok' && isMarkedFinal(read));
+  const end = updates.reduce((last, { invoke, completion }) => Math.max(last, (completion ?? invoke).index), -1);
+  const last = new Map(reads.map((read) => [read.invoke.process, read]));
+  return [...last.values()].filter(({ invoke, outcome }) => outcome === 'ok' && invoke.index > end);
+}

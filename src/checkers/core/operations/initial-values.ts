@@ -1,0 +1,23 @@
+import { canonicalText, isPlainObject } from '../../../history/canonical.ts';
+
+/**
+ * The values of keys before the first operation: an object of values by key, or a function of the key. A key that is
+ * not a string is named by its JSON, as in `{ "3": 0, "[\"p\",1]": 0 }`. `undefined` and `null` mean no value.
+ */
+export type InitialValues = Readonly<Record<string, unknown>> | ((key: unknown) => unknown);
+
+/** Converts the JSON that a user gave: an object has a value for each key, and anything else is the value of all. */
+export function toInitialValues(given: unknown): InitialValues {
+  return isPlainObject(given) ? given : () => given;
+}
+
+/** The name of a key in an object of {@link InitialValues}. */
+export function nameOfKey(key: unknown): string {
+  return typeof key === 'string' ? key : canonicalText(key);
+}
+
+/** Null if the key has no initial value. */
+export function initialValueOf(initial: InitialValues | undefined, key: unknown): unknown {
+  if (typeof initial !== 'object') return initial?.(key) ?? null;
+  return Object.hasOwn(initial, nameOfKey(key)) ? (initial[nameOfKey(key)] ?? null) : null;
+}

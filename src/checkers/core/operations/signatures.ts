@@ -1,0 +1,124 @@
+// The values that operations take and return. A value that a check would not read is refused or named, never dropped.
+import { sameValue } from '../../../history/canonical.ts';
+import { HistoryError, show } from '../../../history/history-error.ts';
+import { isPair } from '../../../history/text/values.ts';
+
+/** The values that the operations of a spec or a workload accept. Any other is an error in the history, not a violation. */
+export interface Signatures {
+  /** By the name of the operation (`f`). */
+  readonly shapes?: Readonly<Record<string, CallShape>>;
+  /** Operations without an argument: `read`. */
+  readonly takesNothing?: readonly string[];
+  /** Operations whose `ok` confirms only that they took effect: `write`. */
+  readonly returnsNothing?: readonly string[];
+}
+
+/** The values that an operation accepts. */
+export interface CallShape {
+  /** The shape of the invocation's value. */
+  readonly argument?: Shape;
+  /** The shape of the `ok` completion's value. */
+  readonly result?: Shape;
+  /** For a result that repeats a part of the argument: whether it does. Both have their shapes. */
+  repeats?(argument: unknown, result: unknown): boolean;
+}
+
+/** A check of a value, and its description. */
+export interface Shape {
+  /** Description for messages: `a pair [old, new]`. */
+  readonly expected: string;
+  fits(value: unknown): boolean;
+  /** For a result: `null` stands for an empty list, since Go and Clojure write one that way. */
+  readonly isList?: boolean;
+}
+
+/** A value that an operation does not accept. */
+export interface InvalidValue {
+  readonly part: 'argument' | 'result';
+  readonly problem: string;
+}
+
+/** @param result undefined if the outcome is unknown */
+export function findInvalidValue(
+  { shapes, takesNothing, returnsNothing }: Signatures,
+  f: string,
+  argument: unknown,
+  result: unknown,
+): InvalidValue | undefined {
+  const shape = shapes?.[f];
+  if (shape?.argument?.fits(argument) === false)
+    return invalid('argument', argument, `${f} takes ${shape.argument.expected}`);
+  // Knossos, and files without invocations, copy a result into the argument.
+  if (
+    !isEmpty(argument) &&
+    takesNothing?.includes(f) === true &&
+    (returnsNothing?.includes(f) === true || !sameValue(argument, result))
+  )
+    return invalid('argument', argument, `${f} takes no argument; ${adviceOnKey(argument)}`);
+  if (result === undefined) return undefined;
+  if (shape?.result?.fits(result) === false) return invalid('result', result, `${f} returns ${shape.result.expected}`);
+  if (result === false && argument !== false && returnsNothing?.includes(f) === true)
+    return invalid('result', result, `ok means that the ${f} took effect; record one that was refused as fail`);
+  if (shape?.repeats?.(argument, result) === false)
+    return invalid(
+      'result',
+      result,
+      `it does not fit the argument ${show(argument)}${shape.result ? `; ${f} returns ${shape.result.expected}` : ''}`,
+    );
+  return undefined;
+}
+
+function adviceOnKey(argument: unknown): string {
+  if (isPair(argument) && isEmpty(argument[1])) return 'if values are [key, value], use --independent (`independent`)';
+  return typeof argument === 'string'
+    ? 'record null, and the name of an object in the field "key"'
+    : 'record null if it does not affect the result';
+}
+
+function invalid(part: InvalidValue['part'], value: unknown, reason: string): InvalidValue {
+  return { part, problem: `invalid value ${show(value)}: ${reason}` };
+}
+
+/** Whether a value says nothing. Go records an unused field as the zero value of its type, and Jepsen as a tuple of nulls. */
+export function isEmpty(value: unknown): boolean {
+  if (typeof value === 'object' && value !== null) return Object.values(value).every((item) => item === null);
+  return value === null || value === undefined || value === 0 || value === '' || value === false;
+}
+
+/** Whether an operation that returns nothing was recorded with a result other than `null` or its argument. */
+export function hasUncheckedResult(
+  { returnsNothing }: Signatures,
+  f: string,
+  argument: unknown,
+  result: unknown,
+): boolean {
+  if (result === undefined || result === null || result === argument) return false;
+  return returnsNothing?.includes(f) === true && !sameValue(argument, result);
+}
+
+/** The assumption of a verdict on an operation that {@link hasUncheckedResult}. */
+export function describeUncheckedResult(f: string): string {
+  return `every result of ${f} is an acknowledgement, whatever its value`;
+}
+
+/** The error for an operation without a `key` in a history whose other operations have one. */
+export function missingKey(operation: number): HistoryError {
+  return new HistoryError(
+    'is missing, although other operations have one; name the object of each operation, or of none',
+    {
+      operation,
+      field: 'key',
+    },
+  );
+}
+
+/** Returns a function that takes the key of each invocation, and throws {@link missingKey} if only some have one. */
+export function requireUniformKeys(): (key: unknown, operation: number) => void {
+  let unkeyed: number | undefined;
+  let hasKeys = false;
+  return (key, operation) => {
+    if (key === undefined) unkeyed ??= operation;
+    else hasKeys = true;
+    if (hasKeys && unkeyed !== undefined) throw missingKey(unkeyed);
+  };
+}

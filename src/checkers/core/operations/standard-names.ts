@@ -1,0 +1,33 @@
+import { declarationsOf } from '../../../history/declarations.ts';
+import { History } from '../../../history/history.ts';
+import { UnknownNameError } from '../../../support/unknown-name-error.ts';
+
+/** For each operation name that a checker defines, the system's name for it; undefined if the system has no such operation. */
+export type Names = Readonly<Record<string, string | undefined>>;
+
+/** A checker's name for an operation. One that has a name of the checker only by coincidence gets another. */
+export function standardName(f: string, names: Names): string {
+  const standard = Object.keys(names).find((name) => names[name] === f);
+  return standard ?? (Object.hasOwn(names, f) ? `other-${f}` : f);
+}
+
+/**
+ * The history with its client operations named as a checker of one of Jepsen's workloads expects them. O(n).
+ *
+ * @throws UnknownNameError if the history declares its operations, and a given name is not among them
+ */
+export function withStandardNames(history: History, names: Names): History {
+  const declared = Object.keys(declarationsOf(history) ?? {});
+  const given = Object.values(names).filter((f) => f !== undefined);
+  const unknown = given.find((f) => declared.length > 0 && !declared.includes(f));
+  if (unknown !== undefined) throw new UnknownNameError('operation', unknown, declared);
+  const changes = new Map(
+    [...Object.keys(names), ...given].map((f) => [f, standardName(f, names)] as const).filter(([f, to]) => f !== to),
+  );
+  if (!history.invocations.some(({ invoke }) => changes.has(invoke.f))) return history;
+  const operations = history.operations.map((entry) => {
+    const f = typeof entry.process === 'number' ? changes.get(entry.f) : undefined;
+    return f === undefined ? entry : { ...entry, f };
+  });
+  return new History(operations, { hasRealTime: history.hasRealTime, approximateTime: true });
+}

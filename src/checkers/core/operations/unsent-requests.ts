@@ -1,0 +1,42 @@
+// An operation that threw before it sent anything may still have an unknown outcome: its function may have other effects,
+// and some libraries send a queued request later. One crash causes hundreds of such operations, and each can excuse a lost
+// item of a queue or a surplus in a counter.
+import { History } from '../../../history/history.ts';
+import type { Guarantee } from '../guarantee.ts';
+import type { Verdict } from '../verdict.ts';
+
+/** The history in which operations that sent nothing have failed; undefined if that makes no difference. */
+function withUnsentFailed({ operations, invocations, hasRealTime }: History): History | undefined {
+  const unsent = new Set(
+    invocations.flatMap(({ invoke, completion, outcome }) =>
+      outcome === 'info' && invoke['final?'] !== true && completion?.['sent'] === false ? [completion] : [],
+    ),
+  );
+  if (unsent.size === 0) return undefined;
+  const entries = operations.map((entry) => (unsent.has(entry) ? { ...entry, type: 'fail' as const } : entry));
+  return new History(entries, { hasRealTime, approximateTime: true });
+}
+
+/**
+ * The same guarantee, but `unknown` if it holds only because operations that sent nothing took effect.
+ *
+ * @param singleRequests the test's option; false says that such operations can take effect
+ */
+export function withoutUnsentEffects(guarantee: Guarantee, singleRequests: boolean | undefined): Guarantee {
+  if (singleRequests === false) return guarantee;
+  const advice =
+    singleRequests === true
+      ? "throw the connection's error, or make it the cause of yours; set singleRequests to false if requests are queued"
+      : 'set singleRequests to true if each client function sends only one request and none is sent after its error, otherwise to false';
+  return {
+    ...guarantee,
+    check(history): Verdict {
+      const verdict = history.view(guarantee.check);
+      const strict = verdict.verdict === 'holds' ? history.view(withUnsentFailed) : undefined;
+      const strictVerdict = strict && guarantee.check(strict);
+      if (strictVerdict?.verdict !== 'violated') return verdict;
+      const reason = `violated (${strictVerdict.anomalies[0].kind}), unless operations took effect although they had sent nothing; ${advice}`;
+      return { verdict: 'unknown', exercised: verdict.exercised, reason };
+    },
+  };
+}

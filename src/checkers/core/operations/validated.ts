@@ -1,0 +1,109 @@
+import type { Invocation } from '../../../history/history.ts';
+import { HistoryError, show } from '../../../history/history-error.ts';
+import type { Guarantee } from '../guarantee.ts';
+import type { IncrementalCheck } from '../online/incremental-check.ts';
+import { type Verdict, withAssumptions } from '../verdict.ts';
+import {
+  describeUncheckedResult,
+  findInvalidValue,
+  hasUncheckedResult,
+  requireUniformKeys,
+  type Signatures,
+} from './signatures.ts';
+
+/** The values and keys that the operations of a workload may have. */
+export interface CallRules extends Signatures {
+  /** Set if the guarantee does not know the field `key`: where an operation names its objects instead. */
+  readonly insteadOfKey?: string;
+}
+
+/**
+ * The same guarantee for histories whose operations follow the rules. Its checks throw a `HistoryError` for one that does
+ * not, and if only some operations have a `key`.
+ */
+export function validated(guarantee: Guarantee, rules: CallRules): Guarantee {
+  const { online } = guarantee;
+  return {
+    ...guarantee,
+    check(history) {
+      const validator = new Validator(rules);
+      for (const call of history.invocations) validator.invoke(call)();
+      return validator.annotate(guarantee.check(history));
+    },
+    ...(online && { online: { ...online, start: () => validating(online.start(), new Validator(rules)) } }),
+  };
+}
+
+function validating(check: IncrementalCheck, validator: Validator): IncrementalCheck {
+  return {
+    invoke(call) {
+      const validate = validator.invoke(call);
+      const complete = check.invoke(call);
+      return () => {
+        validate();
+        complete?.();
+      };
+    },
+    observe: (entry) => check.observe?.(entry),
+    violation(isThorough) {
+      const verdict = check.violation(isThorough);
+      return verdict && validator.annotate(verdict);
+    },
+    end(hasFinalMarks) {
+      validator.end();
+      return validator.annotate(check.end(hasFinalMarks));
+    },
+    forget: (before) => check.forget?.(before),
+    get warning() {
+      return check.warning;
+    },
+  };
+}
+
+class Validator {
+  readonly #rules: CallRules;
+  readonly #requireUniformKeys = requireUniformKeys();
+  readonly #open = new Set<Invocation>();
+  readonly #unchecked = new Set<string>();
+
+  constructor(rules: CallRules) {
+    this.#rules = rules;
+  }
+
+  /** Returns the function to call at the completion. */
+  invoke(call: Invocation): () => void {
+    const { key, index } = call.invoke;
+    const { insteadOfKey } = this.#rules;
+    if (insteadOfKey !== undefined && key !== undefined) throw unexpectedKey(key, index, insteadOfKey);
+    this.#requireUniformKeys(key, index);
+    this.#open.add(call);
+    return () => this.#complete(call);
+  }
+
+  end(): void {
+    for (const call of this.#open) this.#complete(call);
+  }
+
+  annotate<V extends Verdict>(verdict: V): V {
+    return withAssumptions(verdict, [...this.#unchecked].sort().map(describeUncheckedResult));
+  }
+
+  #complete(call: Invocation): void {
+    this.#open.delete(call);
+    const { invoke, completion, outcome } = call;
+    // A store may refuse a malformed request.
+    if (outcome === 'fail') return;
+    const result = outcome === 'ok' ? completion!.value : undefined;
+    if (hasUncheckedResult(this.#rules, invoke.f, invoke.value, result)) this.#unchecked.add(invoke.f);
+    const invalid = findInvalidValue(this.#rules, invoke.f, invoke.value, result);
+    if (invalid === undefined) return;
+    const { index } = invalid.part === 'argument' ? invoke : completion!;
+    throw new HistoryError(invalid.problem, { operation: index, field: 'value' });
+  }
+}
+
+/** The error for the field `key` in a workload whose operations name their objects elsewhere. */
+export function unexpectedKey(key: unknown, operation: number, insteadOfKey: string): HistoryError {
+  const advice = 'Remove the field, or check the operations of each key as a separate history';
+  return new HistoryError(`unexpected key ${show(key)}; ${insteadOfKey}. ${advice}`, { operation, field: 'key' });
+}

@@ -1,0 +1,55 @@
+import type { History, Invocation } from '../../history/history.ts';
+import { plainValue } from '../../history/text/values.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Guarantee } from './guarantee.ts';
+
+/**
+ * The same guarantees, but vacuous instead of passing in a run in which some kind of operation never succeeded.
+ * Otherwise a system would pass although its reads all fail.
+ *
+ * @param secondary see {@link withSecondary}
+ */
+export function unlessUntested(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
+  return withSecondary(primary, secondary).map((guarantee) =>
+    vacuousIf(guarantee, (history) => describeKindsWithout(history, ({ outcome }) => outcome === 'ok')[0]),
+  );
+}
+
+/** Both lists of guarantees. The secondary ones are vacuous if all primary ones are, since one that holds makes a run pass. */
+export function withSecondary(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
+  const whyUntested = (history: History): string | undefined =>
+    primary.length > 0 && primary.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous')
+      ? 'no other guarantee was tested'
+      : undefined;
+  return [...primary, ...secondary.map((guarantee) => vacuousIf(guarantee, whyUntested))];
+}
+
+/** The same guarantee, but vacuous instead of passing if there is a reason. */
+export function vacuousIf(guarantee: Guarantee, findReason: (history: History) => string | undefined): Guarantee {
+  return {
+    ...guarantee,
+    check(history) {
+      const verdict = history.view(guarantee.check);
+      if (verdict.verdict === 'violated' || verdict.verdict === 'unknown') return verdict;
+      const reason = findReason(history);
+      return reason === undefined ? verdict : { verdict: 'vacuous', exercised: verdict.exercised, reason };
+    },
+  };
+}
+
+/** Describes each kind of operation that never had a wanted outcome, with its most frequent error. */
+export function describeKindsWithout(
+  history: History,
+  isWanted: (operation: Invocation) => boolean,
+): readonly string[] {
+  return [...groupBy(history.invocations, ({ invoke }) => invoke.f)]
+    .filter(([, operations]) => !operations.some(isWanted))
+    .map(([f, operations]) => `${f} never succeeded; ${describeCommonError(operations)}`);
+}
+
+/** Describes the most frequent error of some operations. */
+export function describeCommonError(operations: readonly Invocation[]): string {
+  const byError = groupBy(operations, ({ completion }) => plainValue(completion?.error ?? 'no reply'));
+  const [error, { length }] = [...byError].reduce((a, b) => (b[1].length > a[1].length ? b : a));
+  return `${length} of ${operations.length} attempts ended with: ${error}`;
+}

@@ -1,0 +1,155 @@
+import type { Sentence } from '../../history/text/sentence.ts';
+import type { CoreCertificate, LinearizationCertificate } from '../linearizability/certificate.ts';
+
+/**
+ * A serial order of transactions that explains every result, as indices of their completions, or of their invocations
+ * if the outcome is unknown.
+ */
+export interface SerialOrderCertificate {
+  readonly kind: 'serial-order';
+  readonly operations: readonly number[];
+}
+
+/**
+ * Counts of the events that a guarantee is about, by name: concurrent reads, refused requests, fail-overs … They show
+ * how thoroughly a run tested the guarantee.
+ */
+export type Exercised = Readonly<Record<string, number>>;
+
+/** One way in which a history violates a guarantee: a sentence with a kind. */
+export interface Anomaly extends Sentence {
+  /** The established name of the anomaly: `stale-read`, `lost-update`, `G-single` … */
+  readonly kind: string;
+  /** The consequence for a user, if the guarantee's description of `kind` is not specific enough or not true of this case. */
+  readonly headline?: Sentence;
+  /** For a broken invariant: the file and line of its assertion. Histories and case files do not have it. */
+  readonly source?: string;
+  /** The argument step by step, if one sentence is not enough. */
+  readonly steps?: readonly Sentence[];
+  /** Number of anomalies of this kind in the history, if more were found than are listed. */
+  readonly count?: number;
+  /** Indices of all completions with this anomaly, in time order; the first is nearest to the cause. */
+  readonly occurrences?: readonly number[];
+  /** The cycle of transactions: each edge says why one must precede the next. */
+  readonly cycle?: readonly CycleEdge[];
+  /** Inferred write orders that the cycle depends on; each may use the ones before it. */
+  readonly forced?: readonly ForcedEdge[];
+}
+
+/** An inferred order of two writers of a key: the opposite order would close a cycle. */
+export interface ForcedEdge {
+  readonly from: number;
+  readonly to: number;
+  readonly key: unknown;
+  /** The cycle under the opposite assumption. Its edge of type `order` is that assumption: `to` precedes `from`. */
+  readonly otherwise: readonly CycleEdge[];
+}
+
+/** One edge of a cycle: the reason why one transaction precedes another. */
+export interface CycleEdge {
+  /** Indices of operations in the history: the completion, or the invocation when the outcome is unknown. */
+  readonly from: number;
+  readonly to: number;
+  /** `ww`, `wr`, `rw`, `process`, `realtime`; `order` for an order that only the isolation level requires. */
+  readonly type: 'ww' | 'wr' | 'rw' | 'process' | 'realtime' | 'order';
+  readonly key?: unknown;
+  /** The value that `from` wrote or read, and the value that `to` wrote or read. */
+  readonly value?: unknown;
+  readonly nextValue?: unknown;
+  readonly because: Sentence;
+}
+
+/**
+ * The result of a check against a lattice of isolation levels: the requested level, and which levels the history
+ * allows.
+ */
+export interface LevelFindings {
+  readonly requested: string;
+  /** The strongest levels that hold. Every stronger level is refuted or undecided. */
+  readonly strongest: readonly string[];
+  /** The weakest levels that are refuted. */
+  readonly refuted: readonly string[];
+  /** Levels that could not be decided within the budget. */
+  readonly undecided?: readonly string[];
+}
+
+export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
+
+/** The guarantee holds in this history. `exercised` shows how thoroughly it was tested. */
+export interface Holds {
+  readonly verdict: 'holds';
+  readonly exercised: Exercised;
+  /** Assumptions beyond the history, if any. */
+  readonly assumed?: readonly string[];
+  readonly levels?: LevelFindings;
+  /** Problems that the history proves, although the guarantee allows them. */
+  readonly warnings?: readonly Sentence[];
+  /** A proof that a small independent program can verify. */
+  readonly certificate?: SerialOrderCertificate | LinearizationCertificate;
+}
+
+/** The guarantee is violated; each anomaly is a witness. */
+export interface Violated {
+  readonly verdict: 'violated';
+  readonly exercised: Exercised;
+  readonly anomalies: readonly [Anomaly, ...Anomaly[]];
+  readonly assumed?: readonly string[];
+  /** Other interpretations of the history under which it might be correct. */
+  readonly hints?: readonly string[];
+  /** Further problems that the history proves, whether or not the guarantee allows them. */
+  readonly warnings?: readonly Sentence[];
+  readonly certificate?: CoreCertificate;
+  readonly levels?: LevelFindings;
+}
+
+/** A budget ran out before the check reached an answer. */
+export interface Unknown {
+  readonly verdict: 'unknown';
+  readonly exercised: Exercised;
+  /** The budget that ran out, and the progress until then. */
+  readonly reason: string;
+}
+
+/** The history never exercised the guarantee, so it is not evidence either way. */
+export interface Vacuous {
+  readonly verdict: 'vacuous';
+  readonly exercised: Exercised;
+  /** The events that the history lacks. */
+  readonly reason: string;
+}
+
+/** The result of checking one guarantee against one history. */
+export type Verdict = Holds | Violated | Unknown | Vacuous;
+
+/**
+ * `violated` if there is an anomaly, however little was exercised; otherwise `holds`, or `vacuous` with a reason.
+ *
+ * @param whyVacuous the events that the history lacks, if it never exercised the guarantee
+ */
+export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised): Holds | Violated;
+export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, whyVacuous: string | undefined): Verdict;
+export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, whyVacuous?: string): Verdict {
+  const [first, ...rest] = anomalies;
+  if (first !== undefined) return { verdict: 'violated', exercised, anomalies: [first, ...rest] };
+  return whyVacuous === undefined
+    ? { verdict: 'holds', exercised }
+    : { verdict: 'vacuous', exercised, reason: whyVacuous };
+}
+
+/** The worst verdict, in the order violated, unknown, holds, vacuous. */
+export function overallVerdict(verdicts: readonly VerdictKind[]): VerdictKind {
+  const order: readonly VerdictKind[] = ['violated', 'unknown', 'holds'];
+  return order.find((kind) => verdicts.includes(kind)) ?? 'vacuous';
+}
+
+/** The verdict with further assumptions. One that is `unknown` or `vacuous` states none. */
+export function withAssumptions<V extends Verdict>(verdict: V, assumptions: readonly string[]): V {
+  if (assumptions.length === 0 || (verdict.verdict !== 'holds' && verdict.verdict !== 'violated')) return verdict;
+  return { ...verdict, assumed: [...(verdict.assumed ?? []), ...assumptions] };
+}
+
+/** The verdict with further hints, if it is a violation. */
+export function withHints(verdict: Verdict, hints: readonly string[]): Verdict {
+  if (hints.length === 0 || verdict.verdict !== 'violated') return verdict;
+  return { ...verdict, hints: [...(verdict.hints ?? []), ...hints] };
+}

@@ -1,0 +1,84 @@
+import { parseJson as parseExactly } from '../../history/json/exact-json.ts';
+import type { Shard } from '../../search/campaign/campaign.ts';
+import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+
+/** Invalid user input. The message states the input and the allowed values. */
+export class UsageError extends Error {
+  override readonly name = 'UsageError';
+}
+
+const MAX_SHARDS = 10_000;
+const MILLIS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+/** A timer of more than 2^31 milliseconds would fire immediately. */
+const MAX_MILLIS = 500 * 3_600_000;
+
+/** @throws UsageError for anything but a safe integer from 0 */
+export function parseSeed(flag: string, given: string): number {
+  const seed = parseInteger(given);
+  if (seed === undefined)
+    throw new UsageError(`invalid ${flag} "${given}": expected an integer from 0 to ${Number.MAX_SAFE_INTEGER}.`);
+  return seed;
+}
+
+/** @throws UsageError for anything but a single seed or `A..B` with A <= B */
+export function parseSeeds(flag: string, given: string): SeedRange {
+  const [from = '', to = from, ...rest] = given.split('..');
+  if (rest.length > 0) throw new UsageError(`invalid ${flag} "${given}": expected a range A..B, such as 1..300.`);
+  const [first, last] = [parseSeed(flag, from), parseSeed(flag, to)];
+  if (first > last) throw new UsageError(`${flag} "${given}" is an empty range: ${first} is greater than ${last}.`);
+  if (last - first >= MAX_SEEDS)
+    throw new UsageError(`${flag} "${given}" has more than ${MAX_SEEDS} seeds; split it into smaller ranges.`);
+  return { first, last };
+}
+
+/** @throws UsageError unless the value is an integer from 1 to `max` */
+export function parseCount(flag: string, given: string, max: number): number {
+  const count = parseInteger(given);
+  if (count === undefined || count < 1 || count > max)
+    throw new UsageError(`invalid ${flag} "${given}": expected an integer from 1 to ${max}.`);
+  return count;
+}
+
+/** @throws UsageError for anything but `i/n` with 1 <= i <= n */
+export function parseShard(flag: string, given: string): Shard {
+  const [index, of, ...rest] = given.split('/').map(parseInteger);
+  if (index === undefined || of === undefined || rest.length > 0 || index < 1 || index > of || of > MAX_SHARDS)
+    throw new UsageError(`invalid ${flag} "${given}": expected i/n, such as 1/3, 2/3 or 3/3 (n up to ${MAX_SHARDS}).`);
+  return { index, of };
+}
+
+/**
+ * Converts a duration to milliseconds.
+ *
+ * @throws UsageError for anything but a positive number with the unit ms, s, m or h
+ */
+export function parseDuration(flag: string, given: string): number {
+  const [, amount = '', unit = ''] = /^(\d*\.?\d+)(ms|s|m|h)$/.exec(given) ?? [];
+  const millis = Math.round(Number(amount) * (MILLIS[unit] ?? 0));
+  if (millis < 1 || millis > MAX_MILLIS)
+    throw new UsageError(`invalid ${flag} "${given}": expected a duration such as 90s, 10m or 1.5h, up to 500h.`);
+  return millis;
+}
+
+function parseInteger(given: string): number | undefined {
+  if (!/^\d+$/.test(given)) return undefined;
+  const number = Number(given);
+  return Number.isSafeInteger(number) ? number : undefined;
+}
+
+/** @throws UnknownNameError for a name that is not in `known` */
+export function parseName<Name extends string>(what: string, given: string, known: readonly Name[]): Name {
+  const name = known.find((candidate) => candidate === given);
+  if (name === undefined) throw new UnknownNameError(what, given, known);
+  return name;
+}
+
+/** @throws UsageError for invalid JSON */
+export function parseJson(flag: string, given: string): unknown {
+  try {
+    return parseExactly(given);
+  } catch {
+    throw new UsageError(`invalid ${flag} ${given}: expected JSON; strings need quotes, as in ${flag} '"x"'.`);
+  }
+}

@@ -1,0 +1,34 @@
+import { availableParallelism } from 'node:os';
+import type { System } from '../../definition/systems/system.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { parseRedisUrl } from '../../search/engine/bullmq/redis.ts';
+import type { LocalEngine } from '../../search/engine/engine.ts';
+import { inPlaceEngine, threadEngine } from '../../search/engine/engine.ts';
+import { inPlaceProber, type Prober, threadProber } from '../../search/shrink/prober.ts';
+import type { Flags } from './table.ts';
+
+/**
+ * The address of the job queue; undefined for `local`. The default is an environment variable, since other users of the
+ * machine can see a password on the command line.
+ *
+ * @throws EngineError for an invalid address
+ */
+export function chooseQueue({ queue = process.env['CAPCHECK_QUEUE'] ?? 'local' }: Flags): URL | undefined {
+  return queue === 'local' ? undefined : parseRedisUrl(queue);
+}
+
+export function chooseWorkers({ workers = availableParallelism() }: Flags): number {
+  return workers;
+}
+
+/** An engine on threads of this process or, for one thread or one run, in the calling thread. */
+export function localEngine({ systems, modules }: Catalog, workers: number, runs: number): LocalEngine {
+  const threads = Math.min(workers, runs);
+  return threads > 1 ? threadEngine(modules, threads) : inPlaceEngine(systems);
+}
+
+/** A prober for exact runs: on threads or, for one thread, in the calling thread. */
+export function chooseProber({ modules }: Catalog, system: System, flags: Flags): Prober {
+  const workers = chooseWorkers(flags);
+  return workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
+}

@@ -1,0 +1,172 @@
+// Translates the flags that name, change or define a test into the modules of a catalog.
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { program } from '../../definition/nodes/program.ts';
+import type { Plan, RecordedOptions } from '../../definition/plan.ts';
+import type { TestDefinition, TestOverrides } from '../../definition/tests/test-definition.ts';
+import { variantName } from '../../definition/tests/test-names.ts';
+import { flagOf } from '../../history/text/plain-text.ts';
+import { presentCommand } from '../../history/text/present-command.ts';
+import type { Catalog, Module } from '../../runners/catalog.ts';
+import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
+import { parseName, UsageError } from './arguments.ts';
+import { optionNames } from './option.ts';
+import { type Flags, type OptionName, parseFlags, refuseFlags, type TypedFlags } from './table.ts';
+import { PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
+
+/**
+ * Loads the systems of a command on demand, since that takes longer than some commands do.
+ *
+ * @param changes further flags; or the plan of a case, whose options replace the flags that change or define a test
+ */
+export type LoadCatalog = (
+  changes?: { readonly flags: TypedFlags } | { readonly path: string; readonly plan: Plan },
+) => Promise<Catalog>;
+
+/** The code that a command line names. */
+export interface NamedCode {
+  /** The module that exports the bundled systems. */
+  readonly bundled: URL;
+  /** The arguments that name systems. */
+  readonly names: readonly string[];
+  /** The arguments after `--`. */
+  readonly programArgs: readonly string[];
+}
+
+const PROGRAM_NAMES = optionNames(PROGRAM_OPTIONS);
+/** `--nodes-file` is recorded as `--nodes`, since a case never names a file. */
+const RECORDED_NAMES: readonly OptionName[] = [...optionNames(TEST_OPTIONS), ...PROGRAM_NAMES];
+const DEFAULT_IDS: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+/** Whether an argument is the path of a JavaScript or TypeScript file. Names of systems contain no dots. */
+export function isSourceFile(argument: string): boolean {
+  return /\.[cm]?[jt]s$/.test(argument);
+}
+
+/**
+ * Returns the loader of a command. Stores `--module`, or a file in place of a system, in the environment, for the code
+ * version, printed commands and child processes.
+ *
+ * @throws UsageError if the command line names more than one file or program
+ */
+export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
+  const { module: option, bin } = parseFlags(typed);
+  const [module, other] = new Set([...code.names.filter(isSourceFile), ...(option === undefined ? [] : [option])]);
+  if (other !== undefined) throw new UsageError(`only one file can be loaded, but found ${module} and ${other}.`);
+  if (bin !== undefined && module !== undefined)
+    throw new UsageError(`--bin and ${module} both name a system; remove one.`);
+  const store = module !== undefined && SIMULATED_STORES.has(module) ? [module] : [];
+  if (module !== undefined && store.length === 0) process.env['CAPCHECK_MODULE'] = module;
+  const catalogs = new Map<string, Catalog>();
+  return async (changes = { flags: {} }) => {
+    const recorded = 'plan' in changes ? changes : undefined;
+    const options =
+      'flags' in changes ? recordFlags({ ...typed, ...changes.flags }) : readRecorded(changes.path, changes.plan);
+    const names = recorded === undefined ? [...code.names, ...store] : [recorded.plan.system];
+    // Without its code, the catalog lacks the system of the case, and `validateCase` says what to do.
+    const hasCode = recorded === undefined || (options['workload'] !== undefined) === (bin !== undefined);
+    const modules = hasCode ? chooseModules(options, bin, { ...code, names }, recorded === undefined) : [];
+    const key = JSON.stringify(modules);
+    const catalog = catalogs.get(key) ?? (await (await import('../../runners/catalog.ts')).loadCatalog(modules));
+    catalogs.set(key, catalog);
+    const identity = [...catalog.systems.flatMap(({ codeHash }) => codeHash ?? []), ...flagWords(options)];
+    presentCommand.bin = bin === undefined ? undefined : { path: bin, args: code.programArgs };
+    presentCommand.testFlags = flagWords(options);
+    presentCommand.testIdentity = identity.length === 0 ? undefined : JSON.stringify(identity);
+    return catalog;
+  };
+}
+
+/** The flags that a plan records, in the order of the table. */
+function recordFlags(typed: TypedFlags): RecordedOptions {
+  const { nodesFile, ...others } = typed;
+  if (typed.bin === undefined) refuseFlags(typed, PROGRAM_NAMES, 'requires --bin; a test file has its own settings');
+  if ([typed.node, typed.nodes, nodesFile, typed.nodeCount].filter((given) => given !== undefined).length > 1)
+    throw new UsageError('--node, --nodes, --nodes-file and --node-count are mutually exclusive.');
+  const flags: TypedFlags = {
+    ...(typed.bin !== undefined && { workload: 'lin-kv' }),
+    ...others,
+    ...(nodesFile !== undefined && { nodes: splitList(readFileSync(String(nodesFile), 'utf8')).join() }),
+  };
+  return Object.fromEntries(RECORDED_NAMES.flatMap((name) => (flags[name] ? [[name, flags[name]]] : [])));
+}
+
+function readRecorded(path: string, { options = {} }: Plan): RecordedOptions {
+  try {
+    for (const name of Object.keys(options))
+      parseName(
+        'option',
+        name,
+        RECORDED_NAMES.filter((one) => one !== 'nodesFile'),
+      );
+    parseFlags(options);
+    return options;
+  } catch (error) {
+    throw new UsageError(`${path}: field "plan.options": ${(error as Error).message}`);
+  }
+}
+
+function chooseModules(
+  options: RecordedOptions,
+  bin: string | undefined,
+  code: NamedCode,
+  isTyped: boolean,
+): readonly Module[] {
+  const flags = parseFlags(options);
+  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies } = flags;
+  if (!isLive) refuseFlags(options, ['pace', 'proxies'], 'requires --live');
+  const overrides: TestOverrides = {
+    ...(timeLimit !== undefined && { timeLimitMillis: timeLimit }),
+    ...(recovery !== undefined && { recoveryMillis: recovery }),
+    ...(clients !== undefined && { clients }),
+    ...(pace !== undefined && { paceMillis: pace }),
+    ...(proxies !== undefined && { proxies }),
+  };
+  const changes = { isLive, overrides, options };
+  if (bin !== undefined) {
+    const definition = defineProgramTest(flags, bin, code.programArgs);
+    return [{ ...changes, file: resolve(definition.name!), definition }];
+  }
+  const file = process.env['CAPCHECK_MODULE'];
+  // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
+  if (file && code.names.length > 0 && code.names.every(isSourceFile)) return [{ ...changes, file }];
+  if (file) return [code.bundled.href, { ...changes, file }];
+  const names = [...new Set(code.names.map((given) => given.split('/')[0]!))];
+  const stores = names.flatMap((name) => {
+    const store = SIMULATED_STORES.get(name);
+    return store === undefined ? [] : [{ ...changes, file: storeFile(store), name }];
+  });
+  if (names.length === 1 && stores.length === 1) return stores;
+  if (!isLive) return [code.bundled.href, ...stores];
+  const [name, another] = names;
+  if (name === undefined || another !== undefined)
+    throw new UsageError(`a live run needs one test: a file, or one of ${STORE_NAMES.join(', ')}.`);
+  if (!isTyped && !STORE_NAMES.includes(name)) return [];
+  return [{ ...changes, file: storeFile(parseName('store', name, STORE_NAMES)) }];
+}
+
+/** The test that the flags of `maelstrom test` define. As there, it has no faults unless they are named. */
+function defineProgramTest(flags: Flags, bin: string, args: readonly string[]): TestDefinition {
+  const { workload = '', node, nodes, nodeCount } = flags;
+  const counted = nodeCount === undefined ? DEFAULT_IDS : Array.from({ length: nodeCount }, (_, i) => `n${i}`);
+  const ids = node ?? (nodes === undefined ? counted : splitList(nodes));
+  if (ids.length === 0) throw new UsageError('the list of nodes is empty.');
+  const settings = PROGRAM_NAMES.filter((name) => name !== 'workload' && !name.startsWith('node') && name in flags);
+  return {
+    name: `maelstrom-${variantName(workload)}`,
+    nodes: { program: program(bin, { ids, args }) },
+    workload,
+    faults: [],
+    maelstrom: Object.fromEntries(settings.map((name) => [name, flags[name]])),
+  };
+}
+
+function splitList(text: string): readonly string[] {
+  return text.match(/[^\s,]+/g) ?? [];
+}
+
+function flagWords(options: RecordedOptions): readonly string[] {
+  return Object.entries(options).flatMap(([name, given]) =>
+    given === true ? [flagOf(name)] : [given].flat().flatMap((one) => [flagOf(name), one]),
+  );
+}

@@ -1,0 +1,119 @@
+import { hrtime } from 'node:process';
+import { inspect } from 'node:util';
+import { History } from '../../history/history.ts';
+import type { Operation, Process } from '../../history/operation.generated.ts';
+import { within } from '../../support/within.ts';
+import { outcomeOf } from './client-errors.ts';
+
+/** The outcome of an operation. `info`: unknown. */
+export type Recorded<T> =
+  { readonly type: 'ok'; readonly value: T } | { readonly type: 'fail' | 'info'; readonly error: unknown };
+
+/** An operation to record. */
+export interface RecordedCall<T> {
+  /** The function: `read`, `write`, `add`, `txn` … */
+  readonly f: string;
+  /** The argument in the format of the checker's workload, such as `['x', 1]` for a write to key x. */
+  readonly value: unknown;
+  /** Extra fields of the history entries, such as the node. */
+  readonly fields?: Readonly<Record<string, unknown>>;
+  /** Whether the operation has no effect, so that every error is a `fail`. */
+  readonly isRead?: boolean;
+  /** Timeout, after which the outcome is unknown. */
+  readonly timeoutMillis?: number;
+  perform(): Promise<T>;
+  /** The value of the completion. Default: the response of a read (`isRead`), and `value` for other operations. */
+  resultOf?(response: T): unknown;
+}
+
+/**
+ * Records the operations of clients of a real system, with Jepsen's fields. Call `client()` for each sequential
+ * connection, `record()` for each operation, and `history()` at the end.
+ */
+export class Recorder {
+  readonly #operations: Operation[] = [];
+  readonly #startedAt: bigint = hrtime.bigint();
+  #processes = 0;
+
+  client(): RecordedClient {
+    return new RecordedClient(this);
+  }
+
+  /** A new process number. */
+  nextProcess(): number {
+    return this.#processes++;
+  }
+
+  /** Records an entry that belongs to no client: the start or end of a fault, or an observation. */
+  observe(process: string, f: string, value: unknown): void {
+    this.add(process, 'info', f, value);
+  }
+
+  add(process: Process, type: Operation['type'], f: string, given: unknown, fields?: object): void {
+    const value = copyOf(given);
+    const time = Number(hrtime.bigint() - this.#startedAt);
+    this.#operations.push({ index: this.#operations.length, time, process, type, f, value, ...fields });
+  }
+
+  get operations(): readonly Operation[] {
+    return this.#operations;
+  }
+
+  history(): History {
+    return new History(this.#operations);
+  }
+}
+
+/** A logical thread. After an unknown outcome it continues with a new process number, as histories require. */
+export class RecordedClient {
+  readonly #recorder: Recorder;
+  #process: number;
+
+  constructor(recorder: Recorder) {
+    this.#recorder = recorder;
+    this.#process = recorder.nextProcess();
+  }
+
+  /**
+   * Performs an operation and records its invocation and completion. Errors are returned in the outcome, not thrown.
+   */
+  async record<T>(call: RecordedCall<T>): Promise<Recorded<T>> {
+    const { f, value, fields, isRead, timeoutMillis, resultOf } = call;
+    const process = this.#process;
+    this.#recorder.add(process, 'invoke', f, value, fields);
+    try {
+      const response = await (timeoutMillis === undefined ? call.perform() : within(timeoutMillis, call.perform()));
+      const result = resultOf !== undefined ? resultOf(response) : isRead === true ? (response ?? null) : value;
+      this.#recorder.add(process, 'ok', f, result, fields);
+      return { type: 'ok', value: response };
+    } catch (error) {
+      const type = isRead === true ? 'fail' : outcomeOf(error);
+      this.#recorder.add(process, type, f, value, { error: messageOf(error), ...fields });
+      if (type === 'info') this.#process = this.#recorder.nextProcess();
+      return { type, error };
+    }
+  }
+}
+
+/** A copy of arrays and plain objects, since a client may later mutate its arguments and results. */
+function copyOf(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(copyOf);
+  if (value === null || typeof value !== 'object' || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, copyOf(inner)]));
+}
+
+/** Creates a recorder for a test, with any client library. */
+export function recorder(): Recorder {
+  return new Recorder();
+}
+
+const MAX_MESSAGE_LENGTH = 200;
+const MAX_CAUSES = 4;
+
+/** The messages of an error and its causes. */
+function messageOf(error: unknown): string {
+  const messages: string[] = [];
+  for (let cause = error; cause !== undefined && messages.length < MAX_CAUSES; cause = (cause as Error | null)?.cause)
+    messages.push(cause instanceof Error ? cause.message || cause.name : inspect(cause));
+  return messages.join(': ').slice(0, MAX_MESSAGE_LENGTH);
+}

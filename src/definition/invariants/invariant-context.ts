@@ -1,0 +1,208 @@
+import { declarationsOf } from '../../history/declarations.ts';
+import { effectF } from '../../history/effects.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Untyped } from '../../support/json-data.ts';
+import { NANOS_PER_MICRO, MICROS_PER_MILLI } from '../../support/units.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { UntypedCalls } from '../../workloads/workload.ts';
+import { functionNameOf } from '../tests/test-definition.ts';
+
+/** The names of a workload's operations, in camel case. */
+export type NameIn<Calls> = keyof Calls extends never ? string : keyof Calls & string;
+
+export type InputIn<Calls, Name> = Name extends keyof Calls
+  ? Calls[Name] extends (input: infer Input) => unknown
+    ? Input
+    : never
+  : Untyped;
+
+export type OutputIn<Calls, Name> = Name extends keyof Calls
+  ? Calls[Name] extends (input: never) => infer Output
+    ? unknown extends Output
+      ? Untyped
+      : Output
+    : never
+  : Untyped;
+
+/** An untyped value whose methods, if it is a list, take callbacks without annotations. */
+type Readable<Output> = unknown extends Output ? Untyped[] & Record<string, Untyped> : Output;
+
+/** A client operation as an invariant sees it. */
+export interface PerformedOperation<Input = Untyped, Output = Untyped> {
+  readonly input: Input;
+  /** Undefined unless the outcome is `ok`. A write that returned nothing repeats its input. */
+  readonly output: Output;
+  /** An `unknown` operation may have taken effect, also after its end. A `fail` had none. */
+  readonly outcome: 'ok' | 'fail' | 'unknown';
+  /** The reason of a refusal, or the error after which the outcome is unknown. */
+  readonly error: string | undefined;
+  /** Times of the run. The end of an `unknown` operation is `Infinity`. */
+  readonly startMillis: number;
+  readonly endMillis: number;
+}
+
+/** A call of `recordEffect`. */
+export interface RecordedEffect {
+  readonly value: Untyped;
+  readonly host: string;
+  readonly atMillis: number;
+}
+
+/** The argument of an invariant's check. Lists are in the order of time, and are copies. */
+export interface InvariantContext<Calls = UntypedCalls> {
+  /** The operations that succeeded: those that *must* have taken effect. */
+  readonly ok: <Name extends NameIn<Calls>>(
+    name: Name,
+  ) => PerformedOperation<InputIn<Calls, Name>, OutputIn<Calls, Name>>[];
+  /** The operations that succeeded or have an unknown outcome: those that *may* have taken effect. */
+  readonly possible: <Name extends NameIn<Calls>>(
+    name: Name,
+  ) => PerformedOperation<InputIn<Calls, Name>, OutputIn<Calls, Name> | undefined>[];
+  /** The operations that definitely had no effect. */
+  readonly failed: <Name extends NameIn<Calls>>(name: Name) => PerformedOperation<InputIn<Calls, Name>, undefined>[];
+  /** The output of a final operation. The check runs once for each that succeeded; without any, the verdict is `unknown`. */
+  readonly final: <Name extends NameIn<Calls>>(name: Name) => Readable<OutputIn<Calls, Name>>;
+  /** The effects with this name that any process has recorded. Without any, the invariant is vacuous unless it is violated. */
+  readonly effects: (name: string) => RecordedEffect[];
+  /** The rows of the option `sql`, each by column name. */
+  readonly rows: Record<string, Untyped>[];
+  /** The result of the test's `setup`. */
+  readonly setup: Untyped;
+}
+
+/** A part of the history that a check has asked for. */
+export interface Source {
+  readonly kind: 'ok' | 'possible' | 'failed' | 'final' | 'effects' | 'rows';
+  readonly name: string;
+  readonly entries: readonly (Invocation | Operation)[];
+  /** The position in a list that the check read last. */
+  last?: number;
+}
+
+/** The variable parts of one call of a check. */
+export interface View {
+  /** Selects one of the final operations of each kind. */
+  readonly round: number;
+  /** Selects the operations that `ok` lists. */
+  readonly isOk: (operation: Invocation) => boolean;
+  /** The observation with the rows of the invariant's query. */
+  readonly rows: Operation | undefined;
+}
+
+const millisOf = ({ time }: Operation): number => time / (NANOS_PER_MICRO * MICROS_PER_MILLI);
+
+/** The context of one call of a check. It notes what the check reads, to explain its result. */
+export class Reading {
+  readonly sources: Map<string, Source> = new Map();
+  /** The largest number of successful final operations of a kind that the check has asked for. */
+  rounds = 1;
+  /** Describes a final result or a setup that the run lacks. It is kept, since the check may catch the error. */
+  missing: string | undefined;
+  readonly #history: History;
+  readonly #view: View;
+  readonly #values = new Map<string, unknown>();
+
+  constructor(history: History, view: View) {
+    this.#history = history;
+    this.#view = view;
+  }
+
+  context(): InvariantContext {
+    const list = (kind: Source['kind'], isListed: (operation: Invocation) => boolean) => (name: string) =>
+      this.#list(kind, name, () => operationsNamed(this.#history, name).filter(isListed), performed);
+    const context = {
+      ok: list('ok', this.#view.isOk),
+      possible: list('possible', ({ outcome }) => outcome !== 'fail'),
+      failed: list('failed', ({ outcome }) => outcome === 'fail'),
+      final: (name: string) => this.#once('final', name, () => this.#final(name)),
+      effects: (name: string) =>
+        this.#list(
+          'effects',
+          name,
+          () => this.#history.observations(effectF(name)),
+          (entry) => ({ value: structuredClone(entry.value), host: String(entry.process), atMillis: millisOf(entry) }),
+        ),
+    };
+    return Object.defineProperties(context, {
+      rows: { get: () => this.#once('rows', '', () => this.#rows()) },
+      setup: { get: () => this.#setup() },
+    }) as InvariantContext;
+  }
+
+  #once(kind: Source['kind'], name: string, read: () => readonly [Source['entries'], unknown]): unknown {
+    const key = `${kind} ${name}`;
+    if (!this.#values.has(key)) {
+      const [entries, value] = read();
+      this.sources.set(key, { kind, name, entries });
+      this.#values.set(key, value);
+    }
+    return this.#values.get(key);
+  }
+
+  #list<Entry extends Invocation | Operation>(
+    kind: Source['kind'],
+    name: string,
+    select: () => readonly Entry[],
+    present: (entry: Entry) => object,
+  ): unknown {
+    const items = this.#once(kind, name, () => {
+      const entries = select();
+      return [entries, new Map(entries.map((entry, position) => [present(entry), position]))];
+    }) as ReadonlyMap<unknown, number>;
+    const source = this.sources.get(`${kind} ${name}`)!;
+    // Each call gets its own list, which it may sort.
+    return new Proxy([...items.keys()], {
+      get(target, key) {
+        const item: unknown = Reflect.get(target, key);
+        if (items.has(item)) source.last = items.get(item)!;
+        return item;
+      },
+    });
+  }
+
+  #final(name: string): readonly [Source['entries'], unknown] {
+    const reads = operationsNamed(this.#history, name).filter(
+      ({ invoke, outcome }) => invoke['final?'] === true && outcome === 'ok',
+    );
+    if (reads.length === 0) throw new Error((this.missing = `no final ${name} succeeded`));
+    this.rounds = Math.max(this.rounds, reads.length);
+    const read = reads[this.#view.round % reads.length]!;
+    return [[read], structuredClone(read.completion!.value)];
+  }
+
+  #setup(): unknown {
+    const entry = this.#history.nemesis().find(({ f }) => f === 'setup');
+    if (entry === undefined) throw new Error((this.missing = 'the run has no result of "setup"'));
+    return structuredClone(entry.value);
+  }
+
+  #rows(): readonly [Source['entries'], unknown] {
+    const { rows } = this.#view;
+    if (rows === undefined)
+      throw new TypeError(`"rows" needs a query, as in invariant(name, check, { sql: 'SELECT …' })`);
+    return [[rows], structuredClone((rows.value as { readonly rows: unknown }).rows)];
+  }
+}
+
+/**
+ * The client operations with a name in camel case.
+ *
+ * @throws UnknownNameError if the history declares its operations, but not this one
+ */
+export function operationsNamed(history: History, name: string): readonly Invocation[] {
+  const known = Object.keys(declarationsOf(history) ?? {}).map(functionNameOf);
+  if (known.length > 0 && !known.includes(name)) throw new UnknownNameError('operation', name, known);
+  return history.invocations.filter(({ invoke }) => functionNameOf(invoke.f) === name);
+}
+
+function performed({ invoke, completion, outcome }: Invocation): PerformedOperation {
+  return {
+    input: structuredClone(invoke.value),
+    output: outcome === 'ok' ? structuredClone(completion!.value) : undefined,
+    outcome: outcome === 'info' ? 'unknown' : outcome,
+    error: typeof completion?.error === 'string' ? completion.error : undefined,
+    startMillis: millisOf(invoke),
+    endMillis: outcome === 'info' ? Infinity : millisOf(completion!),
+  };
+}

@@ -1,0 +1,209 @@
+import { isPromise } from 'node:util/types';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { type Verdict, verdictOf } from '../../checkers/core/verdict.ts';
+import { BROKEN_INVARIANT } from '../../history/broken-invariant.ts';
+import { declarationsOf } from '../../history/declarations.ts';
+import { effectF } from '../../history/effects.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { show } from '../../history/history-error.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import type { UntypedCalls } from '../../workloads/workload.ts';
+import type { QueryResult } from '../nodes/node-definition.ts';
+import { type FinalQuery, findAnswer } from '../tests/final-queries.ts';
+import type { TestGuarantee } from '../tests/test-definition.ts';
+import { discardsCondition } from './discards-condition.ts';
+import { explainViolation, isAssertionError, placeOf } from './explain-violation.ts';
+import { type InvariantContext, operationsNamed, Reading, type View } from './invariant-context.ts';
+
+export interface InvariantOptions {
+  /** A query that runs after recovery. Its result is recorded in the history, and the check gets it as `rows`. */
+  readonly sql?: string;
+  /** The role of the `postgres()` node to query. Default: the only one. */
+  readonly node?: string;
+}
+
+type Check = (context: InvariantContext) => unknown;
+
+/** One call of a check. */
+interface Evaluation {
+  readonly reading: Reading;
+  readonly result: 'passed' | 'failed' | 'invalid';
+  readonly error?: unknown;
+}
+
+/** A check is repeated with up to this many operations of unknown outcome as successes, and with all of them. */
+const MAX_ASSUMED = 20;
+
+/**
+ * A guarantee from a predicate or an assertion about a finished run. It is violated if `check` returns `false`, or if an
+ * assertion of `node:assert` or `expect` fails. Any other error or result is an error of the test.
+ *
+ * ```ts
+ * invariant('no note is lost', ({ ok, final }) =>
+ *   ok('create').every(({ output }) => final('list').some(({ id }) => id === output.id)),
+ * );
+ * ```
+ *
+ * @param name a statement in words. In kebab case, it is the name of the guarantee.
+ * @param check synchronous and deterministic, since it is called several times
+ * @throws TypeError for an invalid argument; UnknownNameError for an unknown option
+ */
+export function invariant<Calls = UntypedCalls>(
+  name: string,
+  check: (context: InvariantContext<NoInfer<Calls>>) => boolean | void,
+  options: InvariantOptions = {},
+): TestGuarantee<Calls> {
+  const words = typeof name === 'string' ? name.toLowerCase().match(/[a-z0-9]+/g) : null;
+  if (words === null || typeof check !== 'function')
+    throw new TypeError(`invariant() takes a name and a function, as in invariant('no note is lost', ({ ok }) => …).`);
+  checkOptions('invariant', options, { sql: undefined, node: undefined });
+  const { sql, node } = options;
+  if (sql === undefined ? node !== undefined : typeof sql !== 'string' || sql.trim() === '')
+    throw new TypeError(`invariant "${name}": "sql" must be a query.`);
+  const query = sql === undefined ? undefined : { sql, ...(node !== undefined && { node }) };
+  const subject = { name, check: check as unknown as Check, query, place: placeOf(new Error()) };
+  const guarantee: Guarantee & { readonly query?: FinalQuery } = {
+    name: words.join('-'),
+    promise: `${name[0]!.toUpperCase()}${name.slice(1)}.`,
+    evidence: query === undefined ? 'black-box' : 'white-box',
+    fields: ['final?'],
+    anomalies: { [BROKEN_INVARIANT]: `The invariant "${name}" was broken.` },
+    check: (history) => decide(subject, history),
+    ...(query && { query }),
+  };
+  return guarantee as TestGuarantee<Calls>;
+}
+
+interface Subject {
+  readonly name: string;
+  readonly check: Check;
+  readonly query: FinalQuery | undefined;
+  /** The file and line of its definition. */
+  readonly place: string | undefined;
+}
+
+function decide({ name, check, query, place }: Subject, history: History): Verdict {
+  const invalid = (problem: string, where = place): Error =>
+    new InvalidTestError(`invariant "${name}"${where === undefined ? '' : ` (${where})`}: ${problem}`);
+  const rows = query && findAnswer(history, query);
+  const answer = rows?.value as QueryResult | undefined;
+  if (answer !== undefined && 'invalid' in answer) throw invalid(`its query is invalid: ${answer.invalid}`);
+  if (query !== undefined && (answer === undefined || 'failure' in answer))
+    return {
+      verdict: 'unknown',
+      exercised: {},
+      reason: `its query had no result: ${answer?.failure ?? 'it never ran'}`,
+    };
+
+  let untested: string | undefined;
+  let rounds = 1;
+  for (let round = 0; round < rounds; round++) {
+    const view = { round, rows, isOk: ({ outcome }: Invocation) => outcome === 'ok' };
+    const { reading, result, error } = evaluate(check, history, view);
+    if (reading.missing !== undefined) return { verdict: 'unknown', exercised: {}, reason: reading.missing };
+    if (result === 'invalid') throw invalid(String(error), placeOf(error) ?? place);
+    if (result === 'failed' && !passesBeforeFinalWrites(check, history, view, reading)) {
+      const exercised = { evaluations: round + 1 };
+      const doubt = findDoubt(check, history, view, reading);
+      if (doubt?.isExcuse === true) return { verdict: 'unknown', exercised, reason: doubt.text };
+      const failure = {
+        sources: [...reading.sources.values()],
+        error,
+        place: placeOf(error) ?? place,
+        note: describeOtherEffects(history, reading) ?? doubt?.text,
+      };
+      return verdictOf([explainViolation(name, failure)], exercised);
+    }
+    rounds = Math.max(rounds, reading.rounds);
+    untested ??= whyUntested(reading, query);
+  }
+  return verdictOf([], { evaluations: rounds }, untested);
+}
+
+function evaluate(check: Check, history: History, view: View): Evaluation {
+  const reading = new Reading(history, view);
+  try {
+    const returned = check(reading.context());
+    if (returned === undefined && discardsCondition(check))
+      return { reading, result: 'invalid', error: 'it computes a condition, but does not return it; add "return"' };
+    if (returned === undefined || typeof returned === 'boolean')
+      return { reading, result: returned === false ? 'failed' : 'passed' };
+    // Its rejection would end the process before the error below is shown.
+    if (isPromise(returned)) returned.catch(() => undefined);
+    const error = isPromise(returned)
+      ? 'it returned a promise; a check must be synchronous. To read from the service, use a final operation or "sql"'
+      : `it returned ${show(returned)}; return true or false, or use assertions and return nothing`;
+    return { reading, result: 'invalid', error };
+  } catch (error) {
+    return { reading, result: isAssertionError(error) ? 'failed' : 'invalid', error };
+  }
+}
+
+function whyUntested({ sources }: Reading, query: FinalQuery | undefined): string | undefined {
+  const all = [...sources.values()];
+  const absent = all.filter(({ kind, entries }) => kind === 'effects' && entries.length === 0);
+  if (absent.length > 0) return `no process recorded the effect ${absent.map(({ name }) => name).join(' or ')}`;
+  if (query !== undefined && !all.some(({ kind }) => kind === 'rows')) return 'the check did not read "rows"';
+  return all.some(({ entries }) => entries.length > 0) ? undefined : 'the check read no operation, effect or row';
+}
+
+/** An effect that was never recorded may be misspelled, if the run has effects that the check did not read. */
+function describeOtherEffects({ operations }: History, { sources }: Reading): string | undefined {
+  if (![...sources.values()].some(({ kind, entries }) => kind === 'effects' && entries.length === 0)) return undefined;
+  const prefix = effectF('');
+  const names = new Set(operations.flatMap(({ f }) => (f.startsWith(prefix) ? [f.slice(prefix.length)] : [])));
+  const others = [...names].filter((name) => !sources.has(`effects ${name}`));
+  return others.length === 0 ? undefined : `The run has other effects: ${others.join(', ')}.`;
+}
+
+/** Clients perform their final operations concurrently, so a final read need not show the final writes of others. */
+function passesBeforeFinalWrites(check: Check, history: History, view: View, { sources }: Reading): boolean {
+  const reads = [...sources.values()].flatMap(({ kind, entries }) =>
+    kind === 'final' ? (entries as Invocation[]) : [],
+  );
+  const start = Math.min(...reads.map(({ invoke }) => invoke.index));
+  const isLate = (one: Invocation): boolean =>
+    view.isOk(one) && isWrite(history, one) && one.completion!.index > start && !reads.includes(one);
+  if (!history.invocations.some(isLate)) return false;
+  return evaluate(check, history, { ...view, isOk: (one) => view.isOk(one) && !isLate(one) }).result === 'passed';
+}
+
+function isWrite(history: History, { invoke }: Invocation): boolean {
+  return declarationsOf(history)?.[invoke.f]?.access !== 'read';
+}
+
+/**
+ * A check that reads only the successes of a write forgets that other attempts may have taken effect. If it passes when
+ * they count as successes, the run has not shown a violation.
+ */
+function findDoubt(
+  check: Check,
+  history: History,
+  view: View,
+  { sources }: Reading,
+): { readonly text: string; readonly isExcuse: boolean } | undefined {
+  const forgotten = [...sources.values()]
+    .filter(({ kind, name }) => kind === 'ok' && !sources.has(`possible ${name}`))
+    .map(({ name }) => ({
+      name,
+      operations: operationsNamed(history, name).filter((one) => one.outcome === 'info' && isWrite(history, one)),
+    }))
+    .filter(({ operations }) => operations.length > 0);
+  if (forgotten.length === 0) return undefined;
+  const all = forgotten.flatMap(({ operations }) => operations);
+  const advice = forgotten.map(({ name }) => `possible('${name}')`).join(' and ');
+  const guesses = forgotten.flatMap(({ operations }) => [
+    ...operations.slice(1, MAX_ASSUMED + 1).map((_, i) => operations.slice(0, i + 1)),
+    operations,
+  ]);
+  const excuse = [...guesses, all].find(
+    (guess) =>
+      evaluate(check, history, { ...view, isOk: (one) => view.isOk(one) || guess.includes(one) }).result === 'passed',
+  );
+  const operations = `${countOf((excuse ?? all).length, 'operation')} of unknown outcome`;
+  return excuse === undefined
+    ? { isExcuse: false, text: `It left out ${operations}; if they matter, use ${advice}.` }
+    : { isExcuse: true, text: `violated, unless ${operations} took effect; use ${advice} for what may have happened` };
+}

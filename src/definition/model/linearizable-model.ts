@@ -1,0 +1,187 @@
+import { inspect } from 'node:util';
+import { isPromise } from 'node:util/types';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { type Verdict, verdictOf } from '../../checkers/core/verdict.ts';
+import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import type { Call, RejectionCondition, Spec } from '../../checkers/linearizability/spec.ts';
+import { declarationsOf } from '../../history/declarations.ts';
+import type { History } from '../../history/history.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { placeInUserCode } from '../../support/stack-frames.ts';
+import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { UntypedCalls } from '../../workloads/workload.ts';
+import type { InputIn, NameIn, OutputIn } from '../invariants/invariant-context.ts';
+import { functionNameOf, type TestGuarantee } from '../tests/test-definition.ts';
+import { matches, normalize, unknownOutput } from './placeholders.ts';
+
+/** The argument of `linearizableModel`. */
+export interface ModelDefinition<State = unknown, Calls = UntypedCalls> {
+  /** An object, list, `Map` or `Set`. Only lists keep their order; the others are sorted by their keys. */
+  readonly initial: State;
+  /**
+   * For each operation, a function that changes `state` in place and returns the expected output, or throws `Refused`. The
+   * real output may have further fields. A `Set` stands for a list in any order, and `undefined` for any output. Changes
+   * by a `read` are discarded.
+   *
+   * Take what the model cannot predict, such as a generated id, from a field of `output`. If the outcome is unknown, each
+   * field is a placeholder, which may be stored, compared and returned, until an output reveals its value.
+   */
+  readonly operations: {
+    readonly [Name in NameIn<Calls>]: (
+      state: State,
+      input: InputIn<Calls, Name>,
+      output: OutputIn<Calls, Name>,
+    ) => unknown;
+  };
+}
+
+type Transitions = Readonly<Record<string, (state: unknown, input: unknown, output: unknown) => unknown>>;
+
+/** The result of a model's function. */
+type Step =
+  { readonly state: unknown; readonly expected: unknown } | { readonly refusal: string } | { readonly error: string };
+
+/** A model with the declarations of one history. */
+interface Model {
+  readonly fs: readonly string[];
+  readonly reads: readonly string[];
+  readonly rejectionsOf: (f: string) => readonly string[];
+  readonly apply: (state: unknown, call: Call) => Step;
+}
+
+/** The state after an error of the model. All others are objects. */
+const BROKEN = 'broken';
+const MAX_STATE_LENGTH = 300;
+
+/**
+ * The guarantee `linearizable-model`: the service behaves like a sequential model in which each operation takes effect at one
+ * instant between its call and its return. A refusal is checked too if its reason is among the operation's `rejections`.
+ *
+ * ```ts
+ * linearizableModel({
+ *   initial: new Map(),
+ *   operations: {
+ *     create: (notes, { title }, { id }) => void notes.set(id, { id, title }),
+ *     list: (notes) => new Set(notes.values()),
+ *   },
+ * });
+ * ```
+ *
+ * @throws TypeError for an invalid definition; UnknownNameError for an unknown option
+ */
+export function linearizableModel<State extends object, Calls = UntypedCalls>(
+  definition: ModelDefinition<State, NoInfer<Calls>>,
+): TestGuarantee<Calls> {
+  checkOptionNames('linearizableModel()', definition, ['initial', 'operations']);
+  const { initial } = definition;
+  const operations = Object(definition.operations) as Transitions;
+  if (typeof initial !== 'object' || initial === null)
+    throw new TypeError(
+      'linearizableModel(): "initial" must be an object that operations can change, such as { count: 0 }.',
+    );
+  const { name, promise, evidence, anomalies } = linearizable({
+    spec: { name: 'model', operations: [], initial, step: () => [] },
+  });
+  const guarantee: Guarantee = {
+    ...{ name, promise, evidence, anomalies, fields: ['final?'], isPrefixClosed: true },
+    check: (history) => decide(history, initial, operations),
+  };
+  return guarantee as TestGuarantee<Calls>;
+}
+
+/**
+ * The search also tries calls in states that cannot occur, so an error of the model is first taken for an impossible step.
+ * It is the test's error only if the history could be explained by passing through it.
+ */
+function decide(history: History, initial: unknown, operations: Transitions): Verdict {
+  const errors = new Set<string>();
+  const model = modelFor(history, operations);
+  let hasExpectation = false;
+  const apply: Model['apply'] = (state, call) => {
+    const step = model.apply(state, call);
+    if ('error' in step) errors.add(step.error);
+    else hasExpectation ||= 'refusal' in step || step.expected !== undefined;
+    return step;
+  };
+  const verdict = linearizable({ spec: specOf({ ...model, apply }, initial) }).check(history);
+  if (verdict.verdict === 'holds' && !hasExpectation)
+    return verdictOf([], verdict.exercised, 'the model never returned an expected output, and never refused');
+  if (verdict.verdict !== 'violated' || errors.size === 0) return verdict;
+  const forgiving = (forgiven: readonly string[]): Verdict =>
+    linearizable({ spec: specOf(model, initial, forgiven), explain: false }).check(history);
+  const lenient = forgiving([...errors]);
+  if (lenient.verdict === 'violated') return verdict;
+  if (lenient.verdict === 'unknown') return lenient;
+  const reached = [...errors].find((error) => forgiving([error]).verdict !== 'violated');
+  throw invalid(reached ?? [...errors].join('\n'));
+}
+
+/** The history declares which operations are reads, and their rejections. */
+function modelFor(history: History, operations: Transitions): Model {
+  const declarations = declarationsOf(history) ?? {};
+  const fs = [...new Set([...Object.keys(declarations), ...history.invocations.map(({ invoke }) => invoke.f)])];
+  const names = fs.map(functionNameOf);
+  const stray = Object.keys(operations).find((name) => !names.includes(name));
+  if (stray !== undefined) throw invalid(new UnknownNameError('operation', stray, names).message);
+  const missing = names.find((name) => typeof operations[name] !== 'function');
+  if (missing !== undefined) throw invalid(`"operations" has no function ${missing}`);
+  const reads = fs.filter((f) => declarations[f]?.access === 'read');
+  return {
+    fs,
+    reads,
+    rejectionsOf: (f) => declarations[f]?.rejections ?? [],
+    apply(before, { f, argument, result, known }) {
+      const draft = structuredClone(before);
+      try {
+        const output = known ? structuredClone(result) : unknownOutput([f, argument], before);
+        const expected = operations[functionNameOf(f)]!(draft, structuredClone(argument), output);
+        if (isPromise(expected)) {
+          expected.catch(() => undefined);
+          return { error: `${f} returned a promise; a model must be synchronous` };
+        }
+        return { state: reads.includes(f) ? before : normalize(draft, new Map()), expected };
+      } catch (error) {
+        if (error instanceof Error && error.name === 'Refused') return { refusal: error.message };
+        return { error: `${f} threw ${String(error)}${placeInUserCode(error)}` };
+      }
+    },
+  };
+}
+
+/** @param forgiven errors of the model after which every call is possible */
+function specOf({ fs, reads, rejectionsOf, apply }: Model, initial: unknown, forgiven: readonly string[] = []): Spec {
+  const isBroken = (step: Step): boolean => 'error' in step && forgiven.includes(step.error);
+  const conditionOf = (reason: string): RejectionCondition => ({
+    meaning: 'the model refuses the operation for this reason',
+    appliesTo: (f) => rejectionsOf(f).includes(reason),
+    holds(state, argument, _initial, f) {
+      if (state === BROKEN) return true;
+      const step = apply(state, { f, argument, result: undefined, known: false });
+      return isBroken(step) || ('refusal' in step && step.refusal === reason);
+    },
+  });
+  const reasons = fs.flatMap(rejectionsOf);
+  return {
+    name: 'model',
+    operations: fs,
+    initial: normalize(initial, new Map()),
+    // Reads are not `readOnly`, since one that reveals a placeholder changes the state.
+    describeState: (state) =>
+      clipped(inspect(state, { depth: 4, breakLength: Infinity, compact: true }), MAX_STATE_LENGTH),
+    step(before, call) {
+      if (before === BROKEN) return [BROKEN];
+      if (!call.known && reads.includes(call.f)) return [];
+      const step = apply(before, call);
+      if (!('state' in step)) return isBroken(step) ? [BROKEN] : [];
+      if (!call.known || step.expected === undefined) return [step.state];
+      return [...matches(step.expected, call.result, new Map())].map((bindings) => normalize(step.state, bindings));
+    },
+    rejections: Object.fromEntries(reasons.map((reason) => [reason, reason])),
+    conditions: Object.fromEntries(reasons.map((reason) => [reason, conditionOf(reason)])),
+  };
+}
+
+function invalid(problem: string): Error {
+  return new InvalidTestError(`linearizableModel(): ${problem}`);
+}

@@ -1,0 +1,100 @@
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import { writeFiles } from '../../support/write-files.ts';
+import { graceOf } from './grace.ts';
+import type { Argv, HostContext, RoleContext, RoleHooks, StartContext } from './live-role.ts';
+import type { NodeDefinition } from './node-definition.ts';
+
+type Texts = Readonly<Record<string, string>>;
+type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
+
+export interface CommandOptions extends RoleHooks {
+  /** Number of hosts that run the command. Default: 1. */
+  readonly count?: number;
+  /**
+   * Added to `HOSTNAME`, `CAPCHECK_DATA` (the host's data folder) and the inherited variables: all in a live run, and in
+   * the simulation only those that locate a runtime, such as `PATH`.
+   */
+  readonly env?: Texts | ((context: StartContext) => Texts);
+  /** Files to write into the host's data folder before `prepare`, by relative path. */
+  readonly files?: Texts | ((context: HostContext) => Texts);
+  /**
+   * The working directory. `test` (the default) is the folder of the test file; what a host writes there goes to its
+   * own disk. `data` is the host's data folder.
+   */
+  readonly cwd?: 'test' | 'data';
+  /** Runs the program as `nobody`. Set it for programs that refuse to run as root. */
+  readonly refusesRoot?: boolean;
+  /** Makes the node a fake of an outside service with these host names, as for `node()`. */
+  readonly aliases?: readonly string[];
+  /** The time between SIGTERM and the kill, in the faults `shutdown` and `rolling-upgrade`. Default: 5,000. */
+  readonly graceMillis?: number;
+  /** The command of the next version, which the fault `rolling-upgrade` deploys host by host. */
+  readonly upgrade?: Commands;
+}
+
+const OPTIONS = {
+  ...{ count: undefined, env: undefined, files: undefined, cwd: ['test', 'data'], refusesRoot: undefined },
+  ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
+  ...{ prepare: undefined, ready: undefined, setUp: undefined, leader: undefined, promote: undefined },
+};
+
+/**
+ * A program in any language, unmodified. It must stay in the foreground, and restarts half a second after it exits.
+ * docs/reference/commands.md describes how it is simulated.
+ *
+ * @param argv the program and its arguments; or a function that returns them, or one such list for each process of a host
+ * @throws TypeError if `argv` or `upgrade` is neither; RangeError if `count`, `graceMillis` or `diskMebibytes` is not a
+ *   positive integer; UnknownNameError for an unknown option
+ */
+export function command(argv: Commands, options: CommandOptions = {}): NodeDefinition {
+  checkOptions('command', options, OPTIONS);
+  const {
+    count = 1,
+    env = {},
+    files,
+    cwd = 'test',
+    refusesRoot = false,
+    graceMillis,
+    upgrade,
+    aliases,
+    ...hooks
+  } = options;
+  const versions = [argv, upgrade ?? argv];
+  if (versions.some((one) => typeof one !== 'function' && !(Array.isArray(one) && one.length > 0)))
+    throw new TypeError(`command() takes a program and its arguments as a list, such as ['python3', 'server.py'].`);
+  for (const [name, value] of Object.entries({ count, diskMebibytes: hooks.diskMebibytes ?? 1 }))
+    if (!Number.isInteger(value) || value < 1)
+      throw new RangeError(`command(): ${name} must be a positive integer, not ${value}`);
+  return {
+    count,
+    ...(aliases && { aliases }),
+    graceMillis: graceOf('command()', graceMillis),
+    ...(upgrade !== undefined && { upgrade: typeof upgrade === 'function' ? 'the second command' : upgrade.join(' ') }),
+    live: {
+      ...hooks,
+      ...(files && {
+        prepare(context: RoleContext) {
+          for (const host of context.hosts) writeFiles(host.data, evaluate(files, { ...context, host }));
+          return hooks.prepare?.(context);
+        },
+      }),
+      processes(context) {
+        const given = evaluate<Argv | readonly Argv[], StartContext>(versions[context.version - 1]!, context);
+        const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
+        // Python buffers output to a pipe, so its lines would get the wrong times.
+        const common = { PYTHONUNBUFFERED: '1', HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };
+        return lists.map((list) => ({
+          argv: list,
+          env: { ...common, ...evaluate(env, context) },
+          inheritsEnv: true,
+          cwd,
+          refusesRoot,
+        }));
+      },
+    },
+  };
+}
+
+function evaluate<T extends object, Context>(option: T | ((context: Context) => T), context: Context): T {
+  return typeof option === 'function' ? option(context) : option;
+}

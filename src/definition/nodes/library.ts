@@ -1,0 +1,53 @@
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import { Refused } from '../clients/client-errors.ts';
+import { InvalidResultError } from '../tests/service-error.ts';
+import { type ClientContext, type ClientFunctions, functionNameOf } from '../tests/test-definition.ts';
+import { type NodeOptions, nodeProcess } from './node.ts';
+import type { NodeDefinition } from './node-definition.ts';
+
+const PORT = 7411;
+
+/**
+ * A Node process that loads a module, and calls its exported functions for the clients. Each takes the input of the
+ * operation with its name, and returns JSON data or throws, like a client function. A test with one such role needs no
+ * `client`. Otherwise, call a function with `post('http://HOST:7411/NAME', input)`; `Refused` is the status 409.
+ *
+ * @param module relative to the test file: CommonJS, ESM or TypeScript
+ * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
+ */
+export function library(module: string, options: Omit<NodeOptions, 'args' | 'aliases'> = {}): NodeDefinition {
+  checkOptions('library', options, {
+    count: undefined,
+    env: undefined,
+    graceMillis: undefined,
+    upgrade: undefined,
+    replace: undefined,
+  });
+  const server = fileURLToPath(entryFile(PROGRAMS.libraryServer));
+  const launch = (file: string) => ({ entry: server, args: [pathToFileURL(file).href, String(PORT)] });
+  return { ...nodeProcess('library', module, options, launch), isLibrary: true };
+}
+
+/** The `client` that calls the functions of a library. Each client stays with one node, which may hold its state. */
+export function libraryClient(
+  role: string,
+  operations: readonly string[],
+): (context: ClientContext) => ClientFunctions<object> {
+  return ({ home }) =>
+    Object.fromEntries(
+      operations.map(functionNameOf).map((name) => [name, (input: unknown) => call(home(role), name, input)]),
+    );
+}
+
+async function call(host: string, name: string, input: unknown): Promise<unknown> {
+  const response = await fetch(`http://${host}:${PORT}/${name}`, { method: 'POST', body: JSON.stringify(input) });
+  const text = await response.text();
+  const output: unknown = text === '' ? undefined : JSON.parse(text);
+  if (response.ok) return output;
+  if (response.status === 409) throw new Refused(String(output));
+  if (response.status === 422) throw new InvalidResultError(String(output));
+  // A TypeError marks a bug of the test.
+  throw response.status === 404 ? new TypeError(String(output)) : new Error(String(output));
+}

@@ -1,0 +1,133 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { isTypeScript } from '../../support/modules/project.ts';
+import { usesProjectCompiler } from '../../support/modules/project-compiler.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { nodeArgv } from '../../support/processes.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import { ServiceError } from '../tests/service-error.ts';
+import { graceOf } from './grace.ts';
+import type { NodeDefinition } from './node-definition.ts';
+import { Replacements } from './replacements.ts';
+
+/** Makes jiti follow the `paths` of tsconfig.json. */
+const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
+
+export interface NodeOptions {
+  /** Number of hosts that run the program. Default: 1. */
+  readonly count?: number;
+  /** The whole environment, beside `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Command-line arguments after the entry file. */
+  readonly args?: readonly string[];
+  /** The time between SIGTERM and the kill, in the faults `shutdown` and `rolling-upgrade`. Default: 5,000. */
+  readonly graceMillis?: number;
+  /** The main module of the next version, which the fault `rolling-upgrade` deploys host by host. */
+  readonly upgrade?: string;
+  /**
+   * Makes the node a fake of an outside service with these host names, such as `api.stripe.com`. It must serve plain HTTP
+   * on port 80, which also gets the requests for `https` URLs. By default, only network faults hit it.
+   */
+  readonly aliases?: readonly string[];
+  /**
+   * Modules to load in place of others in the simulation, such as `{ bcrypt: 'bcryptjs' }` for a native add-on. Keys and
+   * values are package names, or paths relative to the test file. A run notes each entry that had no effect.
+   * `capcheck live` loads the originals, as production does, and says so.
+   */
+  readonly replace?: Readonly<Record<string, string>>;
+}
+
+/**
+ * A Node program, unmodified. Its working directory is the folder of the test file. It restarts half a second after it
+ * exits.
+ *
+ * @param entry the main module, relative to the test file: CommonJS, ESM or TypeScript
+ * @throws RangeError if `count` or `graceMillis` is not a positive integer; TypeError if `upgrade` is not a path, or
+ *   `replace` not a map of strings; UnknownNameError for an unknown option
+ */
+export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
+  checkOptions('node', options, {
+    count: undefined,
+    env: undefined,
+    args: undefined,
+    graceMillis: undefined,
+    upgrade: undefined,
+    aliases: undefined,
+    replace: undefined,
+  });
+  const { args = [] } = options;
+  return nodeProcess('node', entry, options, (file) => ({ entry: file, args }));
+}
+
+/** @param launch returns the main module and its arguments, given the absolute path of `entry` or `upgrade` */
+export function nodeProcess(
+  callee: 'node' | 'library',
+  entry: string,
+  options: NodeOptions,
+  launch: (file: string) => { readonly entry: string; readonly args: readonly string[] },
+): NodeDefinition {
+  const { count = 1, env = {}, upgrade, aliases, replace = {} } = options;
+  const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
+  if (upgrade !== undefined && typeof upgrade !== 'string')
+    throw new TypeError(`${callee}("${entry}"): upgrade must be the path of a main module, such as './v2/server.js'`);
+  if (!Number.isInteger(count) || count < 1)
+    throw new RangeError(`${callee}("${entry}"): count must be a positive integer, not ${count}`);
+  if (
+    typeof replace !== 'object' ||
+    Array.isArray(replace) ||
+    Object.values(replace).some((to) => typeof to !== 'string')
+  )
+    throw new TypeError(`${callee}("${entry}"): replace must map modules to modules, as in { bcrypt: 'bcryptjs' }`);
+  const replaced = Object.keys(replace);
+  /** The main modules of the versions 1 and 2. Both are looked up at once, since a run may never reach the second. */
+  const find = (directory: string, who: string): readonly string[] =>
+    [entry, upgrade ?? entry].map((path) => {
+      const file = resolve(directory, path);
+      if (existsSync(file)) return realpathSync(file);
+      throw new ServiceError(`${who}: file not found: ${file}. The path of ${callee}() is relative to the test file.`);
+    });
+  return {
+    count,
+    graceMillis,
+    ...(upgrade !== undefined && { upgrade }),
+    ...(aliases && { aliases }),
+    async prepare({ role, directory }) {
+      const files = find(directory, role);
+      const replacements = new Replacements(role, directory, replace);
+      const hook = replaced.length > 0 && { replace: replacements.find.bind(replacements) };
+      return {
+        reset: () => replacements.reset(),
+        caveatsOfRun: () => replacements.describeUnused(),
+        graceMicros: graceMillis * MICROS_PER_MILLI,
+        boot(machine) {
+          const { version } = machine.host;
+          if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
+          machine.spawn({ ...launch(files[version - 1]!), env, cwd: directory, ...hook });
+        },
+      };
+    },
+    live: {
+      // A library or a fake is not ready before it listens, however idle it is.
+      ...(callee === 'node' && aliases === undefined && { mayNotListen: true }),
+      caveats: replaced.map((name) => `${entry} loads the real "${name}": replace applies only to the simulation.`),
+      processes({ host, directory, version }) {
+        const file = find(directory, host.name)[version - 1]!;
+        const { entry: main, args } = launch(file);
+        return [
+          {
+            argv: [...argvOf(main, file), ...args],
+            env: { HOSTNAME: host.name, NODE_ENV: 'production', ...(isTypeScript(entry) && JITI_PATHS), ...env },
+            cwd: 'test',
+          },
+        ];
+      },
+    },
+  };
+}
+
+/** The command line that runs `main`, and transpiles the user's `file` as the simulation does. */
+function argvOf(main: string, file: string): readonly string[] {
+  if (!usesProjectCompiler(file)) return nodeArgv(main, file);
+  return [process.execPath, '--import', entryFile(PROGRAMS.typescriptRegister).href, main];
+}

@@ -1,0 +1,23 @@
+import { fileURLToPath } from 'node:url';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import { node } from './node.ts';
+import type { NodeDefinition } from './node-definition.ts';
+
+export interface PaymentProviderOptions {
+  /** The host names under which it answers, besides that of its role. Default: `api.stripe.com`. */
+  readonly aliases?: readonly string[];
+}
+
+/**
+ * A fake of Stripe's API for payment intents, charges and refunds, with idempotency keys. It records the effects `charge`
+ * (`{ id, amount, currency, customer, description, metadata }`) and `refund` (`{ id, payment, amount, currency, metadata }`)
+ * when money moves. See docs/reference/test-file.md.
+ *
+ * @throws UnknownNameError for an unknown option
+ */
+export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefinition {
+  checkOptions('paymentProvider', options, { aliases: undefined });
+  const { aliases = ['api.stripe.com'] } = options;
+  return { ...node(fileURLToPath(entryFile(PROGRAMS.paymentProvider)), { aliases }), isVolatile: true };
+}

@@ -1,0 +1,28 @@
+import { checkOptions } from '../../support/unknown-name-error.ts';
+import type { NodeDefinition } from './node-definition.ts';
+
+export interface ProgramNodeOptions {
+  /** Number of nodes that run the program. Default: 1, or the number of `ids`. */
+  readonly count?: number;
+  /** The ids of the nodes. Default: the role or, for several nodes, the role with a number from 1. */
+  readonly ids?: readonly string[];
+  readonly args?: readonly string[];
+}
+
+/**
+ * Nodes that run a program which speaks Maelstrom's protocol. See docs/reference/maelstrom-command.md.
+ *
+ * @param path an executable, a script, a `.wasm` file or the folder of a Go package, relative to the test file; or a
+ *   command on the `PATH`
+ * @throws TypeError for an invalid argument; UnknownNameError for an unknown option
+ */
+export function program(path: string, options: ProgramNodeOptions = {}): NodeDefinition {
+  checkOptions('program', options, { count: undefined, ids: undefined, args: undefined });
+  const { ids, count = ids?.length ?? 1, args = [] } = options;
+  if (typeof path !== 'string')
+    throw new TypeError(`program() expects a path, as in program('python3', { args: ['node.py'] }).`);
+  if (!Number.isInteger(count) || count < 1) throw new TypeError(`"count" must be a positive integer, not ${count}.`);
+  if (ids !== undefined && ids.length !== count)
+    throw new TypeError(`"count" is ${count}, but there are ${ids.length} ids.`);
+  return { program: { path, args }, count, ...(ids && { ids }) };
+}

@@ -1,0 +1,16 @@
+import { dirname } from 'node:path';
+import { findPackage, hasProgram } from '../../support/machine.ts';
+import type { Requirement } from './live-role.ts';
+
+/** The requirements of a test file that are not installed, each with a command that installs it. */
+export function missingRequirements(requirements: readonly Requirement[], file: string): readonly string[] {
+  return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
+}
+
+/** Undefined if it is installed. */
+export function describeMissing(requirement: Requirement, directory?: string): string | undefined {
+  if ('program' in requirement)
+    return hasProgram(requirement.program, directory) ? undefined : `${requirement.program} (${requirement.install})`;
+  const isFound = [directory, process.cwd()].some((place) => findPackage(requirement.package, place) !== undefined);
+  return isFound ? undefined : `package ${requirement.package} (${requirement.install})`;
+}

@@ -1,0 +1,44 @@
+// The rules for starting roles and calling their hooks, which are the same in simulated and live runs.
+import { describeError, isClientBug } from '../clients/client-errors.ts';
+import { ServiceError } from '../tests/service-error.ts';
+import { isDependency, type Test } from '../tests/test-definition.ts';
+
+/** Timeout for a host to become ready, and for `prepare`, `setUp` and `promote`. */
+export const READY_MILLIS = 120_000;
+/** Timeout for one call of `ready` or `leader`. */
+export const PROBE_MILLIS = 5_000;
+export const POLL_MILLIS = 100;
+/** A host that exits this often while it is awaited will not become ready. */
+export const MAX_EXITS = 3;
+
+/** The roles in the order of their start: stores and fakes first, otherwise as in the test. */
+export function startOrderOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  const rank = (role: string): number => (isDependency(nodes[role]!) ? 0 : 1);
+  return Object.keys(nodes).sort((a, b) => rank(a) - rank(b));
+}
+
+/** The role in which faults look for a leader: the first that can have one, or else the first that may be hit. */
+export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'>): string {
+  const roles = [...targets, ...Object.keys(nodes)];
+  const having = (hook: 'leader' | 'promote') => roles.find((role) => nodes[role]!.live?.[hook] !== undefined);
+  return having('leader') ?? having('promote') ?? roles[0]!;
+}
+
+/** Why a host that keeps exiting is not ready. */
+export function describeExits(count: number, code: number): string {
+  const advice = code === 0 ? '; a server must stay in the foreground' : '';
+  return `exited ${count} times in a row, last with code ${code}${advice}`;
+}
+
+/** Why a host whose `ready` has thrown is not ready. @throws ServiceError if no later call can succeed */
+export function describeReadyError(role: string, error: unknown): string {
+  if (error instanceof ReferenceError) throw new ServiceError(`"ready" of ${role} threw ${describeError(error)}`);
+  return `"ready" threw ${describeError(error)}`;
+}
+
+/** @param output the last output of the role's hosts */
+export function hookFailure(role: string, hook: string, error: unknown, output: string): ServiceError {
+  const problem = error instanceof Error && !isClientBug(error) ? error.message : describeError(error);
+  const message = `"${hook}" of ${role} failed: ${problem}${output && `\n${output.trimStart()}`}`;
+  return new ServiceError(message, { cause: error });
+}

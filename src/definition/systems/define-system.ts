@@ -1,0 +1,216 @@
+import type { Claim, Contract } from '../../checkers/core/claims/vocabulary.ts';
+import { INVARIANTS } from '../../checkers/core/invariants.ts';
+import { FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { isCustomKind } from '../../nemesis/faults/custom.ts';
+import { type Preset, PRESETS } from '../../nemesis/preset.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { buildTopology, serverRow } from '../../simulation/topology.ts';
+import { requireFields } from '../../support/module-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { addClients, type Phases, phasesOf } from '../../workloads/client-program.ts';
+import { planOperations, type SystemWorkload } from '../../workloads/plan-operations.ts';
+import { unlessSkipped } from '../../workloads/skipped-operations.ts';
+import type {
+  ClaimDefinition,
+  DefinedSystem,
+  PresetDefinition,
+  SystemDefinition,
+  VariantDefinition,
+} from './definition.ts';
+import { checkFields } from './definition-fields.ts';
+import { findNamed, presetNamed } from './look-up.ts';
+import { checkOverride, membersOf } from './overrides.ts';
+import type { System, SystemPlan } from './system.ts';
+
+const DEFAULT_CONTRACT: Contract = {
+  faults: ['partition', 'crash', 'power-loss', 'pause', 'loss', 'duplication', 'reordering', 'delay'],
+  clockOffsetMicros: 0,
+  clockDriftPpm: 0,
+  disksLost: 0,
+  settleMicros: 0,
+};
+
+/** For systems with a runner of their own, which states the faults that it supports. */
+const OPEN_CONTRACT: Contract = {
+  faults: FAULTS.map(({ kind }) => kind),
+  clockOffsetMicros: 500_000,
+  clockDriftPpm: 10_000,
+  disksLost: 1,
+  settleMicros: 0,
+};
+
+/** Names become parts of file names and command lines. A slash precedes the variant of a test. */
+const NAME = /^[a-z0-9]+(?:[-/][a-z0-9]+)*$/;
+
+/**
+ * Creates a system from a definition, with defaults for omitted fields. Nothing is registered: export the result
+ * from a file, alone or in a list named `systems`, and pass that file to `capcheck run`.
+ *
+ * @throws TypeError for an invalid or duplicate name; UnknownNameError for a reference to an unknown guarantee, preset
+ *   or fault
+ */
+export function defineSystem<Mechanisms extends object = object>(
+  definition: SystemDefinition<Mechanisms>,
+): DefinedSystem<Mechanisms> {
+  checkFields(definition);
+  const { name, variants = [], presets = [] } = definition;
+  const claim = claimOf(definition);
+  const phases = {
+    ...(definition.phases ?? phasesOf({ loadAfterHealMicros: 500_000, recoveryMicros: claim.recoveryMicros })),
+    ...('workload' in definition && { marksFinal: true }),
+  };
+  const changesOf = (variant: string | null): Omit<VariantDefinition<Mechanisms>, 'name'> =>
+    variant === null ? {} : findNamed(`${name} variant`, variants, variant);
+  const mechanismsOf = (variant: string | null): Mechanisms =>
+    ({ ...definition.mechanisms, ...changesOf(variant).mechanisms }) as Mechanisms;
+  checkVariants(definition);
+  const system: DefinedSystem<Mechanisms> = {
+    title: claim.statement,
+    drawTopology: () => buildTopology(serverRow('n', 3), { clients: 5 }),
+    drawSettings: () => ({}),
+    ...definition,
+    claim,
+    phases,
+    variants: variants.map(({ mechanisms = {}, overrides = [], ...variant }) => {
+      const { guarantee = (claim.guarantees[0] ?? INVARIANTS).name } = variant;
+      const bug = `Changes ${[...Object.keys(mechanisms), ...overrides.flatMap(membersOf).map(String)].join(' and ')}.`;
+      return { bug, anomaly: `a violation of ${guarantee}`, preset: 'everything', ...variant, guarantee };
+    }),
+    presets: presets.map(withPresetDefaults),
+    drawOperations: operationsOf(definition, phases),
+    definition,
+    mechanismsOf,
+    overridesOf: (variant) => changesOf(variant).overrides ?? [],
+    build: (simulation, plan) => addNodes(definition, simulation, plan, phases, mechanismsOf(plan.variant)),
+  };
+  checkRunner(system);
+  checkUpgrade(system);
+  checkNames(system);
+  checkReferences(system);
+  return system;
+}
+
+function claimOf<Mechanisms>(definition: SystemDefinition<Mechanisms>): Claim {
+  const { faults = [], upgrade } = definition;
+  const added = [...faults.map(({ kind }) => kind), ...(upgrade === undefined ? [] : (['rolling-upgrade'] as const))];
+  const claim = 'workload' in definition ? withWorkload(definition.claim ?? {}, definition.workload) : definition.claim;
+  const contract = { ...(definition.runner === undefined ? DEFAULT_CONTRACT : OPEN_CONTRACT), ...claim.contract };
+  return {
+    statement: claim.guarantees.map(({ promise }) => promise).join(' '),
+    tradeoffs: [],
+    pastContract: [],
+    recoveryMicros: 1_000_000,
+    ...claim,
+    contract: { ...contract, faults: [...new Set([...contract.faults, ...added])] },
+  };
+}
+
+function withWorkload(claim: Partial<ClaimDefinition>, workload: SystemWorkload): ClaimDefinition {
+  return {
+    ...claim,
+    guarantees: unlessSkipped(workload, [...new Set([...workload.guarantees, ...(claim.guarantees ?? [])])]),
+    operations: { ...workload.operations, ...claim.operations },
+    observations: { ...workload.observations, ...claim.observations },
+    ...((workload.units ?? claim.units) && { units: { ...workload.units, ...claim.units } }),
+  };
+}
+
+function withPresetDefaults(preset: PresetDefinition): Preset {
+  const targets = { scopes: ['node'], shapes: ['random-node'] } as const;
+  const description = preset.kinds.join(', ');
+  return { description, rareKinds: [], ...targets, isSwarm: false, gapMicros: 1_500_000, ...preset };
+}
+
+function operationsOf<Mechanisms>(definition: SystemDefinition<Mechanisms>, phases: Phases): System['drawOperations'] {
+  if ('drawOperations' in definition) return definition.drawOperations;
+  const workload: Pick<SystemWorkload, 'generator'> =
+    'workload' in definition
+      ? definition.workload
+      : {
+          generator: (random) => ({
+            next: (id) => definition.generate(random, id),
+            final: () => definition.finalOperations ?? [],
+          }),
+        };
+  return (random, topology, settings, count) =>
+    planOperations(workload, random, { topology, settings, count, faultsMicros: phases.healMicros });
+}
+
+function addNodes<Mechanisms>(
+  definition: SystemDefinition<Mechanisms>,
+  simulation: Simulation,
+  plan: SystemPlan,
+  phases: Phases,
+  mechanisms: Mechanisms,
+): void {
+  if ('build' in definition) return definition.build(simulation, plan, mechanisms);
+  if (!('server' in definition)) return;
+  const { topology, settings } = plan;
+  const servers = topology.servers.map(({ name }) => name);
+  const context = { topology, settings, servers, mechanisms };
+  for (const server of topology.servers)
+    simulation.addNode(server.name, server, 'server', (host) => definition.server(host, context));
+  addClients(
+    simulation,
+    plan,
+    phases,
+    (host, { home }) =>
+      definition.client(host, { ...context, servers: [home, ...servers.filter((name) => name !== home)] }),
+    'workload' in definition ? definition.workload.inputs?.() : undefined,
+  );
+}
+
+function checkVariants<Mechanisms>({ variants = [], runner }: SystemDefinition<Mechanisms>): void {
+  for (const { name, mechanisms, overrides = [] } of variants) {
+    if (typeof overrides !== 'object') throw new TypeError(`"overrides" of variant ${name} must be a list of classes.`);
+    if (mechanisms === undefined && overrides.length === 0)
+      throw new TypeError(`variant ${name} changes nothing: give it "overrides" or "mechanisms".`);
+    if (runner !== undefined && overrides.length > 0)
+      throw new TypeError(`variant ${name} has "overrides", which a system with its own runner cannot apply.`);
+    for (const override of overrides) checkOverride(name, override);
+  }
+}
+
+function checkRunner({ name, runner }: System): void {
+  if (runner === undefined) return;
+  requireFields(name, 'runner', runner, { replay: 'string', supports: 'function', run: 'function' });
+  if (!['exact', 'repeat'].includes(runner.replay))
+    throw new UnknownNameError('replay of a runner', runner.replay, ['exact', 'repeat']);
+}
+
+function checkUpgrade({ name, upgrade, runner }: System): void {
+  if (upgrade === undefined) return;
+  if (runner !== undefined)
+    throw new TypeError(`${name} has an "upgrade", which a system with its own runner cannot deploy.`);
+  const methods = ['restart', 'hot-swap'];
+  if (!methods.includes(upgrade.by)) throw new UnknownNameError('upgrade.by', upgrade.by, methods);
+}
+
+function checkNames({ name: system, variants, presets = [], incidents = [], faults = [] }: System): void {
+  const groups = {
+    system: [system],
+    variant: variants.map(({ name }) => name),
+    preset: [...PRESETS, ...presets, ...incidents].map(({ name }) => name),
+    fault: faults.map(({ kind }) => kind),
+  };
+  for (const [what, names] of Object.entries<readonly string[]>(groups))
+    for (const [i, name] of names.entries()) {
+      if (!NAME.test(name))
+        throw new TypeError(`invalid ${what} name "${name}": use lowercase letters, digits and hyphens`);
+      if (names.indexOf(name) < i) throw new TypeError(`duplicate ${what} name "${name}" in system ${system}`);
+    }
+  const unmarked = groups.fault.find((kind: string): boolean => !isCustomKind(kind));
+  if (unmarked !== undefined) throw new TypeError(`invalid fault name "${unmarked}": use "custom-${unmarked}"`);
+}
+
+function checkReferences(system: System): void {
+  const { name, claim, variants, presets = [], faults = [] } = system;
+  for (const { guarantee, preset } of variants) {
+    findNamed(`${name} guarantee`, [...claim.guarantees, INVARIANTS], guarantee);
+    presetNamed(system, preset);
+  }
+  const known = [...FAULTS, ...faults].map(({ kind }) => kind);
+  const used = [...claim.contract.faults, ...presets.flatMap(({ kinds, rareKinds }) => [...kinds, ...rareKinds])];
+  const unknown = used.find((kind) => !known.includes(kind));
+  if (unknown !== undefined) throw new UnknownNameError('fault', unknown, known);
+}

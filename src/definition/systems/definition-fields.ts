@@ -1,0 +1,44 @@
+import { checkOptionNames } from '../../support/unknown-name-error.ts';
+import type { ClaimDefinition, DefinedSystem, SystemDefinition, VariantDefinition } from './definition.ts';
+
+type AnyKey<Union> = Union extends unknown ? keyof Union : never;
+
+/** The names of the fields of a type. A call does not compile if the list lacks a key of `Type`. */
+function keysOf<Type>() {
+  return <const Names extends readonly AnyKey<Type>[]>(
+    names: Names & (AnyKey<Type> extends Names[number] ? unknown : never),
+  ): Names => names;
+}
+
+const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
+  ...(['name', 'title', 'claim', 'variants', 'mechanisms', 'upgrade', 'server', 'client', 'build', 'runner'] as const),
+  ...(['workload', 'generate', 'finalOperations', 'drawOperations', 'smallWorkloads', 'phases', 'measure'] as const),
+  ...(['drawTopology', 'drawSettings', 'drawCore', 'faults', 'presets', 'incidents', 'faultTargets', 'roles'] as const),
+  ...(['primaries', 'whyImmune', 'defaultFaults', 'faultStyle', 'turns', 'hasUpgrade', 'usesKernelNetwork'] as const),
+  ...(['liveVariants', 'runsByDefault', 'defaults', 'conditions', 'expectedVerdict', 'options', 'codeHash'] as const),
+  ...(['definition', 'mechanismsOf', 'overridesOf'] as const),
+]);
+const CLAIM = keysOf<ClaimDefinition>()([
+  ...(['cap', 'scope', 'statement', 'caveats', 'guarantees', 'tradeoffs', 'contract', 'pastContract'] as const),
+  ...(['recoveryMicros', 'operations', 'observations', 'units'] as const),
+]);
+const VARIANT = keysOf<VariantDefinition>()([
+  'name',
+  'bug',
+  'anomaly',
+  'guarantee',
+  'preset',
+  'overrides',
+  'mechanisms',
+]);
+
+/** A module is not type-checked when it is loaded. @throws UnknownNameError for a field that would be ignored */
+export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>): void {
+  const { claim = {}, variants = [], upgrade = {} } = definition;
+  checkOptionNames('defineSystem()', definition, SYSTEM);
+  checkOptionNames('a claim', claim, CLAIM);
+  checkOptionNames('upgrade', upgrade, ['by', 'canRollBack']);
+  for (const variant of variants) checkOptionNames(`variant ${variant.name}`, variant, VARIANT);
+  if (typeof (definition.claim?.scope ?? '') !== 'string')
+    throw new TypeError('the "scope" of a claim must be a sentence.');
+}

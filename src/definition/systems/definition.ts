@@ -1,0 +1,102 @@
+import type { Claim, Contract } from '../../checkers/core/claims/vocabulary.ts';
+import type { Preset } from '../../nemesis/preset.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Program } from '../../simulation/node.ts';
+import type { Message } from '../../simulation/request.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Client } from '../../workloads/client-program.ts';
+import type { SystemWorkload } from '../../workloads/plan-operations.ts';
+import type { DrawnOperation } from '../../workloads/planned-operation.ts';
+import type { Random } from '../../workloads/random.ts';
+import type { Override } from './overrides.ts';
+import type { Runner, System, SystemPlan, Variant } from './system.ts';
+
+/**
+ * A claim with defaults: no trade-offs, no `pastContract` faults, and one second to recover. The default fault model
+ * allows partitions, crashes, power losses, pauses, and lost, duplicated, reordered and delayed messages; clocks are
+ * exact and disks survive. That of a system with a `runner` allows whatever the runner supports.
+ */
+export interface ClaimDefinition
+  extends
+    Pick<Claim, 'cap' | 'guarantees' | 'operations'>,
+    Partial<Omit<Claim, 'cap' | 'guarantees' | 'operations' | 'contract'>> {
+  readonly contract?: Partial<Contract>;
+}
+
+/** The system with one bug. By default, it must violate the claim's first guarantee under the preset `everything`. */
+export interface VariantDefinition<Mechanisms = object> extends Pick<Variant, 'name'>, Partial<Omit<Variant, 'name'>> {
+  /** A bug in the code: subclasses whose methods replace the correct ones. */
+  readonly overrides?: readonly Override[];
+  /** A bug in the configuration: the values that it replaces. */
+  readonly mechanisms?: Partial<Mechanisms>;
+}
+
+/** A preset with defaults: every kind occurs in each run, about every 1.5 seconds, and targets one server. */
+export type PresetDefinition = Pick<Preset, 'name' | 'kinds'> & Partial<Preset>;
+
+/** The configuration that a node's program gets. */
+export interface NodeContext<Mechanisms = object> extends Pick<SystemPlan, 'topology' | 'settings'> {
+  /** Names of all servers. For a client, its local server comes first. */
+  readonly servers: readonly string[];
+  /** The mechanisms of the correct system, or of the plan's variant. */
+  readonly mechanisms: Mechanisms;
+}
+
+/** The nodes of a system: one factory for servers and one for clients, a function that adds all of them, or a runner. */
+type Nodes<Mechanisms> =
+  | {
+      /** Creates a server's program, at its first start and after each crash. */
+      server(host: Host<Message>, context: NodeContext<Mechanisms>): Program;
+      client(host: Host<Message>, context: NodeContext<Mechanisms>): Client;
+    }
+  | { build(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void }
+  | { readonly runner: Runner };
+
+/** The operations of a system: drawn one at a time, or as a complete schedule. */
+type Operations =
+  | {
+      /** Draws an operation. `id` is unique in the plan, so writing it makes each value traceable to its write. */
+      generate(random: Random, id: number): DrawnOperation;
+      /** Operations that each client performs after recovery, such as a read of everything. */
+      readonly finalOperations?: readonly DrawnOperation[];
+    }
+  | Pick<System, 'drawOperations'>;
+
+/** The operations and the claim: given separately, or as a workload. */
+type Test =
+  | ({ readonly claim: ClaimDefinition } & Operations)
+  | {
+      /** Supplies the operations, their declarations and the first guarantees. Its final operations are marked `final?`. */
+      readonly workload: SystemWorkload;
+      /** Its guarantees are added to the workload's, and its declarations replace those with the same name. */
+      readonly claim?: Partial<ClaimDefinition>;
+    };
+
+interface Basics<Mechanisms>
+  extends
+    Pick<System, 'name'>,
+    Partial<Omit<System, 'name' | 'claim' | 'variants' | 'presets' | 'drawOperations' | 'build'>> {
+  /** The configuration in which variants differ, with the values of the correct system. */
+  readonly mechanisms?: Mechanisms;
+  readonly variants?: readonly VariantDefinition<NoInfer<Mechanisms>>[];
+  /** Presets in addition to the built-in ones. */
+  readonly presets?: readonly PresetDefinition[];
+}
+
+/**
+ * The argument of `defineSystem`. Defaults: three servers in separate zones, five clients, no settings, and ten seconds of
+ * faults.
+ */
+export type SystemDefinition<Mechanisms> = Basics<Mechanisms> & Nodes<NoInfer<Mechanisms>> & Test;
+
+/** The result of `defineSystem`. */
+export interface DefinedSystem<Mechanisms = object> extends System {
+  /** The argument of `defineSystem`. Spread it into another definition to add faults, presets or variants. */
+  readonly definition: SystemDefinition<Mechanisms>;
+  /**
+   * The mechanisms of a variant, or of the correct system for null.
+   *
+   * @throws UnknownNameError for an unknown variant
+   */
+  mechanismsOf(variant: string | null): Mechanisms;
+}

@@ -1,0 +1,110 @@
+import type { FaultField } from '../../nemesis/draw-fault.ts';
+import { resolveFaults } from '../../nemesis/fault-names.ts';
+import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
+import { MODEL_RUNNER } from '../../runners/run-phases.ts';
+import type { Topology } from '../../simulation/topology.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { Runner, System, Variant } from './system.ts';
+
+/**
+ * The item with this name.
+ *
+ * @param what the kind of item, for the error message
+ * @throws UnknownNameError if there is none
+ */
+export function findNamed<T extends { readonly name: string }>(what: string, items: readonly T[], name: string): T {
+  const found = items.find((item) => item.name === name);
+  if (found !== undefined) return found;
+  const known = new Set(items.map((item) => item.name));
+  throw new UnknownNameError(what, name, [...known]);
+}
+
+/** @throws UnknownNameError if none of the systems has this name */
+export function systemNamed(systems: readonly System[], name: string): System {
+  return findNamed('system', systems, name);
+}
+
+/** @throws UnknownNameError if the system has no such variant */
+export function variantNamed(system: System, name: string): Variant {
+  return findNamed(`${system.name} variant`, system.variants, name);
+}
+
+/** The runner of a system. */
+export function runnerOf({ runner = MODEL_RUNNER }: System): Runner {
+  return runner;
+}
+
+/** Whether a plan of a system always gives the same run. */
+export function isExact(system: System): boolean {
+  return runnerOf(system).replay === 'exact';
+}
+
+/** See `Runner.isSupervised`. */
+export function usesSupervisor(system: System): boolean {
+  return runnerOf(system).isSupervised === true;
+}
+
+/** The name of the preset that has a test's own `faults`. */
+export const DEFAULT_PRESET = 'default';
+
+/** The presets from which faults of a system can be drawn. */
+export function presetsOf(system: System): readonly Preset[] {
+  const { faults = [], presets: own = [], defaultFaults, faultStyle: style } = system;
+  const customKinds = faults.map(({ kind }) => kind);
+  const builtIn = PRESETS.map((preset) =>
+    preset.name === 'everything' ? { ...preset, kinds: [...preset.kinds, ...customKinds] } : preset,
+  );
+  const presets = [...builtIn, ...own];
+  if (defaultFaults === undefined) return presets;
+  return [...presets, { ...resolveFaults(defaultFaults, { presets, customKinds, style }), name: DEFAULT_PRESET }];
+}
+
+/** Why a system cannot have a kind of fault in a drawn plan; undefined if it can. */
+export function whyUnsupported(system: System, kind: FaultKind): string | undefined {
+  const support = runnerOf(system).supports(kind);
+  if (support !== true) return support;
+  return system.claim.contract.faults.includes(kind) ? undefined : `not in the fault model of ${system.name}`;
+}
+
+/** Whether a preset has no faults, or some that the system can have. */
+export function isSupported(system: System, { kinds }: Preset): boolean {
+  return kinds.length === 0 || kinds.some((kind) => whyUnsupported(system, kind) === undefined);
+}
+
+/** The presets for which `isSupported` is true. */
+export function supportedPresets(system: System): readonly Preset[] {
+  return presetsOf(system).filter((preset) => isSupported(system, preset));
+}
+
+/**
+ * A preset or an incident of a system, or the preset of a list of faults, such as `partition+crash`.
+ *
+ * @throws as `resolveFaults`
+ */
+export function presetNamed(system: System, name: string): Preset {
+  const { incidents, faults = [], faultStyle: style } = system;
+  const incident = incidents?.find((known) => known.name === name);
+  if (incident !== undefined) return presetOf(incident);
+  const customKinds = faults.map(({ kind }) => kind);
+  return resolveFaults(name.split(FAULT_SEPARATOR), { presets: presetsOf(system), customKinds, style });
+}
+
+/** The cluster and the fault model for which the faults of a system are drawn. */
+export function faultFieldOf(system: System, topology: Topology): FaultField {
+  const everyServer = topology.servers.map(({ name }) => name);
+  return {
+    contract: system.claim.contract,
+    topology,
+    healMicros: system.phases.healMicros,
+    customFaults: system.faults,
+    turns: system.turns,
+    upgrade: system.upgrade,
+    roles: system.roles,
+    primaries: system.primaries,
+    whyImmune: system.whyImmune,
+    supports: (kind) => runnerOf(system).supports(kind),
+    targetsOf: (kind) => system.faultTargets?.(kind, topology) ?? everyServer,
+  };
+}

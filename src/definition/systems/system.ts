@@ -1,0 +1,189 @@
+import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
+import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
+import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
+import type { FaultStyle } from '../../nemesis/fault-names.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import type { CustomFaultDefinition } from '../../nemesis/faults/custom.ts';
+import type { Preset } from '../../nemesis/preset.ts';
+import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import type { Upgrade } from '../../nemesis/upgrade.ts';
+import type { TimeWindow } from '../../simulation/deviations.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Topology } from '../../simulation/topology.ts';
+import type { Phases } from '../../workloads/client-program.ts';
+import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { Random } from '../../workloads/random.ts';
+import type { Plan, RecordedOptions, Settings } from '../plan.ts';
+import type { RunOptions, RunOutput } from '../run.ts';
+import type { Override } from './overrides.ts';
+
+/**
+ * Reads settings that must be positive integers.
+ *
+ * @throws RangeError for any other value
+ */
+export function positiveSettings<Name extends string>(
+  names: readonly Name[],
+  settings: Settings,
+): Readonly<Record<Name, number>> {
+  const read = (name: Name): number => {
+    const value = settings[name];
+    if (typeof value === 'number' && Number.isInteger(value) && value > 0) return value;
+    throw new RangeError(`setting "${name}" must be a positive integer, not ${String(value)}`);
+  };
+  return Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, number>;
+}
+
+/** The same system with one bug. */
+export interface Variant {
+  readonly name: string;
+  /** The bug, in a sentence. */
+  readonly bug: string;
+  /** The anomaly that clients observe, by its name in the literature. */
+  readonly anomaly: string;
+  /** The guarantee whose checker must report it. */
+  readonly guarantee: string;
+  /** A fault preset that reveals it. */
+  readonly preset: string;
+}
+
+/** A source of failures other than faults. `explain` removes it to check whether a failure depends on it. */
+interface Condition {
+  readonly name: string;
+  /** A description of the run without it. */
+  readonly without: string;
+  /** The settings that remove it. */
+  readonly settings: Settings;
+}
+
+/** The part of a plan that a system needs. */
+export interface SystemPlan {
+  /** Name of a variant; null for the correct system. */
+  readonly variant: string | null;
+  readonly topology: Topology;
+  readonly settings: Settings;
+  readonly operations: readonly PlannedOperation[];
+}
+
+/** A workload small enough to run all its schedules. */
+export interface SmallWorkload extends Pick<SystemPlan, 'topology' | 'settings' | 'operations'> {
+  /** The window in which the schedule is varied, in microseconds; by default until the heal. */
+  readonly deviable?: TimeWindow;
+}
+
+/** The times to which a plan is fitted, in microseconds. */
+export interface Timing {
+  /** Replaces `phases.healMicros`. */
+  readonly healMicros: number;
+  /** The time that the servers need to start. */
+  readonly startMicros: number;
+  /** Set if faults occur one at a time. */
+  readonly turns?: Turns;
+}
+
+/** A system under test: its claim, how to draw its plans, and how to build it in a simulation. */
+export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
+  readonly name: string;
+  /** One-line description. */
+  readonly title: string;
+  readonly claim: Claim;
+  readonly variants: readonly Variant[];
+  /** Faults in addition to the built-in ones. They are part of the fault model, and of the preset `everything`. */
+  readonly faults?: readonly CustomFaultDefinition[];
+  /** Presets in addition to the built-in ones. */
+  readonly presets?: readonly Preset[];
+  /** Scripts of real outages, which `--scenario NAME` runs. Variants can name them like presets. */
+  readonly incidents?: readonly Scenario[];
+  /** For `live --scenario`: the variant that has the same weakness as a variant of the real store, by the latter's name. */
+  readonly liveVariants?: Readonly<Record<string, string>>;
+  /** False for a system that commands run only when it is named. */
+  readonly runsByDefault?: boolean;
+  /** The preset and the number of operations that commands use if none are given. Default: all presets, and 200. */
+  readonly defaults?: { readonly preset: string; readonly operations: number };
+  /** Conditions that `capcheck explain` removes in turn, besides faults and operations. */
+  readonly conditions?: readonly Condition[];
+  /** The verdict that a test expects. Commands point out the opposite one, and then do not exit with 0. */
+  readonly expectedVerdict?: ExpectedVerdict;
+  /** Executes its plans. Default: the simulation, with the nodes of `build`. */
+  readonly runner?: Runner;
+  /** For a test: the flags that changed it. Plans record them. */
+  readonly options?: RecordedOptions;
+  /** Identifies code that is not among the sources of its module, such as a compiled program. */
+  readonly codeHash?: string;
+  /** The names of a test's `faults`, which are its preset `default`. */
+  readonly defaultFaults?: readonly string[];
+  /** Declares a second version of a simulated system. Most runs of `everything` deploy it. */
+  readonly upgrade?: Upgrade;
+  /** Set if a node of a test has a second version. A run whose faults never deploy it says so. */
+  readonly hasUpgrade?: true;
+  /** How faults are drawn that are named by kind. Default: as in most presets, about every 1.5 seconds. */
+  readonly faultStyle?: FaultStyle;
+  /** Set if its runner uses the kernel's network, so that plans with delays can also have link priorities. */
+  readonly usesKernelNetwork?: true;
+  /** Set if faults occur one at a time. */
+  readonly turns?: Turns;
+  /** The servers by role, for scenarios. */
+  readonly roles?: FaultField['roles'];
+  /** Start times of the heal, the quiet period and the final operations, and the end. */
+  readonly phases: Phases;
+  /**
+   * Set if plans are fitted to the measured speed of the system: their operations then come in bursts around the faults.
+   *
+   * @param isColdStart see `Preset.isColdStart`
+   */
+  measure?(isColdStart: boolean): Timing;
+  /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */
+  faultTargets?(kind: FaultKind, topology: Topology): readonly string[];
+  /** Draws a set of servers that suffices for progress. Default: a majority of the voters and all non-voters. */
+  drawCore?(random: Random, topology: Topology): readonly string[];
+  drawTopology(random: Random): Topology;
+  drawSettings(random: Random): Settings;
+  /** Draws about `count` operations for the fault phase, and the final ones. */
+  drawOperations(
+    this: void,
+    random: Random,
+    topology: Topology,
+    settings: Settings,
+    count: number,
+  ): readonly PlannedOperation[];
+  /** All workloads of this size, for systems that are small enough for exhaustive search. */
+  smallWorkloads?(servers: number, operations: number): readonly SmallWorkload[];
+  /** The code that a variant replaces during its runs. @throws UnknownNameError for an unknown variant */
+  overridesOf?(variant: string | null): readonly Override[];
+  /** Adds the nodes, servers and clients, to a simulation that has not started. @throws for an invalid plan */
+  build(simulation: Simulation, plan: SystemPlan): void;
+}
+
+/** Executes plans. Planning, seeds, cases, shrinking, pages and reporters work with any runner. */
+export interface Runner {
+  /** Recorded in plans. */
+  readonly name?: string;
+  /**
+   * `exact`: a plan always gives the same run. `repeat`: runs of one plan differ, so each is saved when it happens, runs
+   * don't overlap, and replay and shrinking make several attempts.
+   */
+  readonly replay: 'exact' | 'repeat';
+  /**
+   * Set if it runs real servers in virtual time. A run then takes seconds, so commands make fewer by default. It may
+   * also fail to be exact, so each failure is run twice, and the first history is kept.
+   */
+  readonly isSupervised?: boolean;
+  /** True if it can inject this kind of fault, otherwise the reason why not. Plans have only supported kinds. */
+  supports(kind: FaultKind): true | string;
+  /**
+   * Executes the plan's operations and faults. The history must have the entries `start-KIND` and `stop-KIND` of the
+   * process `nemesis` for each fault, with the value `{ fault: id }`; a fault without them counts as skipped.
+   */
+  run(plan: Plan, context: RunContext): RunOutput | Promise<RunOutput>;
+  /**
+   * Throws if the system does not work even with this plan, which has no faults. Commands call it before the first seed.
+   *
+   * @param drawFirst draws the plan that the command will run first, if it knows that
+   */
+  tryOut?(plan: Plan, context: RunContext, drawFirst?: () => Plan): void;
+}
+
+/** The second argument of `Runner.run`. A runner may ignore any part of it. */
+export interface RunContext extends RunOptions {
+  readonly system: System;
+}

@@ -1,0 +1,163 @@
+import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { resolveFaults } from '../../nemesis/fault-names.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
+import { PRESETS, STARTUP } from '../../nemesis/preset.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { UntypedCalls } from '../../workloads/workload.ts';
+import { finalQueriesOf } from './final-queries.ts';
+import { allHosts, hasPrograms, isDependency, librariesOf, type TestDefinition } from './test-definition.ts';
+
+/** The result of `defineTest`. */
+export interface DefinedTest<Role extends string = string, Calls = UntypedCalls, Setup = unknown> {
+  readonly format: 'capcheck-test/1';
+  /** The argument of `defineTest`. Spread it into another definition to test a variation. */
+  readonly definition: TestDefinition<Role, Calls, Setup>;
+}
+
+const MINIMA = { clients: 1, operations: 1, timeLimitMillis: 1, faultMillis: 1, timeoutMillis: 1, recoveryMillis: 0 };
+const LIVE_MINIMA = { timeLimitMillis: 1, faultMillis: 1, paceMillis: 0 };
+const SERVICE_OPTIONS: readonly string[] = [
+  'setup',
+  'client',
+  'singleRequests',
+  'faultMillis',
+  'timeoutMillis',
+  'live',
+];
+const PROGRAM_OPTIONS: readonly string[] = ['messages', 'maelstrom'];
+const OPTIONS: readonly string[] = [
+  ...['name', 'description', 'expect', 'nodes', 'workload', 'guarantees', 'faults', 'targets'],
+  ...new Set([...Object.keys(MINIMA), ...SERVICE_OPTIONS, ...PROGRAM_OPTIONS]),
+];
+const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
+const ALIAS = /^[a-z0-9-]+(?:\.[a-z0-9-]+)*$/i;
+
+/**
+ * Defines a test of real code: Node services, stores, commands, or programs that speak Maelstrom's protocol. Export it
+ * from a file, and pass that file to `capcheck run` or `capcheck live`. Paths in it are relative to that file. See
+ * docs/reference/test-file.md.
+ *
+ * @throws UnknownNameError for an unknown option, fault or role; another Error for any other invalid option
+ */
+export function defineTest<Role extends string, Calls = UntypedCalls, Setup = unknown>(
+  definition: TestDefinition<Role, Calls, Setup>,
+): DefinedTest<Role, Calls, Setup> {
+  const untyped = definition as unknown as TestDefinition;
+  for (const option of Object.keys(untyped)) requireKnown('defineTest option', option, OPTIONS);
+  checkNodes(untyped);
+  checkAliases(untyped);
+  checkCommonOptions(untyped);
+  checkGuarantees(untyped);
+  if (hasPrograms(untyped)) refuseOptions(untyped, SERVICE_OPTIONS, 'does not apply to');
+  else checkServiceOptions(untyped);
+  return { format: 'capcheck-test/1', definition };
+}
+
+/** Whether a value is the result of `defineTest`. */
+export function isDefinedTest(value: unknown): value is DefinedTest {
+  return Reflect.get(Object(value), 'format') === 'capcheck-test/1';
+}
+
+function checkNodes(definition: TestDefinition): void {
+  const { nodes, targets = [] } = definition;
+  const roles = Object.keys(Object(nodes));
+  if (roles.length === 0) throw new TypeError(`"nodes" must have a role, as in { api: node('./server.js') }.`);
+  for (const role of roles) {
+    if (!HOST_NAME.test(role))
+      throw new TypeError(`invalid role "${role}": a role is a host name; use lowercase letters, digits and hyphens.`);
+    if (typeof nodes[role]?.count !== 'number')
+      throw new TypeError(
+        `"nodes.${role}" must be the result of node(), command(), program(), or a store such as redis().`,
+      );
+  }
+  const other = hasPrograms(definition) ? roles.find((role) => nodes[role]!.program === undefined) : undefined;
+  if (other !== undefined)
+    throw new TypeError(`"nodes.${other}" cannot share a test with program(), since programs have no TCP network.`);
+  const hosts = allHosts(definition);
+  const taken = hosts.find((host, i) => hosts.indexOf(host) < i || /^(c\d+|clients|nemesis|localhost)$/.test(host));
+  if (taken !== undefined) throw new TypeError(`the host name "${taken}" is already in use; rename it or its role.`);
+  for (const role of targets) requireKnown('role', role, roles);
+  const spared = roles.find(
+    (role) =>
+      nodes[role]!.upgrade !== undefined && !(definition.targets?.includes(role) ?? !isDependency(nodes[role]!)),
+  );
+  if (spared !== undefined)
+    throw new TypeError(`"nodes.${spared}" has an upgrade, which would never be deployed: add the role to "targets".`);
+  const volatile = targets.find((role) => nodes[role]!.isVolatile === true);
+  if (volatile !== undefined)
+    throw new TypeError(`"targets" cannot have ${volatile}: a crash would lose state that the real service keeps.`);
+}
+
+function checkAliases(definition: TestDefinition): void {
+  const taken = [...allHosts(definition), 'localhost'];
+  for (const [role, { aliases, count }] of Object.entries(definition.nodes)) {
+    if (aliases === undefined) continue;
+    if (!Array.isArray(aliases) || aliases.length === 0 || !aliases.every((alias) => ALIAS.test(alias)))
+      throw new TypeError(`the aliases of "nodes.${role}" must be a list of host names, such as ['api.stripe.com'].`);
+    if (count > 1) throw new TypeError(`"nodes.${role}" has aliases, so its count must be 1.`);
+    for (const alias of aliases.map((name: string) => name.toLowerCase())) {
+      if (taken.includes(alias)) throw new TypeError(`the alias "${alias}" of "nodes.${role}" is already in use.`);
+      taken.push(alias);
+    }
+  }
+}
+
+function checkGuarantees(definition: TestDefinition): void {
+  const { workload, guarantees = [] } = definition;
+  if (!Array.isArray(guarantees) || guarantees.some((one) => typeof one?.check !== 'function'))
+    throw new TypeError(`"guarantees" must be a list of guarantees, such as [invariant(name, check)].`);
+  const all = new Set([RECOVERY, ...(typeof workload === 'string' ? [] : workload.guarantees), ...guarantees]);
+  const names = [...all].map(({ name }) => name);
+  const repeated = names.find((name, i) => names.indexOf(name) < i);
+  if (repeated !== undefined) throw new TypeError(`two guarantees are named "${repeated}"; rename one.`);
+  finalQueriesOf(definition);
+}
+
+function checkCommonOptions(definition: TestDefinition): void {
+  const { workload, expect, faults = [] } = definition;
+  checkNumbers(definition, MINIMA, '');
+  if (typeof workload !== 'string' && typeof workload?.generator !== 'function')
+    throw new TypeError(`"workload" must be a workload, such as payments(), or a name, such as 'lin-kv'.`);
+  if (expect !== undefined) requireKnown('expected verdict', expect, ['holds', 'violated']);
+  if (!Array.isArray(faults)) throw new TypeError(`"faults" must be a list, such as ['partition', 'crash'].`);
+  resolveFaults(faults, { presets: hasPrograms(definition) ? PRESETS : [...PRESETS, STARTUP] });
+}
+
+function checkServiceOptions(definition: TestDefinition): void {
+  const { nodes, client, singleRequests, live = {} } = definition;
+  refuseOptions(definition, PROGRAM_OPTIONS, 'applies only to');
+  if (client === undefined ? librariesOf(definition).length !== 1 : typeof client !== 'function')
+    throw new TypeError(
+      '"client" must be a function that returns one function for each operation. Only a test with one library() can omit it.',
+    );
+  if (definition.setup !== undefined && typeof definition.setup !== 'function')
+    throw new TypeError('"setup" must be a function.');
+  for (const [option, value] of Object.entries({ singleRequests, 'live.proxies': live.proxies }))
+    if (value !== undefined && typeof value !== 'boolean')
+      throw new TypeError(`"${option}" must be true or false, not ${JSON.stringify(value)}.`);
+  for (const option of Object.keys(live))
+    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links', 'proxies']);
+  checkNumbers(live, LIVE_MINIMA, 'live.');
+  if (live.links?.length === 0) throw new TypeError(`"live.links" must have a link, as in [['clients', 'api']].`);
+  for (const [from, to] of live.links ?? []) {
+    requireKnown('role', from, [CLIENTS, ...Object.keys(nodes)]);
+    requireKnown('role', to, Object.keys(nodes));
+  }
+}
+
+function checkNumbers(options: object, minima: Readonly<Record<string, number>>, prefix: string): void {
+  for (const [option, value] of Object.entries(options)) {
+    const min = minima[option];
+    if (min !== undefined && !(Number.isSafeInteger(value) && value >= min))
+      throw new TypeError(`"${prefix}${option}" must be an integer of at least ${min}, not ${String(value)}.`);
+  }
+}
+
+function refuseOptions(definition: TestDefinition, options: readonly string[], relation: string): void {
+  const given = options.find((option) => option in definition);
+  if (given !== undefined) throw new TypeError(`"${given}" ${relation} tests of program() nodes; remove it.`);
+}
+
+function requireKnown(what: string, name: string, known: readonly string[]): void {
+  if (!known.includes(name)) throw new UnknownNameError(what, name, known);
+}

@@ -1,0 +1,62 @@
+import { withoutUnsentEffects } from '../../checkers/core/operations/unsent-requests.ts';
+import { unlessUntested } from '../../checkers/core/untested.ts';
+import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import { DEFAULT_PRESET } from '../systems/look-up.ts';
+import type { System } from '../systems/system.ts';
+import { allHosts, hasPrograms, hostsOf, type ServiceTest, type Test } from './test-definition.ts';
+import { hasUpgrade, rolesHitBy } from './test-faults.ts';
+
+/** The parts of a test's system that don't depend on its runner. */
+export type TestBasics = Required<
+  Pick<System, 'name' | 'title' | 'defaults' | 'defaultFaults' | 'roles' | 'faultTargets' | 'drawTopology' | 'build'>
+> &
+  Pick<System, 'expectedVerdict' | 'hasUpgrade'>;
+
+const DEFAULT_OPERATIONS = 120;
+
+/** The fields of `defineSystem` that all runners share. `build` only checks that a plan has the test's nodes. */
+export function describeTest(test: Test): TestBasics {
+  const { name, nodes, workload, faults, operations = DEFAULT_OPERATIONS } = test;
+  const roles = Object.keys(nodes);
+  const hosts = allHosts(test);
+  const workloadName = typeof workload === 'string' ? workload : workload.name;
+  return {
+    name,
+    title: test.description ?? `${roles.join(', ')} under the workload ${workloadName}`,
+    defaults: { preset: faults.length === 0 ? 'none' : DEFAULT_PRESET, operations },
+    defaultFaults: faults,
+    roles: Object.fromEntries(roles.map((role) => [role, hostsOf(test, role)])),
+    faultTargets: (kind) => rolesHitBy(kind, test).flatMap((role) => hostsOf(test, role)),
+    ...(hasUpgrade(test) && { hasUpgrade: true }),
+    ...(test.expect && { expectedVerdict: test.expect }),
+    drawTopology: () => buildTestTopology(test),
+    build(_simulation, { topology }) {
+      const planned = topology.servers.map((server) => server.name);
+      // Shrinking removes the last nodes of a program.
+      const expected = hasPrograms(test) ? hosts.slice(0, planned.length) : hosts;
+      if (planned.join() !== expected.join())
+        throw new Error(`the plan has the nodes ${planned.join(', ')}, but the test has ${hosts.join(', ')}`);
+    },
+  };
+}
+
+/** Each node has a zone of its own. Clients are local to the nodes that are not stores, if there are any. */
+export function buildTestTopology(test: Test): Topology {
+  const votes = hasPrograms(test);
+  const servers = allHosts(test).map((name, i) => ({ name, votes, ...zonePlace(i) }));
+  // Every program gets a client, for the final reads.
+  if (votes) return buildTopology(servers, { clients: Math.max(test.clients, servers.length) });
+  const services = Object.entries(test.nodes).flatMap(([role, { isStore }]) => (isStore ? [] : hostsOf(test, role)));
+  const homes = servers.filter(({ name }) => services.length === 0 || services.includes(name));
+  return buildTopology(servers, { homes, clients: test.clients });
+}
+
+/** The workload of a test of services with all its guarantees: the workload's, the test's own, and `RECOVERY`. */
+export function withAllGuarantees({ workload, guarantees, singleRequests }: ServiceTest): Workload {
+  const others = [...workload.guarantees, ...guarantees]
+    .filter(({ name }) => name !== RECOVERY.name)
+    .map((guarantee) => withoutUnsentEffects(guarantee, singleRequests));
+  return { ...workload, guarantees: unlessUntested(others, [RECOVERY]) };
+}

@@ -1,0 +1,61 @@
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { Querier } from '../nodes/node-definition.ts';
+import { hostsOf, type TestDefinition } from './test-definition.ts';
+
+/** The query of an invariant. */
+export interface FinalQuery {
+  readonly sql: string;
+  /** A role. Default: the only one that can be queried. */
+  readonly node?: string;
+}
+
+/** A query with its store. A runner performs it after recovery, and records `{ ...query, ...result }` for the host. */
+export interface PlannedQuery {
+  readonly query: FinalQuery;
+  readonly host: string;
+  readonly querier: Querier;
+}
+
+/** The `f` of that observation. */
+export const FINAL_QUERY = 'final-query';
+
+/**
+ * The queries of a test's invariants.
+ *
+ * @throws TypeError or UnknownNameError if a query has no store, or several
+ */
+export function finalQueriesOf(
+  test: Pick<TestDefinition, 'nodes' | 'workload' | 'guarantees'>,
+): readonly PlannedQuery[] {
+  const { nodes, workload, guarantees = [] } = test;
+  const stores = Object.keys(nodes).filter((role) => nodes[role]!.query !== undefined);
+  const all: readonly (Guarantee & { readonly query?: FinalQuery })[] = [
+    ...(typeof workload === 'string' ? [] : workload.guarantees),
+    ...guarantees,
+  ];
+  return all.flatMap(({ name, query }) => {
+    if (query === undefined) return [];
+    if (stores.length === 0) throw new TypeError(`the "sql" of invariant ${name} needs a postgres() node.`);
+    if (stores.length > 1 && query.node === undefined)
+      throw new TypeError(`the "sql" of invariant ${name} needs the option "node": one of ${stores.join(', ')}.`);
+    const { node: role = stores[0]! } = query;
+    if (!stores.includes(role)) throw new UnknownNameError('postgres() role', role, stores);
+    const [host, ...standbys] = hostsOf(test, role);
+    if (standbys.length > 0)
+      throw new TypeError(
+        `the "sql" of invariant ${name} cannot query ${role}, which has standbys; use a final operation.`,
+      );
+    return [{ query, host: host!, querier: nodes[role]!.query! }];
+  });
+}
+
+/** The observation with the result of a query. */
+export function findAnswer(history: History, { sql, node }: FinalQuery): Operation | undefined {
+  return history.observations(FINAL_QUERY).find(({ value }) => {
+    const recorded = value as FinalQuery;
+    return recorded.sql === sql && recorded.node === node;
+  });
+}

@@ -1,0 +1,91 @@
+import { basename, extname, resolve } from 'node:path';
+import { ModuleError } from '../../support/module-error.ts';
+import { importFile } from '../../support/user-code.ts';
+import { workloadNamed } from '../../workloads/catalogue/catalogue.ts';
+import { libraryClient } from '../nodes/library.ts';
+import { type DefinedTest, isDefinedTest } from './define-test.ts';
+import {
+  allHosts,
+  hasPrograms,
+  isDependency,
+  librariesOf,
+  type ServiceTest,
+  type Test,
+  type TestDefinition,
+  type TestOrigin,
+} from './test-definition.ts';
+import { defaultFaultsOf } from './test-faults.ts';
+import { toWords, variantName } from './test-names.ts';
+
+const DEFAULT_CLIENTS = 4;
+
+/**
+ * Applies the defaults and the overrides to a definition. The name of a test that is not the default export ends with
+ * its variant, as in `etcd/serializable`.
+ */
+export function completeTest(definition: TestDefinition, origin: TestOrigin): Test {
+  const { file, exportName, overrides } = origin;
+  const { name = toWords(basename(file, extname(file))), nodes, live = {} } = definition;
+  const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
+  const { clients: _, recoveryMillis = definition.recoveryMillis ?? 10_000, ...liveOverrides } = overrides;
+  const { targets = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!)) } = definition;
+  return {
+    guarantees: [],
+    faults: defaultFaultsOf({ nodes, targets }),
+    targets,
+    timeoutMillis: 2_000,
+    ...definition,
+    ...origin,
+    name: exportName === 'default' ? name : `${name}/${variantName(exportName)}`,
+    clients: Number.parseInt(clients, 10) * (clients.endsWith('n') ? allHosts(definition).length : 1),
+    hasFixedClients: (overrides.clients ?? definition.clients) !== undefined,
+    recoveryMillis,
+    ...(overrides.timeLimitMillis !== undefined && { timeLimitMillis: overrides.timeLimitMillis }),
+    live: { ...live, ...liveOverrides },
+  };
+}
+
+/**
+ * A test without programs, with its workload as an object.
+ *
+ * @throws UnknownNameError for an unknown workload
+ */
+export function asServiceTest(test: Test): ServiceTest {
+  const workload = typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
+  if (test.client !== undefined) return { ...(test as ServiceTest), workload };
+  const client = libraryClient(librariesOf(test)[0]!, Object.keys(workload.operations));
+  return { singleRequests: true, ...test, workload, client };
+}
+
+/**
+ * Loads a test of services again, in another thread or process.
+ *
+ * @throws ModuleError if the file cannot be loaded, or no longer has the test
+ */
+export async function loadTest(origin: TestOrigin): Promise<ServiceTest> {
+  const exported = (await importFile(origin.file))[origin.exportName];
+  if (!isDefinedTest(exported))
+    throw new ModuleError(`${origin.file} no longer exports the test "${origin.exportName}".`);
+  return asServiceTest(completeTest(exported.definition, origin));
+}
+
+/**
+ * Loads all tests of a file, by the names of `--variant`. The default export comes first, under its other name if it has
+ * one.
+ *
+ * @throws ModuleError if the file cannot be loaded, or exports no test
+ */
+export async function loadTests(file: string): Promise<ReadonlyMap<string, Test>> {
+  const exported = Object.entries(await importFile(file)).filter((entry): entry is [string, DefinedTest] =>
+    isDefinedTest(entry[1]),
+  );
+  if (exported.length === 0)
+    throw new ModuleError(`${file} exports no test; expected: export default defineTest({ … });`);
+  const main = exported.find(([name]) => name === 'default')?.[1];
+  const alias = exported.find(([name, test]) => test === main && name !== 'default')?.[0] ?? 'default';
+  const complete = (exportName: string, { definition }: DefinedTest): Test =>
+    completeTest(definition, { file: resolve(file), exportName, overrides: {} });
+  const tests = new Map(main && [[variantName(alias), complete('default', main)]]);
+  for (const [name, test] of exported) if (test !== main) tests.set(variantName(name), complete(name, test));
+  return tests;
+}

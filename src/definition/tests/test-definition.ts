@@ -1,0 +1,249 @@
+import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import type { PartitionShape } from '../../nemesis/partition-shapes.ts';
+import type { UntypedCalls, Workload } from '../../workloads/workload.ts';
+import type { NodeDefinition } from '../nodes/node-definition.ts';
+
+/** The argument of a test's `client`. */
+export interface ClientContext<Role extends string = string, Setup = unknown> {
+  /**
+   * The host name of a random node of a role, as a load balancer would choose it. The node may be down or unreachable.
+   * Simulated clients avoid a node for a while after it has failed them; live runs prefer the nodes with the fewest operations in progress.
+   *
+   * @throws UnknownNameError for an unknown role, which also ends the test
+   */
+  readonly pick: (role: Role) => string;
+  /**
+   * The node of a role to which this client is assigned; clients are spread evenly. In live runs, its operations are
+   * then recorded with that node, so a client that is redirected should use `hosts`.
+   */
+  readonly home: (role: Role) => string;
+  /** The host names of all nodes of a role. */
+  readonly hosts: (role: Role) => readonly string[];
+  /** The number of this client, from 0. */
+  readonly index: number;
+  /** A copy of the result of the test's `setup`; undefined without one. */
+  readonly setup: Setup;
+}
+
+/** The argument of a test's `setup`. */
+export interface SetupContext<Role extends string = string> extends Pick<ClientContext<Role>, 'pick' | 'hosts'> {
+  /** The number of clients in this run. */
+  readonly clients: number;
+}
+
+/**
+ * One function for each operation of a workload, by the operation's name in camel case. A client that also has `close`
+ * is closed and created again after a timeout or an error, except for a `Refused` without a cause.
+ */
+export type ClientFunctions<Calls> = keyof Calls extends never
+  ? UntypedFunctions
+  : TypedFunctions<Calls> & { close?(): unknown };
+
+/** Parameters of methods are bivariant, so each function may declare the type of its argument. */
+type UntypedFunctions = Readonly<Record<string, { perform(value: unknown): unknown }['perform']>>;
+
+type TypedFunctions<Calls> = {
+  readonly [Name in keyof Calls]: Calls[Name] extends (value: infer Value) => infer Result
+    ? (value: Value) => Promise<Result> | Result
+    : never;
+};
+
+/** A guarantee that gets the types of its operations from the workload of its test. */
+export interface TestGuarantee<Calls> extends Guarantee {
+  /** Never callable. TypeScript checks a call that returns a function only after it has inferred the workload's type. */
+  (calls: Calls, never: never): never;
+}
+
+/** The argument of `defineTest`. It describes what to test, not where it runs. */
+export interface TestDefinition<Role extends string = string, Calls = UntypedCalls, Setup = unknown> {
+  /** Appears in results and names of case files. Default: the file's name. */
+  readonly name?: string;
+  /** One line about this test, for a file that exports several. */
+  readonly description?: string;
+  /** The verdict that the documentation of the system implies. With the opposite one, no command exits with 0. */
+  readonly expect?: ExpectedVerdict;
+  /** The servers by role. A role with one node is also its host name; several are numbered: `api1`, `api2`. */
+  readonly nodes: Readonly<Record<Role, NodeDefinition>>;
+  /** A workload such as `payments()`, or the name of one in the catalogue. Programs have Maelstrom's messages for a name. */
+  readonly workload: Workload<Calls> | string;
+  /**
+   * Creates accounts, logs in or loads fixtures. Called once in each run, when the services are ready and before any
+   * operation or fault. Its result must be JSON data; clients get it as `setup`. An error, or a minute without a result,
+   * ends the test. In TypeScript, write it above `client`, whose argument gets its type.
+   */
+  setup?(context: SetupContext<NoInfer<Role>>): Setup | Promise<Setup>;
+  /**
+   * Creates the functions that perform the workload's operations. Called once in each client process. A function's
+   * result must be JSON data; a write may return nothing. If it throws `Refused`, the operation definitely had no
+   * effect. After any other error, or the timeout, its outcome is unknown. Required, except for programs and a `library()`.
+   */
+  client?(
+    context: ClientContext<NoInfer<Role>, NoInfer<Setup>>,
+  ): ClientFunctions<NoInfer<Calls>> | Promise<ClientFunctions<NoInfer<Calls>>>;
+  /** For programs, instead of `client`: the request of each of the workload's operations, and the result in its reply. */
+  readonly messages?: Readonly<Record<string, OperationMessages>>;
+  /**
+   * Whether each client function has no effect but one request. If so, one that cannot connect and has written nothing
+   * to any socket is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
+   */
+  readonly singleRequests?: boolean;
+  /** Checked in addition to the workload's guarantees. */
+  readonly guarantees?: readonly (Guarantee | TestGuarantee<NoInfer<Calls>>)[];
+  /**
+   * The faults to inject, as for `--faults`: one preset, or kinds, partition shapes and aliases. Default: crash,
+   * power-loss, pause, partition, reset, lost-reply, delay, broken-reply and, if some node can have them, shutdown,
+   * terminated-session and rolling-upgrade. Results name the kinds that did not occur.
+   */
+  readonly faults?: readonly (FaultKind | PartitionShape | (string & {}))[];
+  /** The roles that faults may hit, except those of the network and of a store's sessions. Default: all but stores and fakes. */
+  readonly targets?: readonly NoInfer<Role>[];
+  /** Number of client processes. Each performs one operation at a time. Default: 2 to 30, by the seed; 4 in live runs; for programs, two for each node. */
+  readonly clients?: number;
+  /** Number of operations in a simulated run, without the final ones. Default: 120; for programs, see `rate`. */
+  readonly operations?: number;
+  /** Duration of the operations and faults. Default: 15,000, or more for slow starts; 60,000 for programs; 45,000 or more in live runs. */
+  readonly timeLimitMillis?: number;
+  /**
+   * Makes faults occur one at a time, each for this long; the pause after it is half as long. Choose twice the time of an
+   * election. Default: 2,000 in live runs; 5,000 in the simulation of a cluster; otherwise simulated faults vary and overlap.
+   */
+  readonly faultMillis?: number;
+  /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */
+  readonly timeoutMillis?: number;
+  /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
+  readonly recoveryMillis?: number;
+  readonly live?: LiveSettings<NoInfer<Role>>;
+  /** The settings that only programs use. */
+  readonly maelstrom?: MaelstromSettings;
+}
+
+/** An operation of a program that is one request. */
+export interface OperationMessages {
+  /** The body of the request, from the value of the invocation. */
+  request(value: unknown): { readonly type: string; readonly [field: string]: unknown };
+  /** The value of the completion, from the reply of type `<type>_ok`. Default: the value of the invocation. */
+  result?(reply: Readonly<Record<string, unknown>>, value: unknown): unknown;
+}
+
+/** The flags of `maelstrom test` that a test of programs can set, in camel case and with Maelstrom's units. */
+export interface MaelstromSettings {
+  /** Operations per second, of all clients together. Default: 5. */
+  readonly rate?: number;
+  /** Mean latency between nodes, in milliseconds. Default: 0. */
+  readonly latency?: number;
+  /** Default: `constant`. */
+  readonly latencyDist?: 'constant' | 'uniform' | 'exponential';
+  /** Mean seconds for which a fault lasts, and between two faults of one kind. Default: 10, at most half of the time limit. */
+  readonly nemesisInterval?: number;
+  /** Maximum milliseconds for which a request waits, to reach its node together with other input. Default: 20. */
+  readonly burst?: number;
+  /** Default: the first that can run the program here. */
+  readonly engine?: 'wasi' | 'supervisor' | 'real-time';
+  /** For `broadcast`: the neighbors that are suggested to each node. */
+  readonly topology?: string;
+  /** For transactions: the isolation levels to check. */
+  readonly consistencyModels?: readonly string[];
+  /** The fraction of operations that must succeed, from 0 to 1. */
+  readonly availability?: number;
+  readonly keyCount?: number;
+  readonly maxTxnLength?: number;
+  readonly maxWritesPerKey?: number;
+}
+
+/** The settings that only `capcheck live` uses. */
+export interface LiveSettings<Role extends string = string> {
+  /** Replaces the test's `timeLimitMillis`. Default: 45,000, or as long as the scenario or one fault of each kind takes. */
+  readonly timeLimitMillis?: number;
+  /** Replaces the test's `faultMillis`. */
+  readonly faultMillis?: number;
+  /** Mean pause of a client between two operations; 0 for none. Default: 20. */
+  readonly paceMillis?: number;
+  /**
+   * The links that partitions cut, as `[caller, callee]`, such as `['clients', 'api']`. Other network faults then hit
+   * only the callees. Default: all links.
+   */
+  readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
+  /** Cuts links with loopback proxies. Default: only if network namespaces are not available. */
+  readonly proxies?: boolean;
+}
+
+/** Changes of a test by flags. Plain data. */
+export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'paceMillis' | 'proxies'> {
+  /** A number, or a number for each node such as `2n`. */
+  readonly clients?: string;
+  readonly recoveryMillis?: number;
+}
+
+/** Everything that another thread or process needs to load a test again. Plain data. */
+export interface TestOrigin {
+  /** Absolute path of the test file. Paths in the test are relative to its folder. */
+  readonly file: string;
+  /** The name of the file's export, such as `default`. */
+  readonly exportName: string;
+  readonly overrides: TestOverrides;
+}
+
+type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live';
+
+/** A definition with the defaults that don't depend on the runner. */
+export interface Test extends Omit<TestDefinition, Defaulted>, Required<Pick<TestDefinition, Defaulted>>, TestOrigin {
+  /** Whether the test or a flag gives `clients`. */
+  readonly hasFixedClients: boolean;
+}
+
+/** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
+export interface ServiceTest extends Omit<Test, 'workload' | 'client'>, Required<Pick<Test, 'client'>> {
+  readonly workload: Workload;
+}
+
+/** The name of the client function for an operation: `listCharges` for `list-charges`. */
+export function functionNameOf(operation: string): string {
+  return operation.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** The host names of a role's nodes. */
+export function hostsOf({ nodes }: Pick<Test, 'nodes'>, role: string): readonly string[] {
+  const { count, ids } = nodes[role]!;
+  return ids ?? (count === 1 ? [role] : Array.from({ length: count }, (_, i) => `${role}${i + 1}`));
+}
+
+/** The host names of all nodes. */
+export function allHosts(test: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(test.nodes).flatMap((role) => hostsOf(test, role));
+}
+
+/** The host of each alias, which is in lower case. */
+export function aliasesOf(test: Pick<Test, 'nodes'>): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(test.nodes).flatMap(([role, { aliases = [] }]) =>
+      aliases.map((alias) => [alias.toLowerCase(), hostsOf(test, role)[0]!] as const),
+    ),
+  );
+}
+
+/** Whether a node is a store or a fake, which the code under test only uses. */
+export function isDependency({ isStore, aliases }: NodeDefinition): boolean {
+  return isStore === true || aliases !== undefined;
+}
+
+/** The roles that are a `library()`. */
+export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(nodes).filter((role) => nodes[role]!.isLibrary === true);
+}
+
+/** Whether the nodes of a test are programs that speak Maelstrom's protocol. */
+export function hasPrograms({ nodes }: Pick<Test, 'nodes'>): boolean {
+  return Object.values(nodes).some(({ program }) => program !== undefined);
+}
+
+/** Whether the simulation runs a node's real processes under the supervisor, since it has no simulated form of its own. */
+export function isSupervised(node: NodeDefinition): boolean {
+  return node.prepare === undefined && node.live !== undefined;
+}
+
+/** The roles for which `isSupervised` holds. */
+export function supervisedRolesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(nodes).filter((role) => isSupervised(nodes[role]!));
+}

@@ -1,0 +1,35 @@
+// The faults that suit the nodes of a test.
+import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
+import type { NodeDefinition } from '../nodes/node-definition.ts';
+import { hasPrograms, type Test } from './test-definition.ts';
+
+type Nodes = Pick<Test, 'nodes' | 'targets'>;
+
+const PROGRAM_FAULTS: readonly FaultKind[] = ['crash', 'power-loss', 'pause', 'partition', 'delay'];
+
+/** The faults that every deployed service meets, without those for which the test has no node. */
+export function defaultFaultsOf(test: Nodes): readonly FaultKind[] {
+  if (hasPrograms(test)) return PROGRAM_FAULTS;
+  const optional = ['shutdown', 'terminated-session'] as const;
+  return [
+    ...(['crash', 'power-loss', 'pause', 'partition', 'reset', 'lost-reply', 'delay', 'broken-reply'] as const),
+    ...optional.filter((kind) => rolesHitBy(kind, test).length > 0),
+    ...(hasUpgrade(test) ? (['rolling-upgrade'] as const) : []),
+  ];
+}
+
+/** Whether some role has a second version. */
+export function hasUpgrade({ nodes }: Pick<Test, 'nodes'>): boolean {
+  return Object.values(nodes).some(({ upgrade }) => upgrade !== undefined);
+}
+
+/** The roles that faults of a kind may hit. */
+export function rolesHitBy(kind: FaultKind, test: Nodes): readonly string[] {
+  const { nodes, targets } = test;
+  const having = (field: keyof NodeDefinition, roles: readonly string[]): readonly string[] =>
+    roles.filter((role) => nodes[role]![field] !== undefined);
+  if (kind === 'terminated-session' || kind === 'read-only') return having('hasSessions', Object.keys(nodes));
+  if (kind === 'shutdown') return having('graceMillis', targets);
+  if (kind === 'rolling-upgrade' && hasUpgrade(test)) return having('upgrade', targets);
+  return isNetworkFault(kind) ? Object.keys(nodes) : targets;
+}

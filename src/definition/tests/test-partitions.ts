@@ -1,0 +1,29 @@
+import type { FaultStyle } from '../../nemesis/fault-names.ts';
+import { separate } from '../../nemesis/faults/partition.ts';
+import { CLIENTS, type Grudge, type PartitionShape } from '../../nemesis/partition-shapes.ts';
+import { buildTestTopology } from './describe-test.ts';
+import { allHosts, hostsOf, type LiveSettings, type ServiceTest } from './test-definition.ts';
+
+/** The first two also apply to two hosts. */
+const CLUSTER_SHAPES: readonly PartitionShape[] = ['random-node', 'one-way', 'halves', 'majorities-ring', 'bridge'];
+
+/**
+ * The ways to partition a test. Clients reach both sides, unless their own link is cut. That link is left alone in a
+ * cluster of one role, where cutting it would only waste time.
+ */
+export function choosePartitions(
+  test: ServiceTest,
+  links?: LiveSettings['links'],
+): Pick<FaultStyle, 'shapes' | 'cuts'> {
+  const sideOf = (role: string): readonly string[] => (role === CLIENTS ? [CLIENTS] : hostsOf(test, role));
+  const cut = (host: string, others: readonly string[]): Grudge =>
+    separate([[host], others.filter((other) => other !== host)]);
+  if (links !== undefined)
+    return { shapes: [], cuts: links.flatMap(([from, to]) => sideOf(to).map((host) => cut(host, sideOf(from)))) };
+  const hosts = allHosts(test);
+  if (hosts.length > 1 && Object.keys(test.nodes).length === 1)
+    return { shapes: hosts.length > 2 ? CLUSTER_SHAPES : CLUSTER_SHAPES.slice(0, 2) };
+  const fromClients = cut(buildTestTopology(test).clients[0]!.home, [CLIENTS]);
+  if (hosts.length === 1) return { shapes: [], cuts: [fromClients] };
+  return { shapes: ['one-way'], cuts: [...hosts.map((host) => cut(host, hosts)), fromClients] };
+}

@@ -1,0 +1,138 @@
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { BROKEN_INVARIANT, type BrokenInvariant } from '../broken-invariant.ts';
+import type { Invocation } from '../history.ts';
+import type { Operation } from '../operation.generated.ts';
+import {
+  hasKeyedValues,
+  isLogCall,
+  isSteps,
+  operationNoun,
+  operationResult,
+  registerCall,
+  stepsText,
+} from './operation-sentence.ts';
+import { clipped, durationText, words } from './plain-text.ts';
+import { isFields, plainValue, type Units, valueText } from './values.ts';
+import type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from './vocabulary.ts';
+
+const MAX_ERROR_LENGTH = 260;
+const MAX_RESULT_LENGTH = 260;
+
+/** How the clients, operations and observations of one history are named, in every output. */
+export class Wording {
+  readonly units: Units | undefined;
+  readonly #operations: ReadonlyMap<string, OperationDeclaration>;
+  readonly #observations: ReadonlyMap<string, ObservationDeclaration>;
+  readonly #plannedClients: readonly string[];
+  readonly #recordedClients = new Map<number | string, string>();
+  readonly #hasPairs: boolean;
+
+  /** @param entries the history, or an excerpt with the nemesis's events and the entries that will be described */
+  constructor(entries: readonly Operation[], { operations = {}, observations = {}, units }: Partial<Vocabulary> = {}) {
+    this.units = units;
+    this.#operations = new Map(Object.entries(operations));
+    this.#observations = new Map(Object.entries(observations));
+    const topology = entries.find(({ process, f }) => process === 'nemesis' && f === 'topology')?.value;
+    const clients: unknown = isFields(topology) ? topology['clients'] : undefined;
+    this.#plannedClients = Array.isArray(clients) ? clients.filter(isFields).map(({ name }) => String(name)) : [];
+    for (const { process, client } of entries)
+      if (typeof client === 'string') this.#recordedClients.set(process, client);
+    this.#hasPairs = hasKeyedValues(entries);
+  }
+
+  /** The name of the client that runs a process: from the topology, else from the file, else `client 3`. */
+  client(process: number | string): string {
+    if (typeof process === 'string') return process;
+    const planned = this.#plannedClients[process % this.#plannedClients.length];
+    return planned ?? this.#recordedClients.get(process) ?? `client ${process}`;
+  }
+
+  /** The request as a noun phrase: `read of x`. */
+  noun(invoke: Operation): string {
+    const declared = this.#operations.get(invoke.f);
+    return attempt(() => declared?.describe?.(invoke.value)) ?? operationNoun({ invoke }, this.#hasPairs, this.units);
+  }
+
+  /** The request with the steps of a transaction: `transaction (read x → 1, write 2 to y)`. */
+  request({ invoke, completion, outcome }: Invocation): string {
+    const noun = this.noun(invoke);
+    const results = outcome === 'ok' && isSteps(completion?.value) ? completion.value : undefined;
+    if (!isSteps(invoke.value) || isLogCall(invoke)) return noun;
+    return `${noun} (${stepsText(results ?? invoke.value, results !== undefined)})`;
+  }
+
+  /**
+   * The request and its outcome as a clause: `read of x returned 1 after 3 ms`, `write of 2 to x failed: no quorum`.
+   *
+   * @param isTimed whether to include the latency
+   */
+  operation(invocation: Invocation, isTimed = false): string {
+    const { invoke, completion, outcome } = invocation;
+    const request = this.request(invocation);
+    if (completion === undefined) return `${request} never completed`;
+    const declared = this.#operations.get(invoke.f);
+    const micros = Math.round((completion.time - invoke.time) / NANOS_PER_MICRO);
+    const after = isTimed && micros > 0 ? ` after ${durationText(micros)}` : '';
+    if (outcome !== 'ok') {
+      const { error } = completion;
+      const cause = error === undefined ? '' : `: ${clipped(plainValue(error), MAX_ERROR_LENGTH)}`;
+      return `${request} ${outcome === 'fail' ? 'failed' : 'ended with an unknown outcome'}${after}${cause}`;
+    }
+    // A system that describes the request also decides which parts of the response to show.
+    const result =
+      declared?.describe === undefined && declared?.describeResult === undefined
+        ? operationResult(invoke, completion, this.#hasPairs, this.units)
+        : attempt(() => declared.describeResult?.(completion.value));
+    if (result !== undefined) return `${request} returned ${clipped(result, MAX_RESULT_LENGTH)}${after}`;
+    return declared?.access === 'local' ? request : `${request} succeeded${after}`;
+  }
+
+  /** An observation as a predicate of its server: `holds 3 for x`. */
+  observation({ f, value }: Operation, isCited: IsCited): string {
+    const described = attempt(() => this.#observations.get(f)?.describe?.(value, isCited));
+    if (described !== undefined) return described;
+    if (f === BROKEN_INVARIANT) return `broke the invariant "${(value as BrokenInvariant).invariant}"`;
+    const text = plainValue(citedPart(value, isCited) ?? value, { units: this.units });
+    return `reports ${words(f)}${text === '' ? '' : `: ${text}`}`;
+  }
+
+  /** The keys of the objects that an operation reads or writes, as text. */
+  keys({ invoke, completion }: Invocation): readonly string[] {
+    const { f, value } = invoke;
+    const keys: unknown[] = [invoke['key'] ?? registerCall(invoke, this.#hasPairs)?.key];
+    if (isFields(value)) keys.push(...(this.#operations.get(f)?.keyFields ?? []).map((field) => value[field]));
+    if (isSteps(value))
+      for (const [name, key] of isSteps(completion?.value) ? completion.value : value)
+        keys.push(...(name === 'poll' && isFields(key) ? polledPartitions(key) : [key]));
+    const texts = keys
+      .filter((key) => key !== undefined)
+      .map((key) => (typeof key === 'string' ? key : valueText(key)));
+    return [...new Set(texts)];
+  }
+}
+
+function polledPartitions(partitions: object): readonly string[] {
+  return Object.entries(partitions).flatMap(([name, records]) =>
+    Array.isArray(records) && records.length > 0 ? [name] : [],
+  );
+}
+
+/** The fields of a nested object whose names are cited; undefined if there are none. */
+function citedPart(value: unknown, isCited: IsCited): object | undefined {
+  if (!isFields(value)) return undefined;
+  const kept = Object.entries(value).flatMap(([name, field]) => {
+    const part = isCited(name) ? field : citedPart(field, isCited);
+    return part === undefined ? [] : [[name, part] as const];
+  });
+  return kept.length === 0 ? undefined : Object.fromEntries(kept);
+}
+
+/** A file checked with `--claim` can hold values of any shape. The default wording then applies, and the verdict stands. */
+function attempt(describe: () => string | undefined): string | undefined {
+  try {
+    return describe();
+  } catch (error) {
+    if (error instanceof TypeError) return undefined;
+    throw error;
+  }
+}

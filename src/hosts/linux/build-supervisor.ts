@@ -1,0 +1,41 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { cacheFolder } from '../../support/build-cache.ts';
+import { compileC } from '../../support/compile-c.ts';
+import { hashOf } from '../../support/disk-cache.ts';
+import { packageFile } from '../../support/package-files.ts';
+
+const SOURCES = 'src/hosts/linux';
+
+/**
+ * Compiles the supervisor unless the cache has it, and returns its path.
+ *
+ * @throws Error if there is no working C compiler, or the cache is not writable
+ */
+export function buildSupervisor(): string {
+  const files = readdirSync(packageFile(`${SOURCES}/c`)).map((name) => `c/${name}`);
+  return build('supervisor', files.sort(), ['-std=gnu11', '-O1']);
+}
+
+/** The same for the library of `preload/mutex.c`. It names no C library, so that it works with the program's own. */
+export function buildPreload(): string {
+  return build('preload', ['preload/mutex.c', 'c/shared.h'], ['-std=gnu11', '-O2', '-shared', '-fPIC', '-nostdlib']);
+}
+
+function build(name: string, files: readonly string[], flags: readonly string[]): string {
+  const sources = files.map((file) => `${SOURCES}/${file}`);
+  const hash = hashOf([...flags, ...sources.map((source) => readFileSync(packageFile(source), 'utf8'))]);
+  const path = join(cacheFolder(), `${name}-${hash.slice(0, 16)}`);
+  if (existsSync(path)) return path;
+
+  // Other threads and processes may compile at the same time.
+  const partial = `${path}.${randomUUID()}`;
+  compileC(
+    sources.filter((source) => source.endsWith('.c')),
+    flags,
+    partial,
+  );
+  renameSync(partial, path);
+  return path;
+}

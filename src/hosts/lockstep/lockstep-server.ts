@@ -1,0 +1,149 @@
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Peer, Session } from '../tcp/session.ts';
+import { type Clocks, Scheduler, type ServerCommand } from './scheduler.ts';
+import { UnixSocket } from './unix-socket.ts';
+import type { Workspace } from './workspace.ts';
+
+export interface LockstepOptions extends ServerCommand {
+  /** Path of the server's Unix socket. */
+  readonly socket: string;
+  readonly seed: number;
+  /** Called after each turn, before its output is sent. */
+  afterTurn?(): void;
+}
+
+/** Less output than this cannot have filled a socket's buffer, however small its writes were. */
+const MAY_FILL_BUFFER_BYTES = 1024;
+
+interface Link {
+  readonly socket: UnixSocket;
+  readonly peer: Peer;
+  /** Index of the process that serves the connection. */
+  readonly process: number;
+}
+
+/**
+ * A real server behind simulated connections. It works only within events of its machine, and takes no virtual time.
+ * After each input, every process that can continue does so, in a fixed order, until all are idle.
+ */
+export class LockstepServer {
+  readonly #machine: Clocks & Pick<Machine, 'after'>;
+  readonly #options: LockstepOptions;
+  readonly #scheduler: Scheduler;
+  readonly #links = new Set<Link>();
+  #timer: { readonly deadline: number; cancel(): void } | undefined = undefined;
+
+  constructor(workspace: Workspace, machine: Clocks & Pick<Machine, 'after'>, options: LockstepOptions) {
+    this.#machine = machine;
+    this.#options = options;
+    this.#scheduler = new Scheduler(workspace, options, machine, options.seed);
+  }
+
+  /** Lets the server start, until `isReady` returns true. */
+  start(isReady: () => boolean): void {
+    this.#scheduler.waitUntil(() => {
+      // Asked first, so that the processes that a ready server has created get their turn.
+      const wasReady = isReady();
+      this.#settle();
+      return wasReady;
+    });
+    this.#setTimer();
+  }
+
+  open(peer: Peer): Session {
+    const { table } = this.#scheduler;
+    const process = this.#options.forksPerConnection ? table.count : 0;
+    this.#scheduler.syncClocks();
+    const link = { socket: new UnixSocket(this.#options.socket), peer, process };
+    this.#links.add(link);
+    this.#scheduler.waitUntil(() => table.count > process);
+    this.#step(process);
+    return {
+      receive: (bytes) => {
+        if (!this.#links.has(link)) return;
+        link.socket.write(bytes);
+        this.#step(process);
+      },
+      close: () => {
+        if (!this.#links.delete(link)) return;
+        this.#scheduler.waitUntil(link.socket.hangUp());
+        this.#step(process);
+      },
+      // This is what pg_terminate_backend does. Unlike a disconnect, it interrupts a statement that waits for a lock.
+      terminate: () => {
+        if (!this.#options.forksPerConnection || !this.#links.has(link)) return;
+        this.#scheduler.signal('SIGTERM', process);
+        this.#step(process);
+      },
+    };
+  }
+
+  /** Asks the server to shut down cleanly, and waits for that. */
+  shutDown(signal: NodeJS.Signals): void {
+    this.#scheduler.signal(signal);
+    this.#scheduler.waitUntil(() => {
+      this.#settle();
+      return !this.#scheduler.isRunning;
+    });
+  }
+
+  /** Ends the server as a crash does, and releases its resources. Clients are not notified. */
+  kill(): void {
+    this.#scheduler.kill();
+    for (const { socket } of this.#links) socket.close();
+    this.#links.clear();
+  }
+
+  #step(process?: number): void {
+    this.#scheduler.syncClocks();
+    if (process !== undefined) this.#run(process);
+    this.#settle();
+    this.#setTimer();
+  }
+
+  #settle(): void {
+    const scheduler = this.#scheduler;
+    for (;;) {
+      const next = scheduler
+        .idleProcesses()
+        .find(({ isSignalled, deadline }) => isSignalled || deadline <= scheduler.now);
+      if (next === undefined) return;
+      this.#run(next.index);
+    }
+  }
+
+  /** Gives turns to a process until it no longer waits for room or data in a socket. */
+  #run(process: number): void {
+    for (let mayContinue = true; mayContinue;) {
+      const isAlive = this.#scheduler.turn(process);
+      this.#options.afterTurn?.();
+      mayContinue = false;
+      for (const link of this.#links) {
+        if (link.process !== process) continue;
+        const { socket, peer } = link;
+        const output = socket.read();
+        if (output.length > 0) peer.write(output);
+        if (isAlive && !socket.hasEnded) {
+          if (socket.flush() || output.length >= MAY_FILL_BUFFER_BYTES) mayContinue = true;
+          continue;
+        }
+        this.#links.delete(link);
+        socket.close();
+        peer.close();
+      }
+    }
+  }
+
+  #setTimer(): void {
+    const deadline = Math.min(...this.#scheduler.idleProcesses().map((process) => process.deadline));
+    if (deadline === this.#timer?.deadline) return;
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    if (deadline === Infinity) return;
+    const timer = this.#machine.after(deadline - this.#scheduler.now, () => {
+      this.#timer = undefined;
+      this.#step();
+    });
+    this.#timer = { deadline, cancel: () => timer.cancel() };
+  }
+}

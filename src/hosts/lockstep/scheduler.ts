@@ -1,0 +1,149 @@
+import { spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { asNobody, SEARCH_PATH } from '../../support/machine.ts';
+import { endWithThisProcess, unlessExited } from '../../support/processes.ts';
+import { type ProcessEntry, ProcessTable } from './process-table.ts';
+import type { Workspace } from './workspace.ts';
+
+export interface ServerCommand {
+  readonly program: string;
+  readonly args: readonly string[];
+  /**
+   * True for PostgreSQL: the first process only creates the others, one for each connection. It takes no turns, does not
+   * run as root, and must be stopped by SIGQUIT to free its shared memory.
+   */
+  readonly forksPerConnection: boolean;
+}
+
+export type Clocks = Pick<Machine, 'wallClockMicros' | 'monotonicMicros'>;
+
+/** Real time after which a server counts as hung. It ends the run with an error, so it cannot change a verdict. */
+const HANG_MILLIS = 45_000;
+const MAX_LOG_LINES = 10;
+/** Keeps monotonic times above 0, which stands for no deadline. */
+const MONOTONIC_OFFSET = 1_000_000;
+const sleeper = new Int32Array(new SharedArrayBuffer(4));
+
+/** Starts a real server and gives turns to its processes, one at a time. All methods block until they are done. */
+export class Scheduler {
+  readonly table: ProcessTable;
+  readonly #command: ServerCommand;
+  readonly #clocks: Clocks;
+  readonly #log: string;
+  readonly #pid: number;
+  #now = 0;
+
+  constructor(workspace: Workspace, command: ServerCommand, clocks: Clocks, seed: number) {
+    this.#command = command;
+    this.#clocks = clocks;
+    this.#log = workspace.path('server.log');
+    this.table = new ProcessTable(workspace.path('processes'), seed, !command.forksPerConnection);
+    this.syncClocks();
+    const [program = '', ...args] = [
+      ...(command.forksPerConnection ? asNobody() : []),
+      ...endWithThisProcess(this.#killSignal),
+      ...['env', `LD_PRELOAD=${workspace.library}`, command.program, ...command.args],
+    ];
+    const log = openSync(this.#log, 'w');
+    const env = { PATH: SEARCH_PATH, TZ: 'UTC', CAPCHECK_LOCKSTEP: workspace.path('processes') };
+    // Detached, so that Ctrl-C does not reach the server first.
+    const child = spawn(program, args, { cwd: workspace.folder, env, stdio: ['ignore', log, log], detached: true });
+    closeSync(log);
+    child.on('error', () => undefined).unref();
+    if (child.pid === undefined) throw this.#failure('could not be started');
+    this.#pid = child.pid;
+  }
+
+  /** The server's monotonic clock, in microseconds. */
+  get now(): number {
+    return this.#now;
+  }
+
+  get isRunning(): boolean {
+    return isAlive(this.#pid);
+  }
+
+  /** Shows the machine's time to the server. */
+  syncClocks(): void {
+    this.#now = MONOTONIC_OFFSET + this.#clocks.monotonicMicros();
+    this.table.setClocks(this.#clocks.wallClockMicros(), this.#now);
+  }
+
+  /** The processes that take turns, once all of them are idle. */
+  idleProcesses(): readonly ProcessEntry[] {
+    for (;;) {
+      const processes = this.table.living().filter(({ index }) => index > 0 || !this.#command.forksPerConnection);
+      const running = processes.find(({ state }) => state === 'running');
+      if (running === undefined) return processes;
+      this.#awaitIdle(running.index);
+    }
+  }
+
+  /** Lets a process work until it would block. Returns false if it has exited. */
+  turn(index: number): boolean {
+    const { state, pid } = this.#awaitIdle(index);
+    if (state === 'exited') return false;
+    this.table.markRunning(index);
+    // This signal is ignored by default, so a late one does no harm.
+    signal(pid, 'SIGWINCH');
+    return this.#awaitIdle(index).state !== 'exited';
+  }
+
+  /** @throws ServiceError if the server, or the process with the given id, ends first or hangs */
+  waitUntil(isDone: () => boolean, pidOf: () => number = () => 0): void {
+    const start = performance.now();
+    for (let polls = 1; !isDone(); polls++) {
+      Atomics.wait(sleeper, 0, 0, Math.min(2, 0.01 * polls));
+      if (polls % 50 !== 0) continue;
+      const hasDied = !this.isRunning || !isAlive(pidOf() || this.#pid);
+      if (hasDied && !isDone()) throw this.#failure('has ended unexpectedly');
+      if (performance.now() - start > HANG_MILLIS) throw this.#failure('hangs in a command, script or statement');
+    }
+  }
+
+  /** Signals the process at an index of the table; by default, the first. */
+  signal(name: NodeJS.Signals, index = 0): void {
+    signal(index === 0 ? this.#pid : this.table.entry(index).pid, name);
+  }
+
+  /** Ends all processes at once, as a crash does. */
+  kill(): void {
+    this.signal(this.#killSignal);
+    this.waitUntil(() => !this.isRunning);
+    this.table.close();
+  }
+
+  get #killSignal(): NodeJS.Signals {
+    return this.#command.forksPerConnection ? 'SIGQUIT' : 'SIGKILL';
+  }
+
+  #awaitIdle(index: number): ProcessEntry {
+    const { table } = this;
+    this.waitUntil(
+      () => table.entry(index).state !== 'running',
+      () => table.entry(index).pid,
+    );
+    // Read again, since the fields of an entry are not read atomically.
+    const entry = table.entry(index);
+    if (index === 0 && entry.state === 'exited') throw this.#failure('has exited');
+    return entry;
+  }
+
+  #failure(event: string): ServiceError {
+    const log = readFileSync(this.#log, 'utf8').trim().split('\n').slice(-MAX_LOG_LINES).join('\n');
+    return new ServiceError(`${basename(this.#command.program)} ${event}. The end of its log:\n${log}`);
+  }
+}
+
+/** A child of this process stays a zombie until the event loop turns. */
+function isAlive(pid: number): boolean {
+  return unlessExited(() => !/\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, 'latin1'))) === true;
+}
+
+/** If the process has ended, the next wait reports that. */
+function signal(pid: number, name: NodeJS.Signals): void {
+  unlessExited(() => process.kill(pid, name));
+}

@@ -1,0 +1,99 @@
+import { createRequire } from 'node:module';
+import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
+import { outside, type ProcessContext } from '../process/context.ts';
+import { createCrypto } from './crypto.ts';
+import { createDns } from './dns.ts';
+import { createFs } from './fs/module.ts';
+import { createHttp, createHttps } from './http.ts';
+import { createNet, createTls } from './net.ts';
+import { copyModule, refusals } from './patch.ts';
+import { createProcessObject } from './process-object.ts';
+import { createPerfHooks } from './time.ts';
+import { createTimers } from './timers.ts';
+
+/** Makes a process's version of a built-in module. Each factory declares the type of the real one. */
+type Factory = (process: ProcessContext, real: never) => unknown;
+
+const requireReal = createRequire(import.meta.url);
+const MEMORY_BYTES = 2 ** 32;
+
+function refusing(module: string, names: readonly string[], advice: string, changes: object = {}): Factory {
+  return (process, real: object) => copyModule(real, { ...refusals(process, module, names, advice), ...changes });
+}
+
+function promisesOf(module: string): Factory {
+  return (process) => process.builtin<{ promises: object }>(module).promises;
+}
+
+function createOs(process: ProcessContext, real: object): object {
+  const { host, tcp } = process.machine;
+  const interfaceOf = (name: string, netmask: string, internal: boolean): object[] => [
+    { address: tcp.lookup(name), netmask, family: 'IPv4', mac: '00:00:00:00:00:00', internal },
+  ];
+  return copyModule(real, {
+    hostname: () => host.name,
+    networkInterfaces: () => ({
+      lo: interfaceOf('localhost', '255.0.0.0', true),
+      eth0: interfaceOf(host.name, '255.255.0.0', false),
+    }),
+    availableParallelism: () => 1,
+    cpus: () => [{ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
+    loadavg: () => [0, 0, 0],
+    totalmem: () => MEMORY_BYTES,
+    freemem: () => MEMORY_BYTES / 2,
+    uptime: () => process.uptimeMicros() / 1_000_000,
+    tmpdir: () => '/tmp',
+  });
+}
+
+function createConsole(process: ProcessContext, { Console }: typeof console): object {
+  const { stdout, stderr } = process.builtin<NodeJS.Process>('process');
+  return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
+}
+
+/** The built-in modules that differ in a simulated process. All others are the real ones, and are shared. */
+const FACTORIES: Readonly<Record<string, Factory>> = {
+  console: createConsole,
+  crypto: createCrypto,
+  dns: createDns,
+  'dns/promises': promisesOf('dns'),
+  fs: createFs,
+  'fs/promises': promisesOf('fs'),
+  http: createHttp,
+  https: createHttps,
+  net: createNet,
+  os: createOs,
+  perf_hooks: createPerfHooks,
+  process: createProcessObject,
+  timers: createTimers,
+  'timers/promises': promisesOf('timers'),
+  tls: createTls,
+  child_process: refusing(
+    'child_process',
+    ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork'],
+    `Make the other program a node of the test, or ${USE_COMMAND}`,
+  ),
+  cluster: refusing('cluster', ['fork'], `Start one worker directly and give its node a count, or ${USE_COMMAND}`, {
+    on: () => undefined,
+  }),
+  dgram: refusing('dgram', ['createSocket', 'Socket'], 'Only TCP is simulated: turn off UDP clients such as StatsD'),
+  http2: refusing('http2', ['connect', 'createServer', 'createSecureServer'], `Use HTTP/1.1, or ${USE_COMMAND}`),
+  inspector: refusing('inspector', ['open', 'Session'], 'Debug with capcheck replay --inspect'),
+  sqlite: refusing('sqlite', ['DatabaseSync'], `It writes to the real disk: use postgres(), or ${USE_COMMAND}`),
+  wasi: refusing('wasi', ['WASI'], `It uses the real clock and disk: ${USE_COMMAND}`),
+  // The run itself may be in a worker thread.
+  worker_threads: refusing(
+    'worker_threads',
+    ['Worker'],
+    `Do the work in the main thread (log without a transport; give BullMQ a function as its processor), or ${USE_COMMAND}`,
+    { isMainThread: true, threadId: 0, parentPort: null, workerData: null },
+  ),
+};
+
+/** @param name without `node:` */
+export function createBuiltin(process: ProcessContext, name: string): unknown {
+  // Loading the real module would permanently change every event emitter of the thread.
+  if (name === 'domain') return refusals(process, name, ['create', 'createDomain'], 'Use AsyncLocalStorage');
+  const real = outside(() => requireReal(`node:${name}`) as never);
+  return Object.hasOwn(FACTORIES, name) ? FACTORIES[name]!(process, real) : real;
+}

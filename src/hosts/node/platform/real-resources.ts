@@ -1,0 +1,60 @@
+import { type AsyncHook, AsyncResource, createHook } from 'node:async_hooks';
+import { clearImmediate, clearInterval } from 'node:timers';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { applicationFrames, recordSource } from '../process/call-stack.ts';
+import { currentProcess } from '../process/context.ts';
+
+/** Resources that never wait for the real event loop. */
+const SYNCHRONOUS = new Set([
+  'PROMISE',
+  'TickObject',
+  'Microtask',
+  'HTTPINCOMINGMESSAGE',
+  'HTTPCLIENTREQUEST',
+  'ZLIB',
+  'BLOBREADER',
+]);
+
+/**
+ * Fails the run when a process starts real asynchronous work. The event loop doesn't turn during a run, so the work would
+ * never complete, and the stalled service would look like a bug.
+ */
+export const realResourceHook: AsyncHook = createHook({
+  init(_id, type, _trigger, resource) {
+    const process = currentProcess();
+    if (process === undefined) return;
+    const { machine } = process;
+    if (machine.isTraced) recordSource(resource);
+    if (SYNCHRONOUS.has(type) || resource instanceof AsyncResource) return;
+    if (type === 'Immediate') return queueMicrotask(() => runNow(resource as RealImmediate));
+    // The timer is not in Node's list yet. Left running, it would keep the whole run in memory.
+    if (type === 'Timeout') queueMicrotask(() => clearInterval(resource as NodeJS.Timeout));
+    if (isConnectionCheck(resource)) return;
+    // An error thrown by a hook would end the real process.
+    machine.fail(
+      new ServiceError(
+        `${machine.host.name}: real asynchronous work (${type}) cannot complete in a simulation. ` +
+          `docs/reference/service-platform.md lists what is simulated.${applicationFrames()}`,
+      ),
+    );
+  },
+});
+
+interface RealImmediate extends NodeJS.Immediate {
+  readonly _argv: unknown[] | undefined;
+}
+
+/**
+ * Some versions of Node use their own `setImmediate`, for example to read a `Blob`. Its callback runs within the current
+ * event, so that all versions have the same events.
+ */
+function runNow(immediate: RealImmediate): void {
+  const callback = immediate._onImmediate as ((...args: unknown[]) => void) | null;
+  clearImmediate(immediate);
+  callback?.(...(immediate._argv ?? []));
+}
+
+/** Whether this is the interval with which an HTTP server enforces `headersTimeout` and `requestTimeout`, in real time. */
+function isConnectionCheck(resource: object): boolean {
+  return (resource as { _onTimeout?: () => void })._onTimeout?.name.endsWith('checkConnections') === true;
+}

@@ -1,0 +1,135 @@
+// Compiles each file once per thread, and keeps the result on disk. A process only calls the resulting function.
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { cachedDataVersionTag, deserialize, serialize } from 'node:v8';
+import { compileFunction, Script } from 'node:vm';
+import { cached, cacheEntry, hashOf } from '../../../support/disk-cache.ts';
+import { createJiti } from '../../../support/jiti.ts';
+import { memoized } from '../../../support/memoized.ts';
+import { isInstalled, isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
+import { COMPILER_CODE, type Transpiled, transpilationOf } from '../../../support/modules/project-compiler.ts';
+import type { Loader } from '../../../support/modules/resolve.ts';
+import { packageFile } from '../../../support/package-files.ts';
+import { IMPORT_FUNCTION, instrument, INSTRUMENT_CODE } from './instrument.ts';
+
+/** Globals that each module gets as variables of its own process. */
+export const BOUND_GLOBALS = ['process', 'globalThis', 'global', 'Reflect'] as const;
+const IMPORT_NOW = 'jitiImportNow';
+const PARAMETERS = `exports,require,module,__filename,__dirname,${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve`;
+/** Babel's code for a decorated property works only with a plugin that jiti lacks. */
+const DECORATED_PROPERTY = /_initializerWarningHelper\(|Definitely assigned fields cannot be initialized/;
+
+interface Translation {
+  readonly script: string;
+  /** Whether the file has `import` and `export` statements. */
+  readonly isEsm: boolean;
+  /** Whether its body returns a promise. */
+  readonly isAsync: boolean;
+}
+
+export interface CompiledModule extends Omit<Translation, 'script'> {
+  readonly source: string;
+  /** Takes the values of `BOUND_GLOBALS`, and returns the module's body, which takes those of `PARAMETERS`. */
+  readonly bind: (...globals: unknown[]) => (...parameters: unknown[]) => unknown;
+}
+
+export interface CompileOptions {
+  readonly loader: Loader;
+  /** Whether tsconfig.json applies. It doesn't to a test file, which must mean the same as when the command loads it. */
+  readonly isProgram: boolean;
+}
+
+const ownFiles = new Set<string>();
+const compiled = new Map<string, Map<string, CompiledModule>>();
+const unsaved: (() => void)[] = [];
+const jiti = memoized(() => createJiti(import.meta.url, { interopDefault: false, fsCache: false }));
+
+/** Changes with the code that translates, and with the pinned versions of its libraries. */
+const translatorVersion = memoized(() => {
+  const urls = new Set([import.meta.url, INSTRUMENT_CODE, COMPILER_CODE, packageFile('package.json').href]);
+  return hashOf([...urls].map((url) => readFileSync(fileURLToPath(url), 'utf8')));
+});
+
+/** The text of a real file, as it was at its first use in this thread. */
+export const readSource: (file: string) => string = memoized((file: string) => readFileSync(file, 'utf8'));
+
+/** Whether a process has loaded this file, and it belongs to no installed package. */
+export function isUserFile(file: string): boolean {
+  return ownFiles.has(file);
+}
+
+/** @throws SyntaxError with the file and the line */
+export function compileModule(file: string, source: string, options: CompileOptions): CompiledModule {
+  const kind = options.isProgram || !isTypeScript(file) ? options.loader : (`${options.loader} in a test` as const);
+  if (!compiled.has(kind)) compiled.set(kind, new Map());
+  const modules = compiled.get(kind)!;
+  if (modules.get(file)?.source !== source) modules.set(file, compile(file, source, kind, options));
+  return modules.get(file)!;
+}
+
+/** Writes new modules to the cache. After a run, V8's code includes the functions that the run has called. */
+export function saveCompiledModules(): void {
+  for (const save of unsaved.splice(0)) save();
+}
+
+function compile(file: string, source: string, kind: string, { loader, isProgram }: CompileOptions): CompiledModule {
+  if (!isInstalled(file)) ownFiles.add(file);
+  const text = source.replace(/^\uFEFF?(#!.*)?/, '');
+  const transpilation = isProgram ? transpilationOf(file, text) : undefined;
+  const inputs = [translatorVersion(), String(isModuleFile(file)), text, ...(transpilation?.inputs ?? [])];
+  // V8's code is valid only for one set of its flags, and commands differ in those.
+  const withCode = cacheEntry(file, `${kind} ${cachedDataVersionTag()}`, inputs);
+  const bytes = withCode.read();
+  const [translation, cachedData] =
+    bytes === undefined
+      ? [cached(cacheEntry(file, kind, inputs), () => translate(text, file, loader, transpilation?.run()))]
+      : (deserialize(bytes) as [Translation, Buffer]);
+  const { isEsm, isAsync } = translation;
+  const head = `(function(${BOUND_GLOBALS.join()}){return(${isAsync ? 'async ' : ''}function(${PARAMETERS}){`;
+  const script = new Script(`${head}${translation.script}\n})})`, {
+    filename: file,
+    columnOffset: -head.length,
+    cachedData,
+  });
+  if (cachedData === undefined || script.cachedDataRejected === true)
+    unsaved.push(() => withCode.write(serialize([translation, script.createCachedData()])));
+  return { source, isEsm, isAsync, bind: script.runInThisContext() as CompiledModule['bind'] };
+}
+
+function translate(source: string, file: string, loader: Loader, transpiled: Transpiled | undefined): Translation {
+  if (transpiled?.format === 'commonjs')
+    return { script: instrument(transpiled.code, false), isEsm: false, isAsync: false };
+  if (isTypeScript(file) || isModuleFile(file))
+    return translateEsm(transpiled?.code ?? source, file, loader, transpiled === undefined && isTypeScript(file));
+  try {
+    compileFunction(source);
+    return { script: instrument(source, false), isEsm: false, isAsync: false };
+  } catch {
+    // Like Node, accept the syntax of an ES module in a package without a type. Other errors occur again.
+    return translateEsm(source, file, loader, false);
+  }
+}
+
+function translateEsm(source: string, file: string, loader: Loader, ts: boolean): Translation {
+  const script = jiti().transform({ source, filename: file, ts, async: true });
+  const failure = /^exports\.__JITI_ERROR__ = (.*)/.exec(script)?.[1];
+  if (ts && DECORATED_PROPERTY.test(script))
+    throw new SyntaxError(
+      `${file} has a decorated property. That needs "experimentalDecorators" in tsconfig.json and the package ` +
+        'typescript, version 6 or earlier, in the project. Alternatively, point node() at the build output.',
+    );
+  if (failure !== undefined) {
+    const { line, column, message } = JSON.parse(failure) as { line: number; column: number; message: string };
+    throw new SyntaxError(`${file}:${line}:${column + 1}: ${message.replace(`${file}: `, '').trim()}`);
+  }
+  // TypeScript may also be written with `require` and `module.exports`.
+  const isEsm = isModuleFile(file) || script.includes('"__esModule"');
+  if (loader === 'import') return { script: instrument(script, true), isEsm, isAsync: true };
+  try {
+    const synchronous = script.replaceAll(`await ${IMPORT_FUNCTION}(`, `${IMPORT_NOW}(`);
+    return { script: instrument(synchronous, false), isEsm, isAsync: false };
+  } catch (cause) {
+    const message = `require() cannot load ${file}, which has top-level await. Use import() instead.`;
+    throw Object.assign(new Error(message, { cause }), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+  }
+}

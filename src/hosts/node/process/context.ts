@@ -1,0 +1,87 @@
+import type { Machine, OutputStream, ProcessOptions, SocketCounts } from '../../../definition/nodes/node-definition.ts';
+import type { Disk } from '../../../simulation/disk.ts';
+import type { TcpStack } from '../../tcp/stack.ts';
+
+export interface Cancellable {
+  cancel(): void;
+}
+
+/** A machine as its processes see it. */
+export interface Hardware extends Machine {
+  readonly tcp: TcpStack;
+  readonly disk: Disk;
+  readonly isTraced: boolean;
+  /** @param leadMicros an additional delay, on which the random decisions of the event do not depend */
+  after(micros: number, action: () => void, leadMicros?: number): Cancellable;
+  /** 32 random bits, keyed by the current event. */
+  randomBits(): number;
+  /** Ends the run with this error after the current event. Code under test cannot catch it. */
+  fail(error: Error): void;
+}
+
+/** A simulated process as the platform sees it. */
+export interface ProcessContext {
+  readonly machine: Hardware;
+  readonly options: ProcessOptions;
+  readonly pid: number;
+  readonly isAlive: boolean;
+  /** The global variables that differ from the real ones. */
+  readonly globals: Record<PropertyKey, unknown>;
+  readonly sockets: SocketCounts;
+  /** The timers, sockets, servers and pending work that keep its event loop alive. */
+  readonly handles: Set<object>;
+  cwd: string;
+  /** The time of the current event, in microseconds since 1970. */
+  wallClockMicros(): number;
+  /** Time since the start of the process, on the monotonic clock. */
+  uptimeMicros(): number;
+  /** The process's own version of a built-in module, by its name without `node:`. */
+  builtin<T>(name: string): T;
+  /** The process's own copy of a module. */
+  import(specifier: string): Promise<unknown>;
+  /** The `require` of a module at this absolute path. */
+  requireFrom(file: string): (specifier: string) => unknown;
+  /** Runs code as the process, within an event of its machine, and then all ticks and promise jobs. */
+  enter(action: () => void): void;
+  /** Calls `action` in the process after a duration, in the caller's asynchronous context. Until then, the result is among the `handles`. */
+  after(micros: number, action: () => void): Cancellable;
+  /** Calls a callback of the running process, unless the process has ended. An error that it throws is uncaught. */
+  invoke(callback: (...args: unknown[]) => void, args?: readonly unknown[]): void;
+  /** Registers a function to call when the process ends. Returns a function that unregisters it. */
+  onEnd(release: (hasExited: boolean) => void): () => void;
+  log(stream: OutputStream, text: string): void;
+  uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
+  /** Ends the process, and throws to unwind its stack. */
+  exit(code: number): never;
+  /** Fails the run, ends the process and throws. The error has the caller's stack. */
+  abort(problem: string): never;
+}
+
+// Each event belongs to one process and is drained to its end, so one variable identifies the running code.
+let current: ProcessContext | undefined;
+
+/** The process that is running; undefined in the kernel, in stores and between runs. */
+export function currentProcess(): ProcessContext | undefined {
+  return current;
+}
+
+/** @throws Error if no process is running */
+export function runningProcess(): ProcessContext {
+  if (current === undefined) throw new Error('code of a simulated process was called outside the process');
+  return current;
+}
+
+export function runAs<T>(process: ProcessContext | undefined, action: () => T): T {
+  const previous = current;
+  current = process;
+  try {
+    return action();
+  } finally {
+    current = previous;
+  }
+}
+
+/** Runs synchronous work of the platform itself, with the real globals. */
+export function outside<T>(action: () => T): T {
+  return runAs(undefined, action);
+}

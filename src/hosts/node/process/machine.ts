@@ -1,0 +1,158 @@
+import { stripVTControlCharacters } from 'node:util';
+import type {
+  Connection,
+  ConnectionHandler,
+  OutputStream,
+  ProcessOptions,
+  SimulatedProcess,
+  StopReason,
+} from '../../../definition/nodes/node-definition.ts';
+import { effectReader } from '../../../history/effects.ts';
+import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../../simulation/clock.ts';
+import type { Disk } from '../../../simulation/disk.ts';
+import { mix } from '../../../simulation/hash.ts';
+import type { Host } from '../../../simulation/host.ts';
+import type { Kernel } from '../../../simulation/kernel.ts';
+import type { Node } from '../../../simulation/node.ts';
+import type { TcpStack } from '../../tcp/stack.ts';
+import type { Cancellable, Hardware } from './context.ts';
+import { drain } from './drain.ts';
+import { NodeProcess } from './node-process.ts';
+import type { ProcessManager } from './process-manager.ts';
+
+/** The parts of a host that outlast a boot. */
+export interface Chassis {
+  readonly kernel: Kernel;
+  readonly node: Node;
+  readonly tcp: TcpStack;
+  readonly processes: ProcessManager;
+  /** See `SimulateOptions.interrupt`. */
+  readonly isInterrupted: boolean;
+  /** Keys of the events of the run that have drawn random numbers. Shared by all hosts. */
+  readonly usedKeys: Set<number>;
+  readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
+}
+
+/** One boot of a host. It runs each callback as an event: the callback, its ticks and promise jobs, then its writes. */
+export class BootedMachine implements Hardware {
+  readonly host: Host;
+  readonly tcp: TcpStack;
+  readonly disk: Disk;
+  readonly processes: ProcessManager;
+  readonly isTraced: boolean;
+  /** Whether `logEvent` has an effect. */
+  readonly isLogged: boolean;
+  readonly isInterrupted: boolean;
+  readonly #chassis: Chassis;
+  /** Notifications of the TCP stack that wait for a paused or busy program. */
+  readonly #inbox: (() => void)[] = [];
+  readonly #stopListeners: ((reason: StopReason) => void)[] = [];
+  readonly #readEffects = effectReader((f, value) => this.host.observe(f, value));
+  #failure: Error | undefined = undefined;
+  #isInEvent = false;
+  // Timers and random numbers have separate counts, so that a library's extra timer changes no other decision.
+  #eventLabel = 0;
+  readonly #timersByDelay = new Map<number, number>();
+  #randomKey = 0;
+  #draws = 0;
+
+  constructor(host: Host, chassis: Chassis) {
+    this.host = host;
+    this.tcp = chassis.tcp;
+    this.disk = chassis.node.disk;
+    this.isTraced = chassis.kernel.trace !== undefined;
+    this.isLogged = chassis.kernel.log !== undefined;
+    this.isInterrupted = chassis.isInterrupted;
+    this.processes = chassis.processes;
+    this.#chassis = chassis;
+    this.tcp.boot((action) => this.#notify(action));
+  }
+
+  /** Runs an action as the rest of the kernel's current event. */
+  runEvent(action: () => void): void {
+    this.#eventLabel = this.#chassis.kernel.nextLabel();
+    this.#timersByDelay.clear();
+    this.#draws = 0;
+    this.#isInEvent = true;
+    this.tcp.batch(() => {
+      action();
+      drain();
+    });
+    this.#isInEvent = false;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  wallClockMicros(): number {
+    return EPOCH_MICROS + this.host.now() - CLOCK_START_MICROS;
+  }
+
+  monotonicMicros(): number {
+    return this.#chassis.node.clock.readMonotonic(this.#chassis.kernel.nowMicros);
+  }
+
+  after(micros: number, action: () => void, leadMicros = 0): Cancellable {
+    const { kernel, node } = this.#chassis;
+    const earlier = this.#timersByDelay.get(micros) ?? 0;
+    this.#timersByDelay.set(micros, earlier + 1);
+    const label = this.#isInEvent ? mix(mix(this.#eventLabel, micros), earlier) : kernel.nextLabel();
+    return kernel.scheduleTimer(node, Math.max(0, Math.ceil(micros)) + leadMicros, label, () => this.runEvent(action));
+  }
+
+  randomBits(): number {
+    const { kernel, usedKeys } = this.#chassis;
+    if (this.#draws === 0) {
+      // Labels have 32 bits. If two events of a run shared one, they would generate the same UUID.
+      this.#randomKey = this.#eventLabel;
+      while (usedKeys.has(this.#randomKey)) this.#randomKey = (this.#randomKey + 1) | 0;
+      usedKeys.add(this.#randomKey);
+    }
+    return kernel.random.bits(this.#randomKey, ++this.#draws);
+  }
+
+  listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void {
+    return this.tcp.listen(port, accept);
+  }
+
+  connect(host: string, port: number, handler: ConnectionHandler): Connection {
+    return this.tcp.connect(host, port, handler);
+  }
+
+  log(stream: OutputStream, written: string): void {
+    const text = stripVTControlCharacters(written);
+    this.host.annotate('log', () => ({ stream, text }));
+    if (stream === 'stdout') this.#readEffects(text);
+    this.processes.recordOutput(stream, text);
+    this.#chassis.onOutput?.(this.host.name, stream, text);
+  }
+
+  /** Adds a line to the log by which two runs are compared. */
+  logEvent(describe: () => string): void {
+    const { log, digest } = this.#chassis.kernel;
+    log?.add(digest, `${this.host.name}: ${describe()}`);
+  }
+
+  spawn(options: ProcessOptions): SimulatedProcess {
+    return this.processes.keepRunning(this, options, (pid, onExit) => new NodeProcess(this, options, pid, onExit));
+  }
+
+  fail(error: Error): void {
+    this.#failure ??= error;
+  }
+
+  onStop(listener: (reason: StopReason) => void): void {
+    this.#stopListeners.push(listener);
+  }
+
+  /** Ends this boot. Further calls have no effect. */
+  stop(reason: StopReason): void {
+    // A listener may add another.
+    for (let listener; (listener = this.#stopListeners.shift()) !== undefined;) listener(reason);
+  }
+
+  #notify(action: () => void): void {
+    const { kernel, node } = this.#chassis;
+    if (node.delayingFaults === 0 && this.#inbox.length === 0 && !this.#isInEvent) return this.runEvent(action);
+    this.#inbox.push(action);
+    kernel.scheduleTimer(node, 0, kernel.nextLabel(), () => this.runEvent(this.#inbox.shift()!));
+  }
+}

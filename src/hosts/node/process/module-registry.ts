@@ -1,0 +1,169 @@
+import { isBuiltin } from 'node:module';
+import { dirname } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
+import { type Loader, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
+import { addOnAdvice } from './add-ons.ts';
+import { createModuleClass, type Module, type ModuleClass, notFound, placeholderOf, requireOf } from './commonjs.ts';
+import { BOUND_GLOBALS, compileModule } from './compile.ts';
+import { outside, type ProcessContext } from './context.ts';
+
+type Exports = Record<string, unknown>;
+
+/** The modules of one process. Each is evaluated once, so its state belongs to the process and ends with it. */
+export class ModuleRegistry {
+  /** The built-in module `module`. */
+  readonly Module: ModuleClass;
+  readonly #process: ProcessContext;
+  readonly #esModules = new Set<Module>();
+  /** The modules that are loaded by `import`, and so may wait at their top level. */
+  readonly #imported = new Set<Module>();
+  /** The evaluations of those that have not ended yet. */
+  readonly #evaluations = new Map<Module, Promise<unknown>>();
+  /** The files that are being loaded, outermost first. */
+  readonly #loading: string[] = [];
+  /** The latest error that has ended a load, and the files that were being loaded when it was thrown. */
+  #failure: { readonly error: unknown; readonly files: readonly string[] } | undefined = undefined;
+  #main: Module | undefined = undefined;
+
+  constructor(process: ProcessContext) {
+    this.#process = process;
+    this.Module = createModuleClass(
+      process,
+      {
+        substitute: (specifier, from, find) => this.#substitute(specifier, from, 'require', find),
+        open: (file, parent) => this.#open(file, parent, 'require'),
+        evaluate: (module, source, file) => this.#evaluate(module, source, file),
+      },
+      () => this.#main,
+    );
+  }
+
+  /** The `import()` of a module at this path. */
+  async importFrom(file: string, specifier: string): Promise<Exports> {
+    const module = this.#import(specifier, file, 'import');
+    const evaluation = this.#evaluations.get(module);
+    if (evaluation !== undefined && !this.#isImportedBy(file, module)) await evaluation;
+    return this.#namespaceOf(module, file);
+  }
+
+  /** Advice for the user if a native add-on was being loaded when this error was thrown, or is being loaded now. */
+  adviceOnAddOn(error?: unknown): string | undefined {
+    const files = error !== undefined && error === this.#failure?.error ? this.#failure.files : this.#loading;
+    return outside(() => addOnAdvice(files));
+  }
+
+  /** Whether the module is waiting for this file, so that waiting for it in turn would never end. */
+  #isImportedBy(file: string, module: Module): boolean {
+    for (let importer: Module['parent'] = this.Module._cache[file]; importer; importer = importer.parent)
+      if (importer === module) return true;
+    return false;
+  }
+
+  #namespaceOf(module: Module, importer: string): Exports {
+    const exports = Object(module.exports) as Exports;
+    // TypeScript that is compiled to CommonJS trusts the marker of transpiled modules. Node doesn't.
+    const isEsm =
+      this.#esModules.has(module) || (conditionsOf(importer) === 'require' && exports['__esModule'] === true);
+    return isEsm ? exports : namespaceOfCommonJs(module.exports);
+  }
+
+  #substitute(specifier: string, from: string, loader: Loader, find: () => string | undefined): string | undefined {
+    const { replace } = this.#process.options;
+    if (replace === undefined) return find();
+    const named = outside(() => replace(specifier, from, loader));
+    if (named !== undefined) return named;
+    const file = find();
+    return file && (outside(() => replace(file, from, loader)) ?? file);
+  }
+
+  #resolve(specifier: string, from: string, conditions: Loader): string {
+    const { Module } = this;
+    const path = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
+    if (conditions === 'require')
+      return Module._resolveFilename(path, Module._cache[from] ?? placeholderOf(Module, from));
+    const file = this.#substitute(path, from, 'import', () => outside(() => resolveModule(path, from, 'import')));
+    if (file === undefined) throw notFound(specifier, from, 'ERR_MODULE_NOT_FOUND');
+    return file;
+  }
+
+  #import(specifier: string, from: string, loader: Loader): Module {
+    const { Module } = this;
+    const isProvided =
+      Object.hasOwn(this.#process.options.sharedModules ?? {}, specifier) || TYPESCRIPT_HOOK.test(specifier);
+    const file = isProvided ? specifier : this.#resolve(specifier, from, conditionsOf(from));
+    if (!isProvided && !isBuiltin(file)) return this.#open(file, Module._cache[from], loader);
+    return Object.assign(new Module(file), { exports: Module._load(file, Module._cache[from]) });
+  }
+
+  #open(file: string, parent: Module | undefined, loader: Loader): Module {
+    const known = this.Module._cache[file];
+    if (known !== undefined) return known;
+    const module = new this.Module(file, parent);
+    this.Module._cache[file] = module;
+    if (file === this.#process.options.entry) {
+      this.#main = Object.assign(module, { id: '.', parent: null });
+      Object.assign(this.#process.builtin<object>('process'), { mainModule: module });
+    }
+    if (loader === 'import') this.#imported.add(module);
+    this.#loading.push(file);
+    try {
+      module.load(file);
+      return module;
+    } catch (error) {
+      Reflect.deleteProperty(this.Module._cache, file);
+      if (this.#failure?.error !== error) this.#failure = { error, files: [...this.#loading] };
+      throw error;
+    } finally {
+      this.#loading.pop();
+    }
+  }
+
+  #evaluate(module: Module, source: string, file: string): unknown {
+    const { globals, options } = this.#process;
+    const loader = this.#imported.has(module) ? 'import' : 'require';
+    const isProgram = options.entry !== undefined;
+    const { isEsm, isAsync, bind } = outside(() => compileModule(file, source, { loader, isProgram }));
+    if (isEsm) this.#esModules.add(module);
+    const body = bind(...BOUND_GLOBALS.map((name) => globals[name]));
+    const importLater = (specifier: unknown): Promise<Exports> => this.importFrom(file, String(specifier));
+    const importNow = (specifier: unknown): Exports =>
+      this.#namespaceOf(this.#import(String(specifier), file, 'require'), file);
+    const resolve = (specifier: string): string => {
+      const found = this.#resolve(specifier, file, 'import');
+      return isBuiltin(found) ? found : pathToFileURL(found).href;
+    };
+    const { exports } = module;
+    const require = requireOf(this.Module, module, this.#main);
+    const result = body.call(exports, exports, require, module, file, dirname(file), importLater, importNow, resolve);
+    if (isAsync)
+      this.#evaluations.set(
+        module,
+        (result as Promise<void>).then(() => this.#evaluations.delete(module)),
+      );
+    return result;
+  }
+}
+
+/** TypeScript outside an ES package is compiled to CommonJS, so its imports get the exports for `require`. */
+function conditionsOf(importer: string): Loader {
+  return isTypeScript(importer) && !outside(() => isModuleFile(importer)) ? 'require' : 'import';
+}
+
+/** As in Node, `default` is `module.exports`, and its properties are the named exports. */
+function namespaceOfCommonJs(exports: unknown): Exports {
+  const named = Object(exports) as Exports;
+  const get = (_: unknown, key: string): unknown =>
+    key === 'default' ? exports : key === 'then' ? undefined : named[key];
+  const has = (_: unknown, key: string): boolean => key === 'default' || key in named;
+  return new Proxy<Exports>(
+    {},
+    {
+      get,
+      has,
+      ownKeys: () => [...new Set([...Object.keys(named), 'default'])],
+      getOwnPropertyDescriptor: (_, key: string) =>
+        has(_, key) ? { value: get(_, key), enumerable: true, configurable: true } : undefined,
+    },
+  );
+}

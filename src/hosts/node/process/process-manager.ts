@@ -1,0 +1,117 @@
+import { inspect, stripVTControlCharacters } from 'node:util';
+import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-definition.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { errorLineOf, type Exit, oneLine } from '../../../history/text/exit.ts';
+import { describeError } from './call-stack.ts';
+import type { Hardware } from './context.ts';
+
+const RESTART_MICROS = 500_000;
+/** A process that has run for this long has started successfully. */
+const STARTED_MICROS = 1_000_000;
+/** A process may fail to start a few times because a fault hits its database. */
+const MIN_FAILED_STARTS = 3;
+const FIRST_PID = 100;
+const SHOWN_OUTPUT = 2_000;
+/** The frames of a stack after its third, which would push the error itself out of the shown output. */
+const LATER_FRAMES = /((?:\n +at .*){3})(?:\n +at .*)+/g;
+
+/** A simulated Node process, or a real one under the supervisor. */
+export interface ManagedProcess {
+  readonly isAlive: boolean;
+  uptimeMicros(): number;
+  onEnd(listener: () => void): unknown;
+  /** Sends SIGTERM. */
+  terminate(): void;
+}
+
+/** Starts the processes of one host, restarts those that exit, and notices a program that can never start. */
+export class ProcessManager {
+  #starts = 0;
+  #hasEverStarted = false;
+  #failedStarts = 0;
+  #lastFailure: ServiceError | undefined = undefined;
+  #output = '';
+  #processes: readonly ManagedProcess[] = [];
+  readonly #terminated = new WeakSet<ManagedProcess>();
+  #errorLine: string | undefined = undefined;
+
+  /** Keeps the end of the host's output, for error messages. */
+  recordOutput(stream: OutputStream, text: string): void {
+    if (stream === 'stderr') this.#errorLine = errorLineOf(text) ?? this.#errorLine;
+    if (!this.#hasEverStarted) this.#output = lastLines(this.#output + text.replaceAll(LATER_FRAMES, '$1'));
+  }
+
+  /** Calls `start`, and again after each exit unless the options have `onExit`. */
+  keepRunning<Process extends ManagedProcess>(
+    machine: Hardware,
+    options: ProcessOptions,
+    start: (pid: number, onExit: (exit: ProcessExit) => void) => Process,
+  ): Process {
+    const isFirst = this.#starts === 0;
+    this.#output = '';
+    this.#errorLine = undefined;
+    const process: Process = start(FIRST_PID + this.#starts++, (exit) => {
+      if (options.onExit !== undefined) return options.onExit(exit);
+      machine.host.observe('exit', { ...this.#summaryOf(exit, options) });
+      if (exit.code === 0) this.#hasEverStarted = true;
+      else if (!this.#hasEverStarted) {
+        this.#failedStarts++;
+        this.#lastFailure = this.#failureOf(machine, options, exit);
+        // No message and no timer has reached it, and its disk is empty, so no fault can be the cause.
+        if (isFirst && process.uptimeMicros() === 0) throw this.#lastFailure;
+      }
+      machine.after(RESTART_MICROS, () => this.keepRunning(machine, options, start));
+    });
+    this.#processes = [...this.#processes.filter(({ isAlive }) => isAlive), process];
+    if (!this.#hasEverStarted) machine.after(STARTED_MICROS, () => (this.#hasEverStarted ||= process.isAlive));
+    return process;
+  }
+
+  /**
+   * Sends SIGTERM to each process, unless it has had one. `onEnded` must end the boot before its next event, which would
+   * report the exit and restart the process.
+   */
+  terminate(onEnded: () => void): void {
+    const running = this.#processes.filter(({ isAlive }) => isAlive);
+    if (running.length === 0) return onEnded();
+    for (const process of running) {
+      process.onEnd(() => running.some(({ isAlive }) => isAlive) || onEnded());
+      if (!this.#terminated.has(process)) process.terminate();
+      this.#terminated.add(process);
+    }
+  }
+
+  /** @throws ServiceError if every start in the run has failed */
+  assertStarted(): void {
+    if (this.#lastFailure && !this.#hasEverStarted && this.#failedStarts >= MIN_FAILED_STARTS) throw this.#lastFailure;
+  }
+
+  #summaryOf({ code, error }: ProcessExit, { cwd }: ProcessOptions): Exit {
+    // The history must be equal in another folder.
+    const portable = (text: string): string => oneLine(stripVTControlCharacters(text).replaceAll(cwd, '.'));
+    if (error !== undefined) return { code, error: portable(summarize(error)) };
+    return code === 0 || this.#errorLine === undefined ? { code } : { code, stderr: portable(this.#errorLine) };
+  }
+
+  #failureOf(
+    { host }: Hardware,
+    { entry = 'its process' }: ProcessOptions,
+    { code, error }: ProcessExit,
+  ): ServiceError {
+    const details = error === undefined ? this.#output.trimEnd() : describeError(error);
+    const summary = `${host.name}: cannot start ${entry}: it exited with code ${code}.`;
+    return new ServiceError(`${summary}\n${details}`.trimEnd(), { cause: error });
+  }
+}
+
+/** The end of some output, from the beginning of a line if there is one. */
+function lastLines(output: string): string {
+  return output.length <= SHOWN_OUTPUT ? output : output.slice(-SHOWN_OUTPUT).replace(/^.*\n(?=.)/, '');
+}
+
+/** Without the stack, which differs between versions of Node. */
+function summarize(error: unknown): string {
+  if (!(error instanceof Error)) return inspect(error).replaceAll(/\n +at .*/g, '');
+  // An AggregateError of a failed connection has only a code.
+  return `${error.name}: ${error.message || String(Reflect.get(error, 'code') ?? '')}`;
+}

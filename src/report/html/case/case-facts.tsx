@@ -1,0 +1,157 @@
+import type { ComponentChildren, VNode } from 'preact';
+import type { GuaranteeResult } from '../../../checkers/core/claims/claim-result.ts';
+import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
+import { shownKind } from '../../../checkers/core/invariants.ts';
+import { countOf, durationText, words } from '../../../history/text/plain-text.ts';
+import { ExercisedList, ScrollTable, Terms, VerdictMark } from '../document.tsx';
+import { faultGroupOf, faultText } from '../faults.ts';
+import { type CaseView, momentText } from './case-view.ts';
+import { CitedSentence } from './cited-sentence.tsx';
+
+/** The facts of a run as a list of names and values. */
+export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
+  const { failure, witness, system, claim, history } = view;
+  if (failure === undefined) return null;
+  const { result, codeVersion } = failure;
+  const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
+  return (
+    <section aria-labelledby="facts">
+      <h2 id="facts">Case details</h2>
+      <dl class="facts">
+        <Fact name="System">
+          {result.system}
+          {system !== undefined && <span class="quiet"> {system.title}</span>}
+        </Fact>
+        {system !== undefined && (
+          <Fact name={system.claim.cap === undefined ? 'Claim' : 'CAP choice'}>
+            <b>{system.claim.cap}</b> {system.claim.statement}
+          </Fact>
+        )}
+        {witness !== undefined && (
+          <Fact name="Guarantee">
+            {words(witness.guarantee)} <span class="quiet">{promise}</span>
+          </Fact>
+        )}
+        {witness !== undefined && <Fact name="Anomaly">{shownKind(witness.guarantee, witness.anomaly.kind)}</Fact>}
+        {result.scenario === undefined && <Fact name="Preset">{result.preset}</Fact>}
+        {result.scenario !== undefined && <Fact name="Scenario">{result.scenario.name}</Fact>}
+        {result.pastContract !== null && <Fact name="Outside the fault model">{result.pastContract}</Fact>}
+        <Fact name="Seed">{result.seed}</Fact>
+        {codeVersion !== undefined && <Fact name="Code version">{codeVersion}</Fact>}
+        {Object.entries(failure.run.engines ?? {}).map(([role, engine]) => (
+          <Fact key={role} name={`Engine (${role})`}>
+            {engine}
+          </Fact>
+        ))}
+        <Fact name="Digest">
+          <code>{result.digest}</code>
+        </Fact>
+        <Fact name="Run">
+          {countOf(history.invocations.length, 'client operation')}, {countOf(view.faults.length, 'fault')}
+          {view.isSimulated && `, ${countOf(result.events, 'simulated event')}`}
+        </Fact>
+      </dl>
+    </section>
+  );
+}
+
+function Fact({ name, children }: { readonly name: string; readonly children: ComponentChildren }): VNode {
+  return (
+    <div>
+      <dt>{name}</dt>
+      <dd>{children}</dd>
+    </div>
+  );
+}
+
+/** The verdict on every guarantee. */
+export function Verdicts({ view }: { readonly view: CaseView }): VNode {
+  return (
+    <section aria-labelledby="verdicts">
+      <h2 id="verdicts">All verdicts</h2>
+      <ScrollTable caption="Verdicts, and how often each guarantee was exercised" class="stacked">
+        <thead>
+          <tr>
+            <th scope="col">guarantee</th>
+            <th scope="col">verdict</th>
+            <th scope="col">exercised</th>
+            <th scope="col">details</th>
+          </tr>
+        </thead>
+        <tbody>
+          {view.guarantees.map((guarantee) => (
+            <tr key={guarantee.name}>
+              <th scope="row">
+                {words(guarantee.name)} <Terms of={guarantee} />
+              </th>
+              <td>
+                <VerdictMark verdict={guarantee.verdict.verdict} />
+              </td>
+              <td>
+                <ExercisedList exercised={guarantee.verdict.exercised} />
+              </td>
+              <td>
+                <Remark guarantee={guarantee} view={view} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+function Remark({ guarantee, view }: { readonly guarantee: GuaranteeResult; readonly view: CaseView }): VNode | null {
+  const { verdict } = guarantee;
+  if (verdict.verdict === 'holds')
+    return (
+      <>
+        {verdict.warnings?.map(({ message, parts }) => (
+          <p key={message}>
+            Warning: <CitedSentence view={view} parts={parts} />
+          </p>
+        ))}
+      </>
+    );
+  if (verdict.verdict !== 'violated') return <>{verdict.reason}</>;
+  if (guarantee.name === view.witness?.guarantee)
+    return <>{countOf(verdict.anomalies.length, 'anomaly')}, described above</>;
+  return <CitedSentence view={view} parts={verdict.anomalies[0].parts} />;
+}
+
+/** All faults of the run, numbered as in the pictures. */
+export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
+  const { faults, topology, healNanos } = view;
+  if (faults.length === 0 && view.failure === undefined) return null;
+  return (
+    <section aria-labelledby="faults">
+      <h2 id="faults">Faults</h2>
+      {faults.length === 0 ? (
+        <p>There were no faults in this run.</p>
+      ) : (
+        <ol class="faults">
+          {faults.map((fault) => (
+            <li key={fault.number} id={`fault-${fault.number}`} value={fault.number} class={faultGroupOf(fault.kind)}>
+              {faultText(fault, topology)}{' '}
+              <span class="quiet">
+                {momentText(view, fault.fromNanos)} →{' '}
+                {fault.stop === undefined ? 'the end' : momentText(view, fault.toNanos)}
+                {view.isTimed && `, ${durationText(Math.round((fault.toNanos - fault.fromNanos) / 1000))}`}
+              </span>
+            </li>
+          ))}
+        </ol>
+      )}
+      <p class="quiet">
+        {healNanos !== undefined && <>All faults end at {momentText(view, healNanos)}. </>}
+        {faults.length > 0 &&
+          topology !== undefined &&
+          topology.clients.length > 0 &&
+          view.failure?.run.isSimulated !== false &&
+          (view.failure?.run.plan.runner !== 'program'
+            ? 'A partition cuts off a client together with its local server.'
+            : 'Faults do not affect the links of clients and services.')}
+      </p>
+    </section>
+  );
+}

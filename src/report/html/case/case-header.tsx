@@ -1,0 +1,221 @@
+import type { VNode } from 'preact';
+import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
+import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
+import { shownKind } from '../../../checkers/core/invariants.ts';
+import { overallVerdict } from '../../../checkers/core/verdict.ts';
+import {
+  asSentence,
+  caseCommand,
+  countOf,
+  durationText,
+  listText,
+  printable,
+  words,
+} from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import { Terms, VerdictMark } from '../document.tsx';
+import { describeClientView } from '../faults.ts';
+import { systemPageName } from '../page-names.ts';
+import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
+import type { CaseView } from './case-view.ts';
+import { CitedSentence } from './cited-sentence.tsx';
+import { failureHeadline, violationSentence } from './headline.ts';
+
+interface CaseHeaderProps {
+  readonly view: CaseView;
+  readonly failure: FailureCase;
+  readonly isAlone: boolean;
+}
+
+/** Headline, witness, classification of the failure (bug or expected), and the command that reproduces it. */
+export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
+  const { witness, system } = view;
+  const { result } = failure;
+  const standing = standingOf(result, system);
+  const name = result.system;
+  return (
+    <header>
+      {!isAlone && (
+        <nav aria-label="Breadcrumb">
+          <a href="index.html">Report</a> / <a href={systemPageName(name)}>{name}</a> / seed {result.seed}
+        </nav>
+      )}
+      <div class="opening">
+        <div>
+          <p class="overline">
+            {name}
+            {result.variant !== null && <> · {result.variant}</>}
+            {witness !== undefined && <> · {words(witness.guarantee)} violated</>}
+          </p>
+          <h1 class="sentence">{witness ? failureHeadline(failure, system) : headlineOf(view)}</h1>
+          {witness !== undefined && (
+            <p class="witness">
+              <CitedSentence view={view} parts={witness.anomaly.parts} />
+            </p>
+          )}
+          {(witness !== undefined || result.claimResult.verdict === 'holds') && (
+            <p class={`standing ${standing.kind}`}>
+              <strong>{standing.title}.</strong> {standing.text}
+            </p>
+          )}
+          <Notes view={view} claimResult={result.claimResult} />
+        </div>
+        <dl class="card">
+          <dt>System</dt>
+          <dd>
+            {name} {system?.claim.cap !== undefined && <span class="cap">{system.claim.cap}</span>}
+          </dd>
+          {witness !== undefined && <dt>Guarantee</dt>}
+          {witness !== undefined && (
+            <dd>
+              {words(witness.guarantee)} <Terms of={view.guarantees.find((one) => one.name === witness.guarantee)} />
+            </dd>
+          )}
+          {witness !== undefined && <dt>Anomaly</dt>}
+          {witness !== undefined && <dd>{shownKind(witness.guarantee, witness.anomaly.kind)}</dd>}
+          {witness?.anomaly.source !== undefined && <dt>Asserted at</dt>}
+          {witness?.anomaly.source !== undefined && <dd>{witness.anomaly.source}</dd>}
+          <dt>Faults</dt>
+          <dd>{faultsName(result)}</dd>
+          <dt>Seed</dt>
+          <dd>{result.seed}</dd>
+          {failure.codeVersion !== undefined && <dt>Code</dt>}
+          {failure.codeVersion !== undefined && <dd class="code-version">{failure.codeVersion}</dd>}
+        </dl>
+      </div>
+      <p class="reproduce">
+        <span>Reproduce:</span> <code>{failure.command ?? caseCommand('replay', failure.caseFile)}</code>
+      </p>
+    </header>
+  );
+}
+
+function Notes({ view, claimResult }: { readonly view: CaseView; readonly claimResult: ClaimResult }): VNode | null {
+  const skipped = view.isSimulated ? [] : describeSkipped(claimResult.skippedFaults);
+  const notes = [...(claimResult.caveats ?? []), ...skipped, ...describeClientView(claimResult)];
+  if (notes.length === 0) return null;
+  return (
+    <ul class="notes quiet">
+      {notes.map((note) => (
+        <li key={note}>{note.split('\n').map(printable).join('\n')}</li>
+      ))}
+    </ul>
+  );
+}
+
+/** The classification of a failure: a bug, or expected. */
+interface Standing {
+  readonly kind: 'held' | 'bug' | 'injected' | 'past-contract';
+  readonly title: string;
+  readonly text: string;
+}
+
+/** A failure of the correct system within its fault model is a bug; all others are expected. */
+function standingOf(result: RunResult, system: SystemFacts | undefined): Standing {
+  if (result.pastContract !== null) return pastContractStanding(result, system);
+  const { variant } = result;
+  if (variant === null && !isViolated(result))
+    return {
+      kind: 'held',
+      title: 'Within the fault model',
+      text: `${result.system} claims to tolerate every fault in this run, and it did.`,
+    };
+  if (variant === null && system?.expectedVerdict === 'violated')
+    return { kind: 'injected', title: 'Expected violation', text: `The test ${result.system} expects a violation.` };
+  if (variant === null)
+    return {
+      kind: 'bug',
+      title: 'Within the fault model',
+      text: `${result.system} claims to tolerate every fault in this run, so this is a bug.`,
+    };
+  const known = system?.variants.find(({ name }) => name === variant);
+  return {
+    kind: 'injected',
+    title: 'Injected bug',
+    text: `${known?.bug ?? `The variant ${variant} has an injected bug.`} The correct ${result.system} does not have this bug.`,
+  };
+}
+
+function pastContractStanding({ system: name, pastContract }: RunResult, system: SystemFacts | undefined): Standing {
+  const step = system?.claim.pastContract.find((known) => known.name === pastContract);
+  const what = step === undefined ? `Fault: ${pastContract}.` : asSentence(step.description);
+  return {
+    kind: 'past-contract',
+    title: 'Outside the fault model',
+    text: `${what} ${name} does not claim to tolerate this, so the violation is expected.`,
+  };
+}
+
+interface HeaderProps {
+  readonly checked: CheckedHistory;
+  readonly view: CaseView;
+}
+
+/** The verdict on a history, its witness, and the size of the history. */
+export function HistoryHeader({ checked, view }: HeaderProps): VNode {
+  const { history, witness, faults } = view;
+  const outcomes = (['ok', 'fail', 'info'] as const).flatMap((outcome) => {
+    const count = history.invocations.filter((invocation) => invocation.outcome === outcome).length;
+    return count === 0 ? [] : [`${count} ${outcome}`];
+  });
+  return (
+    <header>
+      <div class="opening">
+        <div>
+          <p class="overline">{checked.name}</p>
+          <h1 class="sentence">{headlineOf(view)}</h1>
+          {witness !== undefined && (
+            <p class="witness">
+              <CitedSentence view={view} parts={witness.anomaly.parts} />
+            </p>
+          )}
+        </div>
+        <dl class="card">
+          <dt>Verdict</dt>
+          <dd>
+            <VerdictMark verdict={overallVerdict(view.guarantees.map(({ verdict }) => verdict.verdict))} />
+          </dd>
+          <dt>Operations</dt>
+          <dd>
+            {history.invocations.length}
+            {outcomes.length > 0 && <span class="quiet"> ({outcomes.join(', ')})</span>}
+          </dd>
+          {faults.length > 0 && <dt>Faults</dt>}
+          {faults.length > 0 && <dd>{faults.length}</dd>}
+          {view.isTimed && <dt>Duration</dt>}
+          {view.isTimed && <dd>{durationText(Math.round(view.endNanos / 1000))}</dd>}
+        </dl>
+      </div>
+      {checked.command !== undefined && (
+        <p class="reproduce">
+          <span>Check again:</span> <code>{checked.command}</code>
+        </p>
+      )}
+    </header>
+  );
+}
+
+/** The violation or, without one, the guarantees that hold and those that are undecided. */
+function headlineOf({ witness, claim, guarantees, history }: CaseView): string {
+  if (witness !== undefined) return violationSentence(witness, claim);
+  const operations = countOf(history.invocations.length, 'operation');
+  const [open] = guarantees.flatMap(({ name, verdict }) =>
+    verdict.verdict === 'unknown' ? [`Could not decide whether ${words(name)} holds: ${verdict.reason}`] : [],
+  );
+  if (open !== undefined) return asSentence(open);
+  const holding = guarantees.filter(({ verdict }) => verdict.verdict === 'holds').map(({ name }) => words(name));
+  const [first] = guarantees;
+  if (holding.length === 0)
+    return asSentence(
+      first !== undefined && guarantees.length === 1 && 'reason' in first.verdict
+        ? `These ${operations} do not exercise ${words(first.name)}: ${first.verdict.reason}`
+        : `These ${operations} do not exercise any of the guarantees`,
+    );
+  if (holding.length <= MAX_NAMED)
+    return `No violation in ${operations}: ${listText(holding)} ${holding.length === 1 ? 'holds' : 'hold'}.`;
+  if (holding.length === guarantees.length)
+    return `No violation in ${operations}: all ${holding.length} guarantees hold.`;
+  return `No violation in ${operations}: ${holding.length} of ${countOf(guarantees.length, 'guarantee')} hold; the others were not exercised.`;
+}
+
+const MAX_NAMED = 3;

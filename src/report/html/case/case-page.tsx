@@ -1,0 +1,95 @@
+import type { VNode } from 'preact';
+import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
+import { words } from '../../../history/text/plain-text.ts';
+import { linearizationOf } from '../linearization/linearization.ts';
+import { LinearizationSection } from '../linearization/linearization-section.tsx';
+import { packSubject, type PageData } from '../page-data.ts';
+import { Plots } from '../plots/plots.tsx';
+import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
+import { windowsAround } from '../timeline/layout.ts';
+import { CaseFacts, FaultList, Verdicts } from './case-facts.tsx';
+import { CaseHeader, HistoryHeader } from './case-header.tsx';
+import { type CaseView, caseViewOf } from './case-view.ts';
+import { ExplainSection } from './explain-section.tsx';
+import { Explanation } from './explanation.tsx';
+import { Observations, Operations } from './operations.tsx';
+import { ProgressSection } from './progress-section.tsx';
+import { Story } from './story.tsx';
+import { SpaceTime, Timelines } from './timelines.tsx';
+import { Traffic } from './traffic.tsx';
+
+/** The content of the page of a run or a history. */
+export interface PageContent {
+  readonly title: string;
+  readonly body: VNode;
+  /** For the page's script. */
+  readonly data: PageData;
+}
+
+/** The page of a run. If `isAlone`, it has no links to the report. */
+export function caseContent(
+  failure: FailureCase,
+  system: SystemFacts | undefined,
+  { isAlone = false }: { readonly isAlone?: boolean } = {},
+): PageContent {
+  const view = caseViewOf(failure, system);
+  const { result } = failure;
+  const what = view.witness === undefined ? 'run' : words(view.witness.anomaly.kind);
+  const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
+  return pageOf(
+    `${what} in ${who}, seed ${result.seed} · capcheck`,
+    view,
+    failure,
+    <CaseHeader view={view} failure={failure} isAlone={isAlone} />,
+    view.isSimulated ? undefined : measureProgress(view.history, { operations: system?.claim.operations ?? {} }),
+  );
+}
+
+/** The page of any checked history: the violation or, without one, how often each guarantee was exercised. */
+export function historyContent(checked: CheckedHistory): PageContent {
+  const view = caseViewOf(checked, undefined);
+  const what = view.witness === undefined ? 'history' : `${words(view.witness.anomaly.kind)} in`;
+  return pageOf(
+    `${what} ${checked.name} · capcheck`,
+    view,
+    checked,
+    <>
+      <HistoryHeader checked={checked} view={view} />
+      {view.witness === undefined && <Verdicts view={view} />}
+    </>,
+    checked.progress ?? measureProgress(checked.history, { operations: checked.claim?.operations ?? {} }),
+  );
+}
+
+function pageOf(
+  title: string,
+  view: CaseView,
+  checked: FailureCase | CheckedHistory,
+  header: VNode,
+  progress?: Progress,
+): PageContent {
+  const windows = windowsAround(view.citations.cited);
+  const linearization = linearizationOf(view);
+  const body = (
+    <main id="content">
+      {header}
+      <Story view={view} />
+      <Timelines view={view} windows={windows} />
+      <SpaceTime view={view} />
+      <Traffic view={view} />
+      <Explanation view={view} />
+      {linearization?.violation !== undefined && (
+        <LinearizationSection view={view} violation={linearization.violation} />
+      )}
+      <ExplainSection view={view} />
+      <Plots view={view} />
+      <Operations view={view} windows={windows} />
+      <FaultList view={view} />
+      {progress !== undefined && <ProgressSection progress={progress} />}
+      <Observations view={view} />
+      {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
+      <CaseFacts view={view} />
+    </main>
+  );
+  return { title, body, data: packSubject({ checked, system: view.system, points: linearization?.points ?? [] }) };
+}

@@ -1,0 +1,242 @@
+import type { GuaranteeResult } from '../../../checkers/core/claims/claim-result.ts';
+import type { Anomaly, Violated } from '../../../checkers/core/verdict.ts';
+import { type FaultInterval, faultIntervals } from '../../../history/fault-intervals.ts';
+import { History } from '../../../history/history.ts';
+import { instantText } from '../../../history/text/plain-text.ts';
+import type { IsCited } from '../../../history/text/vocabulary.ts';
+import { Wording } from '../../../history/text/wording.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import type { Topology } from '../../../simulation/topology.ts';
+import type { TracedRun } from '../../../simulation/trace.ts';
+import { healOf } from '../faults.ts';
+import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
+import { citedBy, sentenceText } from './citation-text.ts';
+import { Citations } from './citations.ts';
+
+/** The data that all sections of a case page share. */
+export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
+  /** The run; undefined for a history from elsewhere. */
+  readonly failure: FailureCase | undefined;
+  readonly system: SystemFacts | undefined;
+  readonly trace: TracedRun | undefined;
+  readonly topology: Topology | undefined;
+  /** Number of clients, each with one process at a time. */
+  readonly clients: number;
+  readonly wording: Wording;
+  /** Whether the system's timestamps count from the simulated epoch. */
+  readonly isSimulated: boolean;
+  /** Whether the anomaly of the page cites a key, name or value. */
+  readonly isCited: IsCited;
+  readonly faults: readonly FaultInterval[];
+  /** The end of all faults; undefined if there were none. */
+  readonly healNanos: number | undefined;
+  readonly endNanos: number;
+  /** False for a history without times, in which each entry is shown as one millisecond. */
+  readonly isTimed: boolean;
+  readonly witness: Witness | undefined;
+  readonly citations: Citations;
+  /** Ids of the faults that the failure needs; undefined if this was not tested. */
+  readonly needed: ReadonlySet<number> | undefined;
+}
+
+export function caseViewOf(checked: FailureCase | CheckedHistory, system: SystemFacts | undefined): CaseView {
+  const failure = 'run' in checked ? checked : undefined;
+  const { history, isTimed } =
+    'run' in checked ? { history: checked.run.history, isTimed: true } : withTimesToDraw(checked.history);
+  const { guarantees } = 'run' in checked ? checked.result.claimResult : checked;
+  const claim = 'run' in checked ? system?.claim : checked.claim;
+  const witness = failure === undefined ? witnessesIn(guarantees)[0] : witnessOf(failure, system);
+  const topology = topologyOf(history);
+  const wording = new Wording(history.operations, claim);
+  const citations = new Citations(history, witness?.anomaly.operations ?? []);
+  const faults = faultIntervals(history);
+  const citedKeys = citations.cited.flatMap(({ invocation }) => (invocation ? wording.keys(invocation) : []));
+  return {
+    failure,
+    system,
+    trace: failure?.run.trace,
+    history,
+    guarantees,
+    ...(claim === undefined ? {} : { claim }),
+    ...('run' in checked || checked.spec === undefined ? {} : { spec: checked.spec }),
+    topology,
+    clients: topology === undefined || topology.clients.length === 0 ? clientCount(history) : topology.clients.length,
+    wording,
+    isSimulated: failure?.run.isSimulated === true,
+    isCited: citedBy(witness?.anomaly, citedKeys),
+    faults,
+    healNanos: faults.length === 0 ? undefined : healOf(history)?.time,
+    endNanos: history.operations.reduce((latest, { time }) => Math.max(latest, time), 0),
+    isTimed,
+    witness,
+    citations,
+    needed: failure === undefined ? undefined : neededFaults(failure),
+  };
+}
+
+/** The distance at which the entries of a history without times are drawn. */
+export const NANOS_PER_LINE = 1_000_000;
+const NANOS_PER_DAY = 86_400_000_000_000;
+
+/**
+ * Prepares the times of a history from elsewhere, so that it can be drawn. Without times (readers then use line
+ * numbers), each entry lasts a millisecond. Times of day are shifted to begin at 0.
+ */
+function withTimesToDraw(history: History): Pick<CaseView, 'history' | 'isTimed'> {
+  const { operations } = history;
+  const isTimed = history.hasTimes;
+  const begin = operations.reduce((min, { time }) => Math.min(min, time), Infinity);
+  if (isTimed && begin < NANOS_PER_DAY) return { history, isTimed };
+  const timed = operations.map((operation, position) => {
+    return { ...operation, time: isTimed ? operation.time - begin : position * NANOS_PER_LINE };
+  });
+  return { history: new History(timed, { approximateTime: true }), isTimed };
+}
+
+/** A time in the run, such as `3.205 s`. In a history without times, the entry's position, such as `#12`. */
+export function momentText({ isTimed }: Pick<CaseView, 'isTimed'>, nanos: number): string {
+  return isTimed ? instantText(nanos) : `#${Math.round(nanos / NANOS_PER_LINE)}`;
+}
+
+const MAX_SMALL_OPERATIONS = 12;
+
+/** Whether a run has so few operations that it needs no overview. Most shrunk runs do. */
+export function isSmallRun({ history }: Pick<CaseView, 'history'>): boolean {
+  return history.invocations.length <= MAX_SMALL_OPERATIONS;
+}
+
+/** The anomaly of the page as plain text; empty without a violation. */
+export function witnessText({ witness, isSimulated }: CaseView): string {
+  return witness === undefined ? '' : sentenceText(witness.anomaly.parts, isSimulated);
+}
+
+/** A failing run with its known causes: the part of a case that its headline needs. */
+export interface ReportedFailure extends Pick<FailureCase, 'result' | 'shrunk' | 'explanation' | 'neededKinds'> {
+  readonly run: Pick<FailureCase['run'], 'plan' | 'isSimulated'>;
+}
+
+/** The violation that the page describes. */
+export interface Witness {
+  readonly guarantee: GuaranteeResult['name'];
+  readonly verdict: Violated;
+  readonly anomaly: Anomaly;
+}
+
+/**
+ * Chooses the violation that was explained or preserved by shrinking; otherwise the expected one (of the variant, or of
+ * the fault outside the fault model); otherwise the first one in the claim. Undefined if there is none.
+ */
+export function witnessOf(
+  { result, explanation, shrunk }: Omit<ReportedFailure, 'run'>,
+  system: SystemFacts | undefined,
+): Witness | undefined {
+  const signature = explanation?.signature ?? shrunk?.signature;
+  const expected = signature?.guarantee ?? expectedGuarantee(result, system);
+  const witnesses = witnessesIn(result.claimResult.guarantees);
+  const witness = witnesses.find(({ guarantee }) => guarantee === expected) ?? witnesses[0];
+  const kept = witness?.verdict.anomalies.find(({ kind }) => kind === signature?.kind);
+  return witness === undefined || kept === undefined ? witness : { ...witness, anomaly: kept };
+}
+
+/** The first anomaly of each violated guarantee. */
+function witnessesIn(guarantees: readonly GuaranteeResult[]): readonly Witness[] {
+  return guarantees.flatMap(({ name, verdict }) =>
+    verdict.verdict === 'violated' ? [{ guarantee: name, verdict, anomaly: verdict.anomalies[0] }] : [],
+  );
+}
+
+/** The guarantee that the run must violate; undefined for the correct system within its fault model. */
+function expectedGuarantee(
+  { variant, pastContract }: Pick<RunResult, 'variant' | 'pastContract'>,
+  system: SystemFacts | undefined,
+): GuaranteeResult['name'] | undefined {
+  if (variant !== null) return system?.variants.find(({ name }) => name === variant)?.guarantee;
+  if (pastContract !== null) return system?.claim.pastContract.find(({ name }) => name === pastContract)?.breaks;
+  return undefined;
+}
+
+/**
+ * Ids of the faults that the failure needs: from `capcheck explain`, from complete shrinking, or by the one kind that a
+ * campaign found sufficient. Otherwise undefined: where a long run passes without any one of several kinds, most of them
+ * only shift its timing.
+ */
+export function neededFaults({
+  run: { plan },
+  explanation,
+  shrunk,
+  neededKinds,
+}: ReportedFailure): ReadonlySet<number> | undefined {
+  if (explanation !== undefined) {
+    const needed = explanation.faults.filter(({ isNecessary }) => isNecessary).map(({ fault }) => fault.id);
+    return new Set([...needed, ...explanation.enoughFaults]);
+  }
+  const isMinimal = shrunk?.end === 'minimal';
+  if (!isMinimal && (neededKinds === undefined || neededKinds.length > 1)) return undefined;
+  const faults = plan.faults.filter(({ kind }) => isMinimal || neededKinds?.includes(kind) === true);
+  return new Set(faults.map(({ id }) => id));
+}
+
+/** The topology that the history records; undefined for a history from elsewhere. */
+function topologyOf(history: History): Topology | undefined {
+  const value = history.nemesis().find((op) => op.f === 'topology')?.value;
+  return isTopology(value) ? value : undefined;
+}
+
+function isTopology(value: unknown): value is Topology {
+  if (typeof value !== 'object' || value === null) return false;
+  const { servers, clients } = value as Partial<Record<string, unknown>>;
+  return isNamed(servers) && isNamed(clients);
+}
+
+function isNamed(items: unknown): boolean {
+  return (
+    Array.isArray(items) && items.every((item: unknown) => typeof item === 'object' && item !== null && 'name' in item)
+  );
+}
+
+/** Maximum client count to test. With more, each process counts as a client. */
+const MAX_TRIED = 1000;
+
+interface TimeRange {
+  readonly process: number;
+  readonly first: number;
+  last: number;
+  isRetired: boolean;
+}
+
+/**
+ * The number of clients in a history without topology. In Jepsen's numbering, a process ends with an unknown outcome,
+ * and its client continues under its number plus the number of clients. Returns the smallest count that fits or, if
+ * none fits, one above all process numbers, so that each process is a client.
+ */
+export function clientCount(history: History): number {
+  const spans = spansOf(history);
+  const above = spans.reduce((max, { process }) => Math.max(max, process + 1), 1);
+  for (let count = 1; count <= Math.min(spans.length, MAX_TRIED); count++) if (fits(spans, count)) return count;
+  return above;
+}
+
+/** Sorted by process number. */
+function spansOf({ invocations }: History): readonly TimeRange[] {
+  const spans = new Map<number, TimeRange>();
+  for (const { invoke, completion, outcome } of invocations) {
+    const process = Number(invoke.process);
+    const last = completion?.index ?? Infinity;
+    const isRetired = outcome === 'info';
+    const known = spans.get(process);
+    if (known === undefined) spans.set(process, { process, first: invoke.index, last, isRetired });
+    else Object.assign(known, { last, isRetired });
+  }
+  return [...spans.values()].sort((a, b) => a.process - b.process);
+}
+
+/** Whether each process with a predecessor begins after that one has ended. */
+function fits(spans: readonly TimeRange[], count: number): boolean {
+  const latest = new Map<number, TimeRange>();
+  const areInTurn = spans.every((span) => {
+    const before = latest.get(span.process % count);
+    latest.set(span.process % count, span);
+    return before === undefined || (before.isRetired && before.last < span.first);
+  });
+  return areInTurn && latest.size < spans.length;
+}

@@ -1,0 +1,35 @@
+import type { VNode } from 'preact';
+import type { Part } from '../../../history/text/part.ts';
+import type { CaseView } from './case-view.ts';
+import { sentenceSpans } from './citation-text.ts';
+
+const MAX_REFERENCES = 8;
+
+interface CitedSentenceProps {
+  readonly view: Pick<CaseView, 'citations' | 'isSimulated'>;
+  readonly parts: readonly Part[];
+}
+
+/** A checker's sentence, with a link from each cited entry to its table row. */
+export function CitedSentence({ view, parts }: CitedSentenceProps): VNode {
+  const { citations, isSimulated } = view;
+  const linked = new Set<number>();
+  const content = sentenceSpans(parts, isSimulated).map(({ text, indices }) => {
+    const rows = [...new Set(indices.flatMap((index) => citations.firstIndexOf(index) ?? []))];
+    // A bare reference to a row that the sentence already links to adds nothing.
+    const shown = text === '' ? rows.filter((row) => !linked.has(row)).slice(0, MAX_REFERENCES) : rows;
+    for (const row of shown) linked.add(row);
+    if (shown.length === 0) return text;
+    return shown.map((row, i) => {
+      const letter = citations.cited.find(({ first }) => first.index === row)?.letter;
+      const mark = letter ?? (text === '' ? `#${row}` : undefined);
+      return (
+        <a key={row} class="citation" href={`#${letter === undefined ? 'op' : 'near'}-${row}`}>
+          {text}
+          {mark !== undefined && <sup>{i === 0 ? mark : `,${mark}`}</sup>}
+        </a>
+      );
+    });
+  });
+  return <>{content}</>;
+}

@@ -1,0 +1,60 @@
+import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
+import type { Claim } from '../../../checkers/core/claims/vocabulary.ts';
+import { listText, words } from '../../../history/text/plain-text.ts';
+import { dependencyText, nounsOfFault } from '../faults.ts';
+import type { SystemFacts } from '../report-view.ts';
+import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
+import { sentenceText } from './citation-text.ts';
+
+/**
+ * The headline of a failing run, on its page and on the console: the violation, and the faults that it needs. Before
+ * these are known, the incident that the run follows, if any.
+ */
+export function failureHeadline(failure: ReportedFailure, system: SystemFacts | undefined): string {
+  const witness = witnessOf(failure, system);
+  if (witness === undefined) return 'No guarantee was violated in this run.';
+  const what = violationSentence(witness, system?.claim, failure.run.isSimulated);
+  const cause = causeText(failure) ?? incidentText(failure.result, system);
+  return cause === undefined ? what : `${what.replace(/\.$/, '')}; ${cause}.`;
+}
+
+function incidentText(
+  { preset, scenario }: ReportedFailure['result'],
+  system?: Pick<SystemFacts, 'incidents'>,
+): string | undefined {
+  const incident = scenario ?? system?.incidents?.find(({ name }) => name === preset);
+  return incident === undefined ? undefined : `incident: ${incident.description.replace(/\.$/, '')}`;
+}
+
+/** The consequence of a violation for a user of the store. */
+export function violationSentence(
+  { guarantee, anomaly: { kind, headline } }: Witness,
+  claim: Pick<Claim, 'guarantees'> | undefined,
+  isSimulated = false,
+): string {
+  if (headline !== undefined) return sentenceText(headline.parts, isSimulated);
+  return anomalySentence(guarantee, kind, claim) ?? `${words(guarantee)} is violated: ${words(kind)}.`;
+}
+
+/** Such as `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
+function causeText(failure: ReportedFailure): string | undefined {
+  const {
+    run: { plan },
+    explanation,
+    shrunk,
+    neededKinds = [],
+  } = failure;
+  const needed = neededFaults(failure);
+  if (needed === undefined) return undefined;
+  if (explanation === undefined && shrunk?.end !== 'minimal' && plan.faults.length > 0)
+    return dependencyText(neededKinds);
+  const counts = new Map<string, number>();
+  for (const { id, kind } of plan.faults) if (needed.has(id)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
+  const faults = [...counts].map(([kind, count]) => {
+    const [one, several] = nounsOfFault(kind);
+    return count === 1 ? `${/^[aeiou]/.test(one) ? 'an' : 'a'} ${one}` : `${count} ${several}`;
+  });
+  const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary).map(({ name }) => name);
+  const causes = [...faults, ...conditions];
+  return causes.length === 0 ? 'no fault was required' : `triggered by ${listText(causes)}`;
+}

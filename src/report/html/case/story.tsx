@@ -1,0 +1,367 @@
+import { type ComponentChildren, Fragment, type VNode } from 'preact';
+import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
+import type { FaultInterval } from '../../../history/fault-intervals.ts';
+import type { Invocation } from '../../../history/history.ts';
+import { extraFields, extraText } from '../../../history/text/operation-text.ts';
+import { formatPart } from '../../../history/text/part.ts';
+import {
+  asSentence,
+  caseCommand,
+  clipped,
+  countOf,
+  durationText,
+  listText,
+  words,
+} from '../../../history/text/plain-text.ts';
+import type { Explanation } from '../../../search/explain/explanation.ts';
+import { faultText } from '../faults.ts';
+import { clientName, overlaps } from '../timeline/layout.ts';
+import { type CaseView, momentText } from './case-view.ts';
+import type { Cited } from './citations.ts';
+
+const TEXT_LENGTH = 260;
+const MAX_STEPS = 26;
+/** Runs up to this size, such as most shrunk ones, are described in full. */
+const FEW_OPERATIONS = 6;
+const MAX_RELATED = 8;
+/** More faults than these are summarized in one step. */
+const MAX_FAULTS = 4;
+
+interface StoryEntry {
+  readonly atNanos: number;
+  readonly content: VNode;
+}
+
+/** The violation as a list of steps, sorted by time: faults, operations, and the violated guarantee. */
+export function Story({ view }: { readonly view: CaseView }): VNode | null {
+  const { citations, witness, claim } = view;
+  const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
+  const { cited } = citations;
+  if (cited.length === 0) return null;
+  const faults = faultSteps(view);
+  const alike = groupAlike(view, cited, faults);
+  const steps = [
+    ...faults,
+    ...alike.slice(0, MAX_STEPS).map((group) => citedStep(view, group)),
+    ...otherSteps(view, alike.length),
+  ];
+  steps.sort((a, b) => a.atNanos - b.atNanos);
+  return (
+    <section aria-labelledby="story" class="story">
+      <h2 id="story">What happened</h2>
+      <ol class="story-steps">
+        {steps.map(({ content }, i) => (
+          <li key={i}>{content}</li>
+        ))}
+        {neededConditions(view).map(({ name, without }) => (
+          <li key={name}>
+            <span class="when">and</span>
+            <span>
+              it requires {name}: the run passes when {without}.
+            </span>
+          </li>
+        ))}
+        {witness !== undefined && (
+          <li class="verdict-step">
+            <span class="when">so</span>
+            <span>
+              the guarantee <code>{witness.guarantee}</code> is violated
+              {promise !== undefined && (
+                <>
+                  : <q>{promise}</q>
+                </>
+              )}
+            </span>
+          </li>
+        )}
+      </ol>
+      {view.failure !== undefined && view.needed === undefined && view.faults.length > 0 && (
+        <p class="quiet">
+          Some of these faults may be irrelevant. To find out which of them the failure requires, run{' '}
+          <code>{caseCommand('shrink', view.failure.caseFile)}</code>
+        </p>
+      )}
+      {alike.length > MAX_STEPS && (
+        <p class="quiet">{countOf(alike.length - MAX_STEPS, 'more step')} in the table of operations.</p>
+      )}
+    </section>
+  );
+}
+
+/** Necessary conditions of the failure other than faults. */
+function neededConditions({ failure }: CaseView): Explanation['conditions'] {
+  return failure?.explanation?.conditions.filter(({ isNecessary }) => isNecessary) ?? [];
+}
+
+/** End of the last cited entry. Later events cannot have caused the violation. */
+function violationEnd({ citations }: CaseView): number {
+  return Math.max(...citations.cited.map(({ first, invocation }) => invocation?.completion?.time ?? first.time));
+}
+
+/**
+ * Operations that are not cited, but explain the violation: those that were tested as necessary; otherwise all of a
+ * small run; otherwise those in the first sentences; otherwise, if few are cited, the last ones on the keys that the
+ * checker names.
+ */
+function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
+  const { history, citations, failure } = view;
+  const tried = failure?.explanation?.operations;
+  const isMinimal = failure?.shrunk?.end === 'minimal';
+  // A later operation cannot cause the violation, but it may be needed to show it: a read that reveals the order of
+  // writes.
+  const end = isMinimal || Array.isArray(tried) ? Infinity : violationEnd(view);
+  const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
+  const needed = new Set(tried?.flatMap(({ line, isNecessary }) => (isNecessary ? [line] : [])));
+  const isSmall = history.invocations.length <= FEW_OPERATIONS || isMinimal;
+  const names = namedIn(view);
+  const named = others.filter(({ invoke }) => names.has(invoke.index));
+  const related = isSmall ? others : named.length > 0 ? named : citedCount > 1 ? [] : lastRelated(view, others);
+  const reported =
+    tried === undefined || tried === null ? related : others.filter(({ invoke }) => needed.has(invoke.index));
+  return reported.slice(-MAX_STEPS).map((invocation) => {
+    const { invoke, completion } = invocation;
+    const toNanos = completion?.time ?? view.endNanos;
+    const operation = { first: invoke, invocation, fromNanos: invoke.time, toNanos };
+    const name = transactionName(view, operation);
+    const content = (
+      <Line view={view} atNanos={invoke.time}>
+        {name !== undefined && `${name} by `}
+        <OperationSentence view={view} operation={operation} />
+      </Line>
+    );
+    return { atNanos: invoke.time, content };
+  });
+}
+
+function lastRelated(view: CaseView, others: readonly Invocation[]): readonly Invocation[] {
+  const { wording, isCited } = view;
+  return others
+    .filter((invocation) => invocation.outcome !== 'fail' && wording.keys(invocation).some(isCited))
+    .slice(-MAX_RELATED);
+}
+
+/** Indices of the operations in the sentence below the headline. */
+function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefined> {
+  const parts = witness?.anomaly.parts ?? [];
+  return new Set(
+    parts.flatMap((part) =>
+      part.kind === 'operation' || part.kind === 'transaction' ? [citations.firstIndexOf(part.index)] : [],
+    ),
+  );
+}
+
+/**
+ * Faults that began before the end of the violation: the necessary ones, if known. Otherwise those that were active
+ * during the cited operations or, if none was, the last two before them, which may have left effects.
+ */
+function faultSteps(view: CaseView): readonly StoryEntry[] {
+  const { cited } = view.citations;
+  const end = violationEnd(view);
+  const { needed } = view;
+  const earlier = oneOfEach(view).filter((fault) => fault.fromNanos < end);
+  const during = earlier.filter(({ toNanos }) => toNanos > (cited[0]?.fromNanos ?? 0));
+  const inForce = during.length > 0 ? during : earlier.slice(-2);
+  const reported = needed === undefined ? inForce : earlier.filter(({ id }) => id !== undefined && needed.has(id));
+  const [first] = reported;
+  if (first === undefined) return [];
+  if (reported.length <= MAX_FAULTS) return reported.map((fault) => faultStep(view, fault));
+  return [
+    {
+      atNanos: first.fromNanos,
+      content: (
+        <Line view={view} atNanos={first.fromNanos}>
+          {reported.length} faults {standingOf(view)}, starting here:{' '}
+          {reported.map(({ number, kind }, i) => (
+            <Fragment key={number}>
+              {i > 0 && ', '}
+              <a href={`#fault-${number}`}>
+                {number} ({words(kind)})
+              </a>
+            </Fragment>
+          ))}
+          .
+        </Line>
+      ),
+    },
+  ];
+}
+
+/** One interval for each fault, if possible of the planned kind: a restart loop has one for each of its crashes, too. */
+function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
+  const planned = new Map(failure?.run.plan.faults.map(({ id, kind }) => [id, kind]));
+  const chosen = new Map<number | undefined, FaultInterval>();
+  for (const fault of faults) {
+    const known = chosen.get(fault.id);
+    const kind = planned.get(fault.id ?? -1);
+    if (known === undefined || (known.kind !== kind && fault.kind === kind)) chosen.set(fault.id, fault);
+  }
+  return faults.filter((fault) => fault.id === undefined || chosen.get(fault.id) === fault);
+}
+
+/** The common description of summarized faults. */
+function standingOf({ needed, failure }: CaseView): string {
+  if (needed === undefined) return 'occur';
+  return failure?.neededKinds === undefined ? 'are required' : 'are of the required kind';
+}
+
+function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
+  const { fromNanos, toNanos, stop, number } = fault;
+  const length = view.isTimed
+    ? durationText(Math.round((toNanos - fromNanos) / 1000))
+    : `until ${momentText(view, toNanos)}`;
+  return {
+    atNanos: fromNanos,
+    content: (
+      <Line view={view} atNanos={fromNanos}>
+        <a class="fault-number" href={`#fault-${number}`}>
+          Fault {number}
+        </a>{' '}
+        {clipped(faultText(fault, view.topology), TEXT_LENGTH)}{' '}
+        <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
+      </Line>
+    ),
+  };
+}
+
+/**
+ * Consecutive cited entries with the same content, such as several replicas in one state, or several reads of one
+ * value.
+ */
+type Alike = readonly [Cited, ...Cited[]];
+
+/** A fault between two entries separates them; otherwise it would be listed after its own effects. */
+function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly StoryEntry[]): readonly Alike[] {
+  const groups: [Cited, ...Cited[]][] = [];
+  for (const one of cited) {
+    const last = groups.at(-1);
+    const isParted = faults.some(({ atNanos }) => atNanos > (last?.[0].first.time ?? 0) && atNanos < one.first.time);
+    if (last !== undefined && !isParted && contentOf(view, last[0]) === contentOf(view, one)) last.push(one);
+    else groups.push([one]);
+  }
+  return groups;
+}
+
+/** The content of an entry without its process and time, to compare entries. */
+function contentOf({ wording, isCited }: CaseView, { first, invocation }: StoryOperation): string {
+  return invocation === undefined ? wording.observation(first, isCited) : wording.operation(invocation);
+}
+
+/** The name, such as `T15`, by which the anomaly cites a transaction. */
+function transactionName({ witness, citations }: CaseView, { first }: StoryOperation): string | undefined {
+  const { headline, parts = [] } = witness?.anomaly ?? {};
+  const part = [...(headline?.parts ?? []), ...parts].find(
+    (one) => one.kind === 'transaction' && citations.firstIndexOf(one.index) === first.index,
+  );
+  return part && formatPart(part);
+}
+
+function citedStep(view: CaseView, group: Alike): StoryEntry {
+  const [cited] = group;
+  const { first } = cited;
+  const names = group.flatMap((one) => transactionName(view, one) ?? []);
+  return {
+    atNanos: first.time,
+    content: (
+      <Line view={view} atNanos={first.time}>
+        {group.map((one) => (
+          <a
+            key={one.letter}
+            class="letter"
+            href={`#near-${one.first.index}`}
+            aria-label={`${one.letter}, operation ${one.first.index}`}
+          >
+            {one.letter}
+          </a>
+        ))}
+        {names.length > 0 && `${listText(names)} by `}
+        {group.length === 1 ? (
+          <OperationSentence view={view} operation={cited} />
+        ) : (
+          <GroupSentence view={view} group={group} />
+        )}
+      </Line>
+    ),
+  };
+}
+
+function GroupSentence({ view, group }: { readonly view: CaseView; readonly group: Alike }): VNode {
+  const [one] = group;
+  const names = [...new Set(group.map(({ first }) => view.wording.client(first.process)))];
+  const isEach = names.length === group.length;
+  const times = [...new Set(group.map(({ first }) => momentText(view, first.time)))];
+  return (
+    <>
+      {one.invocation === undefined && names.length > 1 && 'Each of '}
+      <b>{listText(names)}</b>
+      {one.invocation !== undefined && (isEach ? ', once each:' : ':')} {clipped(contentOf(view, one), TEXT_LENGTH)}
+      {!isEach && `, ${group.length === 2 ? 'twice' : `${group.length} times`}${names.length > 1 ? ' in total' : ''}`}
+      {times.length > 1 && ` (at ${listText(times)})`}. <Remarks remarks={[meanwhileOf(view, one)]} />
+    </>
+  );
+}
+
+interface LineProps {
+  readonly view: CaseView;
+  readonly atNanos: number;
+  readonly children: ComponentChildren;
+}
+
+function Line({ view, atNanos, children }: LineProps): VNode {
+  return (
+    <>
+      <span class="when">{momentText(view, atNanos)}</span>
+      <span>{children}</span>
+    </>
+  );
+}
+
+/** An operation or observation in the story, cited or not. */
+type StoryOperation = Omit<Cited, 'letter'>;
+
+interface OperationProps {
+  readonly view: CaseView;
+  readonly operation: StoryOperation;
+}
+
+function OperationSentence({ view, operation }: OperationProps): VNode {
+  const { first, invocation } = operation;
+  const meanwhile = meanwhileOf(view, operation);
+  if (invocation === undefined)
+    return (
+      <>
+        <b>{String(first.process)}</b> {clipped(contentOf(view, operation), TEXT_LENGTH)}.{' '}
+        <Remarks remarks={[meanwhile]} />
+      </>
+    );
+  const extra = invocation.completion === undefined ? undefined : extraFields(invocation.completion);
+  return (
+    <>
+      <b>{clientName(view, Number(first.process))}</b>:{' '}
+      {clipped(view.wording.operation(invocation, view.isTimed), 2 * TEXT_LENGTH)}.{' '}
+      <Remarks
+        remarks={[extra === undefined ? '' : clipped(extraText(extra, view.isSimulated), TEXT_LENGTH), meanwhile]}
+      />
+    </>
+  );
+}
+
+/** Details after a step, as a sentence of their own. */
+function Remarks({ remarks }: { readonly remarks: readonly string[] }): VNode | null {
+  const text = remarks.filter(Boolean).join('; ');
+  return text === '' ? null : <span class="quiet">{asSentence(text)}</span>;
+}
+
+/**
+ * The faults that were active during the operation and may have caused the violation, and whether it was after the
+ * heal.
+ */
+function meanwhileOf(view: CaseView, operation: StoryOperation): string {
+  const faults = oneOfEach(view)
+    .filter((fault) => overlaps(fault, operation) && (view.needed?.has(fault.id ?? -1) ?? true))
+    .map(({ number }) => String(number));
+  const parts = [
+    ...(faults.length > 0 ? [`during ${faults.length === 1 ? 'fault' : 'faults'} ${listText(faults)}`] : []),
+    ...(view.healNanos !== undefined && operation.first.time >= view.healNanos ? ['after all faults ended'] : []),
+  ];
+  return parts.join(', ');
+}

@@ -1,0 +1,116 @@
+import type { VNode } from 'preact';
+import { countOf, instantText } from '../../../history/text/plain-text.ts';
+import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
+import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
+import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
+import { type CaseView, isSmallRun } from './case-view.ts';
+
+const ZOOMED: RowSizes = { lane: 40, bar: 11 };
+
+interface TimelinesProps {
+  readonly view: CaseView;
+  /** Time windows around the cited operations; empty if there are none. */
+  readonly windows: readonly Window[];
+}
+
+/**
+ * The run as a picture of the time around the violation, and an interactive one, which the script draws. Readers see both
+ * only if they differ: the still one gives way unless it skips pauses, and a small run has nothing else to explore.
+ */
+export function Timelines({ view, windows }: TimelinesProps): VNode {
+  const lanes = lanesOf(view);
+  const layout = layoutOf(panelsOf(windows, PLOT_WIDTH, PANEL_GAP), lanes, view, ZOOMED);
+  const size = `${countOf(view.history.invocations.length, 'operation')} in ${countOf(lanes.length, 'lane')}`;
+  const isFolded = windows.length > 1 && isSmallRun(view);
+  const interactive = (
+    <>
+      <div id="filter-place" class="filters" />
+      <div id="timeline-place" class="picture" />
+    </>
+  );
+  return (
+    <section aria-labelledby="timeline">
+      <h2 id="timeline">Timeline</h2>
+      <Patterns />
+      {windows.length > 0 && (
+        <figure class={isFolded ? 'still' : windows.length > 1 ? 'still optional' : 'still fallback'}>
+          <figcaption>
+            <b>Around the violation</b>
+            {view.isTimed
+              ? `, ${windows.map(stretchText).join(' and ')}`
+              : '. The history has no times, so entries are evenly spaced'}
+            .{view.faults.length > 0 && ' Shaded bands mark faults.'}
+          </figcaption>
+          <Timeline layout={layout} label="Operations around the violation, by client" hasLabels />
+        </figure>
+      )}
+      {isFolded ? (
+        <details class="explore">
+          <summary>Explore the whole run ({size})</summary>
+          {interactive}
+        </details>
+      ) : (
+        <figure>
+          <figcaption>
+            <b>The run</b>, {size}.{!view.isTimed && ' The history has no times, so entries are evenly spaced.'}
+          </figcaption>
+          {interactive}
+        </figure>
+      )}
+      <aside id="pin-place" class="pin" aria-label="The pinned operation" aria-live="polite" hidden />
+      <Legend />
+    </section>
+  );
+}
+
+function stretchText({ fromNanos, toNanos }: Window): string {
+  return `${instantText(fromNanos)} to ${instantText(toNanos)}`;
+}
+
+const SAMPLES = [
+  { class: 'delivered', d: 'M2 4L30 12', meaning: 'sent for another operation' },
+  { class: 'chosen', d: 'M2 4L30 12', meaning: 'sent for a highlighted operation' },
+  { class: 'upkeep', d: 'M2 4L30 12', meaning: 'background traffic' },
+  { class: 'lost', d: 'M2 4L18 9M14 5L22 13M22 5L14 13', meaning: 'lost' },
+  { class: 'delayed', d: 'M2 2L30 16', meaning: 'delayed' },
+  { class: 'doubled', d: 'M2 4L30 12', meaning: 'duplicated' },
+  { class: 'mark', d: 'M16 3L22 9L16 15L10 9Z', meaning: 'an observation or annotation of a node' },
+  { class: 'leadership', d: 'M13 1H20V17H13Z', meaning: 'leadership of a group' },
+  { class: 'leadership contested', d: 'M13 1H20V17H13Z', meaning: 'overlapping leadership' },
+  { class: 'belief', d: 'M13 2H19M16 2V16M13 16H19', meaning: 'clock uncertainty interval' },
+  { class: 'gap', d: 'M12 2H22V16H12Z', meaning: 'the node was down or paused' },
+] as const;
+
+/** Messages between nodes, and the state of replicas, for runs with a trace. The page's script draws both. */
+export function SpaceTime({ view: { trace } }: { readonly view: CaseView }): VNode | null {
+  if (trace === undefined) return null;
+  return (
+    <>
+      <section aria-labelledby="space-time">
+        <h2 id="space-time">Messages between nodes</h2>
+        <p class="quiet">
+          The time range of the timeline, with one column per node and time running downwards. Messages of the pinned
+          operation are highlighted or, if none is pinned, those of the cited operations (of all, in a small run of
+          services). The blue edge marks where time is stretched to show individual messages.
+        </p>
+        <div id="space-time-place" class="picture" />
+        <ul class="legend">
+          {SAMPLES.map(({ class: name, d, meaning }) => (
+            <li key={meaning}>
+              <svg width={34} height={18} aria-hidden="true" class={`arrow ${name}`}>
+                <path d={d} />
+              </svg>
+              {meaning}
+            </li>
+          ))}
+        </ul>
+      </section>
+      {trace.annotations.some(({ name }) => name === 'state') && (
+        <section aria-labelledby="replicas">
+          <h2 id="replicas">Replica state</h2>
+          <div id="replicas-place" />
+        </section>
+      )}
+    </>
+  );
+}

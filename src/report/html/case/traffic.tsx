@@ -1,0 +1,268 @@
+import type { VNode } from 'preact';
+import { describeExit } from '../../../history/text/exit.ts';
+import { type OutputLine, outputOf } from '../../../history/text/output-lines.ts';
+import { clipped, countOf, durationText, millisText, printable } from '../../../history/text/plain-text.ts';
+import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
+import { NANOS_PER_MICRO } from '../../../support/units.ts';
+import { ScrollTable } from '../document.tsx';
+import { faultText } from '../faults.ts';
+import type { CaseView } from './case-view.ts';
+import { deploymentEvents, versionedNames } from './deployment.ts';
+
+/** With more messages than this, only those of the cited operations are listed. */
+const MAX_MESSAGES = 300;
+const MAX_OUTPUT_LINES = 2000;
+/** A longer table would bury the sections after it, so only its `LAST_ROWS` are shown at first. */
+const MAX_UNFOLDED_ROWS = 400;
+const LAST_ROWS = 40;
+/** Shorter transit times are usual, and not mentioned. */
+const LATE_MICROS = 20_000;
+/** Rows of a live run's output that are shown before and after each cited operation. */
+const NEAR_ROWS = 8;
+const MAX_OPERATION_LENGTH = 200;
+const MAX_LINE_LENGTH = 500;
+
+interface Row {
+  readonly nanos: number;
+  readonly where: string;
+  readonly kind: 'message' | 'stdout' | 'stderr' | 'file' | 'event';
+  readonly text: string;
+  readonly note?: string | undefined;
+  readonly source?: string | undefined;
+  /** Index of the invocation that caused it. */
+  readonly operation?: number;
+}
+
+/** The messages of services and programs, their output, exits and the faults in one table by time; nothing for other systems. */
+export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
+  const realOutput = view.failure?.run.output;
+  if (realOutput !== undefined) return <ServerOutput view={view} all={realOutput} />;
+  if (view.trace === undefined) return null;
+  const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
+  const all = view.trace.messages.filter(isListed);
+  const isComplete = all.length <= MAX_MESSAGES;
+  const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation)).slice(0, MAX_MESSAGES);
+  const output = outputOf(view.trace);
+  const files = fileRowsOf(view.trace);
+  if (!all.some(({ text }) => text !== undefined) && output.length + files.length === 0) return null;
+  const rows = [
+    ...eventsOf(view),
+    ...files.filter(({ kind }) => kind === 'event'),
+    ...untilViolation(output.map(outputRow), MAX_OUTPUT_LINES, view),
+    ...untilViolation(
+      files.filter(({ kind }) => kind === 'file'),
+      MAX_OUTPUT_LINES,
+      view,
+    ),
+    ...messages.map(rowOf),
+  ]
+    .map(withVersions(view))
+    .sort((a, b) => a.nanos - b.nanos);
+  const caption = [
+    isComplete
+      ? 'All requests and responses'
+      : `The ${messages.length === MAX_MESSAGES ? 'first ' : ''}messages of the cited operations, of ${countOf(all.length, 'message')} (a shrunk case shows all)`,
+    output.length > MAX_OUTPUT_LINES
+      ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'up to the end'}`
+      : 'the output of each process',
+    ...(files.length > MAX_OUTPUT_LINES ? [`${MAX_OUTPUT_LINES} of ${files.length} file operations`] : []),
+    ...(files.length > 0 && files.length <= MAX_OUTPUT_LINES ? ['its file operations'] : []),
+  ].join(', and ');
+  const table = (shown: readonly Row[], title: string): VNode => (
+    <ScrollTable caption={title} class="operations traffic">
+      <thead>
+        <tr>
+          <th scope="col" class="number">
+            time (ms)
+          </th>
+          <th scope="col">node</th>
+          <th scope="col">message or output</th>
+          <th scope="col">sent by</th>
+        </tr>
+      </thead>
+      <tbody>
+        {shown.map((row, i) => (
+          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
+  return (
+    <section aria-labelledby="traffic">
+      <h2 id="traffic">Requests and output</h2>
+      {view.failure?.run.plan.runner !== 'program' && (
+        <p class="quiet">
+          To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
+        </p>
+      )}
+      {rows.length > MAX_UNFOLDED_ROWS ? (
+        <>
+          {table(
+            untilViolation(rows, LAST_ROWS, view),
+            letters.size > 0 ? 'Up to the violation' : 'The end of the run',
+          )}
+          <details>
+            <summary>All {countOf(rows.length, 'row')}</summary>
+            {table(rows, caption)}
+          </details>
+        </>
+      ) : (
+        table(rows, caption)
+      )}
+    </section>
+  );
+}
+
+/** At most `max` rows, which end with the last cited entry unless that leaves fewer. Without one, the last rows. */
+function untilViolation(rows: readonly Row[], max: number, { citations: { cited } }: CaseView): readonly Row[] {
+  const times = cited.map(({ first, invocation }) => (invocation?.completion ?? first).time);
+  const lastNanos = times.length === 0 ? Infinity : Math.max(...times);
+  const end = Math.max(max, rows.findLastIndex(({ nanos }) => nanos <= lastNanos) + 1);
+  return rows.slice(end - max, end);
+}
+
+/** The output of real servers, with the faults and the cited operations. */
+function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: readonly OutputLine[] }): VNode | null {
+  if (all.length === 0) return null;
+  const output = untilViolation(all.map(outputRow), MAX_OUTPUT_LINES, view).map((row) => {
+    return { ...row, text: clipped(row.text, MAX_LINE_LENGTH) };
+  });
+  const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
+  const operations = view.citations.cited.flatMap(({ first, invocation }): readonly Row[] => {
+    if (invocation === undefined) return [];
+    const [where, text] = [
+      view.wording.client(first.process),
+      clipped(view.wording.operation(invocation, true), MAX_OPERATION_LENGTH),
+    ];
+    return [{ nanos: first.time, where, kind: 'message', text, operation: first.index }];
+  });
+  const rows = [...eventsOf(view), ...output, ...operations].map(withVersions(view)).sort((a, b) => a.nanos - b.nanos);
+  const cited = rows.flatMap(({ nanos }, i) =>
+    view.citations.cited.some(({ first }) => first.time === nanos) ? [i] : [],
+  );
+  const centres = cited.length > 0 ? cited : [rows.length - 1];
+  const near = rows.filter((_, i) => centres.some((centre) => Math.abs(i - centre) <= NEAR_ROWS));
+  const table = (shown: readonly Row[], caption: string): VNode => (
+    <ScrollTable caption={caption} class="operations traffic">
+      <thead>
+        <tr>
+          <th scope="col" class="number">
+            time (ms)
+          </th>
+          <th scope="col">node</th>
+          <th scope="col" colSpan={2}>
+            output or event
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {shown.map((row, i) => (
+          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
+  const lines = countOf(all.length, 'line');
+  const summary =
+    output.length === all.length ? `All ${lines}` : `${output.length} of ${lines}; the folder "logs" has all`;
+  return (
+    <section aria-labelledby="traffic">
+      <h2 id="traffic">Server output</h2>
+      {near.length < rows.length ? (
+        <>
+          {table(near, cited.length > 0 ? 'Around the operations of the violation' : 'The last lines')}
+          <details>
+            <summary>{summary}</summary>
+            {table(rows, 'Output, faults and cited operations')}
+          </details>
+        </>
+      ) : (
+        table(rows, summary)
+      )}
+    </section>
+  );
+}
+
+function withVersions({ history }: CaseView): (row: Row) => Row {
+  const nameOf = versionedNames(history);
+  return (row) => ({ ...row, where: row.where.replaceAll(/\S+/g, (host) => nameOf(host, row.nanos)) });
+}
+
+function outputRow({ micros, node, stream, text, operation }: OutputLine): Row {
+  return { nanos: micros * NANOS_PER_MICRO, where: node, kind: stream, text, operation };
+}
+
+function fileRowsOf({ annotations }: TracedRun): readonly Row[] {
+  return annotations.flatMap(({ name, value, micros, node, operation }): readonly Row[] => {
+    if (name !== 'file') return [];
+    const { text, isLoss = false } = JSON.parse(value) as { text: string; isLoss?: boolean };
+    const row = { nanos: micros * NANOS_PER_MICRO, where: node };
+    return isLoss
+      ? [{ ...row, kind: 'event', text: `Unsynced changes were lost: ${printable(text)}.` }]
+      : [{ ...row, kind: 'file', text, operation }];
+  });
+}
+
+function TrafficRow({ row, letter }: { readonly row: Row; readonly letter: string | undefined }): VNode {
+  const { nanos, where, kind, text, note, source } = row;
+  return (
+    <tr class={kind === 'event' ? 'nemesis' : letter === undefined ? undefined : 'cited'}>
+      <td class="number">
+        {letter !== undefined && <span class="letter">{letter}</span>}
+        {millisText(nanos)}
+      </td>
+      <th scope="row">{where}</th>
+      <td>
+        {kind !== 'message' && kind !== 'event' && <span class="quiet">{kind} </span>}
+        {kind === 'event' ? text : <code>{printable(text)}</code>}
+        {note !== undefined && <b> {note}</b>}
+      </td>
+      <td class="quiet">{source}</td>
+    </tr>
+  );
+}
+
+function isListed({ kind, text, arrivals }: TracedMessage): boolean {
+  if (kind === 'retransmission') return arrivals.some(({ isLost }) => !isLost);
+  return text !== undefined || kind === 'reset';
+}
+
+function rowOf({
+  sentMicros,
+  from,
+  to,
+  kind,
+  text = 'connection reset',
+  source,
+  operation,
+  arrivals,
+}: TracedMessage): Row {
+  const arrival = arrivals.find(({ isLost }) => !isLost);
+  const transitMicros = (arrival?.micros ?? 0) - sentMicros;
+  const notes = [
+    ...(kind === 'retransmission' ? ['retransmitted'] : []),
+    ...(arrival === undefined ? ['lost'] : []),
+    ...(transitMicros > LATE_MICROS ? [`received after ${durationText(transitMicros)}`] : []),
+  ];
+  const note = notes.length === 0 ? undefined : notes.join(', ');
+  return {
+    nanos: sentMicros * NANOS_PER_MICRO,
+    where: `${from} → ${to}`,
+    kind: 'message',
+    text,
+    note,
+    source,
+    operation,
+  };
+}
+
+function eventsOf({ faults, history, topology }: CaseView): readonly Row[] {
+  const exits = history.observations('exit').map(({ time, process, value }): Row => {
+    return { nanos: time, where: String(process), kind: 'event', text: `The process exits${describeExit(value)}` };
+  });
+  const bounds = faults.flatMap((fault): readonly Row[] => [
+    { nanos: fault.fromNanos, where: `fault ${fault.number}`, kind: 'event', text: faultText(fault, topology) },
+    { nanos: fault.toNanos, where: `fault ${fault.number}`, kind: 'event', text: 'The fault ends.' },
+  ]);
+  return [...bounds, ...exits, ...deploymentEvents(history).map((event): Row => ({ ...event, kind: 'event' }))];
+}

@@ -1,0 +1,142 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { renderToStaticMarkup } from 'preact-render-to-string';
+import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
+import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
+import { type GuaranteeTerms, termsText } from '../../history/text/guarantee-terms.ts';
+import { clipped, countedWords, countOf, countText, printable } from '../../history/text/plain-text.ts';
+import { STYLESHEET } from './stylesheet.ts';
+
+/** The script of all pages, and the content security policy that allows it. */
+export interface PageAssets {
+  readonly script: string;
+  readonly policy: string;
+}
+
+/**
+ * A complete page as HTML. The renderer escapes all values, and invisible or misleading characters are written as
+ * escapes. Only the stylesheet, the script and the data are not escaped: the first two are constants, whose hashes are
+ * in the security policy.
+ *
+ * @param data for the page's script: JSON, compressed with raw deflate, in base64
+ */
+export function renderDocument(
+  { script, policy }: PageAssets,
+  title: string,
+  children: ComponentChildren,
+  data?: string,
+): string {
+  const page = (
+    <html lang="en">
+      <head>
+        <meta charset="utf-8" />
+        <meta http-equiv="Content-Security-Policy" content={policy} />
+        <meta name="viewport" content="width=device-width, initial-scale=1" />
+        <meta name="color-scheme" content="light dark" />
+        <meta name="referrer" content="no-referrer" />
+        <title>{title}</title>
+        <style dangerouslySetInnerHTML={{ __html: STYLESHEET }} />
+      </head>
+      <body>
+        <a class="skip" href="#content">
+          Skip to content
+        </a>
+        {children}
+        {data !== undefined && (
+          <script type="application/vnd.capcheck.run" id="run-data" dangerouslySetInnerHTML={{ __html: data }} />
+        )}
+        <script dangerouslySetInnerHTML={{ __html: script }} />
+      </body>
+    </html>
+  );
+  return printable(`<!doctype html>\n${renderToStaticMarkup(page)}\n`);
+}
+
+interface ScrollTableProps {
+  readonly caption: string;
+  readonly class?: string;
+  readonly children: ComponentChildren;
+}
+
+/** A table that scrolls horizontally on narrow screens, also by keyboard. */
+export function ScrollTable({ caption, class: className, children }: ScrollTableProps): VNode {
+  return (
+    <div class="scroll" role="region" aria-label={caption} tabindex={0}>
+      <table class={className}>
+        <caption>{caption}</caption>
+        {children}
+      </table>
+    </div>
+  );
+}
+
+const SIGNS: Readonly<Record<VerdictKind, string>> = { holds: '✓', violated: '✕', unknown: '?', vacuous: '○' };
+
+/** A verdict as sign and word, so that colour is not the only distinction. */
+export function VerdictMark({ verdict }: { readonly verdict: VerdictKind }): VNode {
+  return (
+    <span class={`verdict ${verdict}`}>
+      <span aria-hidden="true">{SIGNS[verdict]}</span> {verdict}
+    </span>
+  );
+}
+
+const KINDS: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
+
+/** Number of runs with the overall verdict, and the verdicts of the others. */
+export function RunCounts({ score }: { readonly score: GuaranteeScore }): VNode {
+  const { runs, verdict } = score;
+  const total = KINDS.reduce((sum, kind) => sum + runs[kind], 0);
+  const agreeing = runs[verdict];
+  const rest = KINDS.filter((kind) => kind !== verdict && runs[kind] > 0);
+  return (
+    <>
+      {agreeing === total ? `in ${countOf(total, 'run')}` : `in ${countText(agreeing)} of ${countOf(total, 'run')}`}
+      {rest.map((kind) => `, ${countText(runs[kind])} ${kind}`).join('')}
+    </>
+  );
+}
+
+/** Counters of a check, such as `412 concurrent reads`, without zeros. */
+export function ExercisedList({ exercised }: { readonly exercised: Exercised }): VNode {
+  const entries = Object.entries(exercised).filter(([, count]) => count > 0);
+  if (entries.length === 0) return <span class="quiet">nothing</span>;
+  return (
+    <ul class="inline">
+      {entries.map(([name, count]) => (
+        <li key={name}>
+          <b>{countText(count)}</b> {countedWords(count, name)}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+const SHOWN = 160;
+const KEPT = 20_000;
+
+/** A value on one line. A long one can be expanded; beyond 20,000 characters, only the case file has the rest. */
+export function ValueCell({ text }: { readonly text: string }): VNode {
+  if (text.length <= SHOWN) return <code>{text}</code>;
+  const missing = text.length - KEPT;
+  return (
+    <details class="value">
+      <summary>
+        <code>{clipped(text, SHOWN)}</code>
+      </summary>
+      <code>{clipped(text, KEPT)}</code>
+      {missing > 0 && <p class="quiet">{countText(missing)} more characters are in the case file.</p>}
+    </details>
+  );
+}
+
+/** Labels a guarantee black-box or white-box, and shows its parameters. */
+export function Terms({ of }: { readonly of: GuaranteeTerms | undefined }): VNode | null {
+  if (of?.evidence === undefined) return null;
+  const title =
+    of.evidence === 'black-box' ? 'Checked from client operations alone' : 'Needs observations from servers';
+  return (
+    <span class="terms" title={title}>
+      {termsText(of)}
+    </span>
+  );
+}

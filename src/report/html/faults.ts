@@ -1,0 +1,113 @@
+import type { ClaimResult, FaultEffect } from '../../checkers/core/claims/claim-result.ts';
+import { type FaultInterval, idOf } from '../../history/fault-intervals.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { clipped, countOf, countText, durationText, listText, words } from '../../history/text/plain-text.ts';
+import { isFields, plainValue, valueText } from '../../history/text/values.ts';
+import type { FaultDefinition, FaultFields } from '../../nemesis/fault-definition.ts';
+import { findFault } from '../../nemesis/faults/catalogue.ts';
+import type { Topology } from '../../simulation/topology.ts';
+import { groupBy } from '../../support/group-by.ts';
+
+/** The entry of the heal, if there is one. */
+export function healOf(history: History): Operation | undefined {
+  return history.nemesis().find((event) => event.f === 'heal');
+}
+
+/** The effect of a fault in one sentence, without its time. */
+export function faultText({ kind, value }: Pick<FaultInterval, 'kind' | 'value'>, topology?: Topology): string {
+  const described = idOf(value) === undefined ? undefined : findFault(kind);
+  if (described === undefined || !isFields(value)) return foreignText(kind, value);
+  const serverCount = topology?.servers.length;
+  const servers = (names: readonly string[]): string => {
+    if (names.length > 1 && names.length === serverCount) return `all ${countOf(names.length, 'server')}`;
+    return names.length === 0 ? 'nobody' : listText(names);
+  };
+  const { targets } = value;
+  const who = Array.isArray(targets) ? servers(targets.map(String)) : valueText(targets);
+  return described.describe({ who, resolved: value, serverCount, servers, duration: durationText });
+}
+
+/** Describes a fault of another tool or a later version by its kind and recorded value. */
+function foreignText(kind: string, value: unknown): string {
+  const [tag, grudge] = Array.isArray(value) ? (value as readonly unknown[]) : [];
+  const cuts = tag === 'isolated' && isFields(grudge) ? grudge : parseGrudge(value);
+  if (Object.keys(cuts).length > 0) return grudgeText(cuts);
+  const name = words(kind);
+  const { fault: _, ...fields } = isFields(value) ? value : {};
+  const reported = typeof value === 'string' ? words(value) : plainValue(isFields(value) ? fields : value);
+  return `${name.charAt(0).toUpperCase()}${name.slice(1)}${reported === '' ? '' : ` (${reported})`}.`;
+}
+
+/** Parses a partition as old versions of Jepsen print it, `Cut off {:n1 #{:n2 :n3}, …}`. Empty for any other value. */
+function parseGrudge(value: unknown): Readonly<Record<string, readonly string[]>> {
+  if (typeof value !== 'string' || !value.startsWith('Cut off ')) return {};
+  const entries = [...value.matchAll(/([\w.-]+)"? #[[{]([^\]}]*)/g)];
+  return Object.fromEntries(entries.map(([, node, unheard]) => [node!, unheard!.match(/[\w.-]+/g) ?? []]));
+}
+
+/** Describes a partition of Jepsen, which lists for each node the nodes that it doesn't hear. */
+function grudgeText(grudge: Readonly<Record<string, unknown>>): string {
+  const sides = groupBy(Object.keys(grudge).sort(), (node) => listText([grudge[node]].flat().map(String).sort()));
+  const cuts = [...sides].filter(([unheard]) => unheard !== '').map(([unheard, nodes]) => [listText(nodes), unheard]);
+  const isMutual = cuts.length === 2 && cuts[0]!.join() === cuts[1]!.toReversed().join();
+  return `Partition (${(isMutual ? cuts.slice(0, 1) : cuts).map((cut) => cut.join(' cut off from ')).join('; ')}).`;
+}
+
+/** Such as `1 crash` or `2 crashes`. */
+export function countOfFaults(count: number, kind: string): string {
+  return countOf(count, ...nounsOfFault(kind));
+}
+
+/**
+ * The result of removing the faults of one run, kind by kind. It says nothing about other runs: with other timing,
+ * such as that of the shrunk run, the same anomaly may need fewer faults.
+ *
+ * @param kinds the kinds that could not be removed
+ */
+export function dependencyText(kinds: readonly string[]): string {
+  const faults = listText(kinds.map((kind) => nounsOfFault(kind)[1]));
+  if (kinds.length === 0) return 'this seed also shows it without faults';
+  // Some of several kinds may only shift the timing of the run.
+  return kinds.length === 1 ? `this seed needs ${faults}` : `this seed still shows it with only ${faults}`;
+}
+
+/** Singular and plural, such as `crash` and `crashes`. For kinds of other tools, both are the kind itself. */
+export function nounsOfFault(kind: string): readonly [one: string, several: string] {
+  return findFault(kind)?.nouns ?? [words(kind), words(kind)];
+}
+
+/** Groups of fault kinds with a common colour. */
+export type FaultGroup = FaultDefinition<string, FaultFields>['group'];
+
+/** State of a fault's target servers. */
+export type ServerState = NonNullable<FaultDefinition<string, FaultFields>['serverState']>;
+
+/** The group of a kind. Unknown kinds of later versions or other tools are in the group `process`. */
+export function faultGroupOf(kind: string): FaultGroup {
+  return findFault(kind)?.group ?? 'process';
+}
+
+/** Undefined for a fault whose target servers keep running. */
+export function serverStateOf({ kind, value }: Pick<FaultInterval, 'kind' | 'value'>): ServerState | undefined {
+  const recorded = isFields(value) ? value['serverState'] : undefined;
+  return recorded === 'down' || recorded === 'paused' ? recorded : findFault(kind)?.serverState;
+}
+
+const ERRORS_SHOWN = 3;
+const MAX_ERROR_LENGTH = 120;
+
+/** Notes on what the clients of live runs saw: the faults with their effects, and the most frequent errors. */
+export function describeClientView(view: Pick<ClaimResult, 'faultEffects' | 'clientErrors'>): readonly string[] {
+  const { faultEffects = [], clientErrors = [] } = view;
+  const list = (effects: readonly FaultEffect[]): string =>
+    listText(effects.map(({ count, kind }) => countOfFaults(count, kind)));
+  const unnoticed = faultEffects.filter(({ effect }) => effect === 'none');
+  const remark = unnoticed.length === 0 ? '' : ` (without effect on errors or latency: ${list(unnoticed)})`;
+  return [
+    ...(faultEffects.length === 0 ? [] : [`injected ${list(faultEffects)}${remark}`]),
+    ...clientErrors
+      .slice(0, ERRORS_SHOWN)
+      .map(({ error, count }) => `client error, ${countText(count)} ×: ${clipped(error, MAX_ERROR_LENGTH)}`),
+  ];
+}

@@ -1,0 +1,243 @@
+import type { VNode } from 'preact';
+import type { Core, CoreOperation } from '../../../checkers/linearizability/certificate.ts';
+import { invokedName } from '../../../checkers/linearizability/rejections.ts';
+import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
+import { found, shown, shownKey } from '../../../history/text/values.ts';
+import type { CaseView } from '../case/case-view.ts';
+import { ScrollTable } from '../document.tsx';
+import type { OrderlessCore, PartialOrder, Prefix } from './linearization.ts';
+
+interface SectionProps {
+  readonly view: CaseView;
+  readonly violation: OrderlessCore;
+}
+
+/**
+ * Shows that a few operations on one key have no linearization: all attempts, and the possible states at each moment.
+ */
+export function LinearizationSection({ view, violation }: SectionProps): VNode {
+  const { core, exploration, spec } = violation;
+  const { orders, prefixes } = exploration;
+  const textOf = (operation: number): string => sayingOf(view, core.operations[operation]);
+  const about = core.key === undefined ? 'the object' : shownKey(core.key);
+  return (
+    <section aria-labelledby="linearization">
+      <h2 id="linearization">Why no linearization exists</h2>
+      <p>
+        If {about} were a linearizable {words(spec)}, each operation would take effect at one instant between its
+        invocation and its completion. These {countOf(core.operations.length, 'operation')} have no such order, whatever
+        the other operations did.{' '}
+        {core.overwrite !== undefined &&
+          `Operation ${core.overwrite} overwrote the effect of all operations before it. `}
+        {core.begin >= 0 && beginningText(about, core)}
+      </p>
+      {orders.map((order, i) => (
+        <details key={i} class="order" open={i === 0}>
+          <summary>
+            Attempt {i + 1}: {countOf(order.steps.length, 'operation')} can be linearized, then none can follow
+          </summary>
+          <OrderPicture core={core} order={order} textOf={textOf} />
+          <OrderSteps about={about} order={order} textOf={textOf} />
+        </details>
+      ))}
+      <Prefixes about={about} core={core} prefixes={prefixes} textOf={textOf} />
+    </section>
+  );
+}
+
+interface OrderProps {
+  readonly about: string;
+  readonly order: PartialOrder;
+  textOf(operation: number): string;
+}
+
+function OrderSteps({ about, order: { initial, steps, blocked }, textOf }: OrderProps): VNode {
+  const state = steps.at(-1)?.state ?? initial;
+  return (
+    <ol class="steps">
+      {steps.map(({ operation, state: after }) => (
+        <li key={operation}>
+          {textOf(operation)}; then {about} is {found(after)}
+        </li>
+      ))}
+      {blocked.map(({ operation, waitsFor }) => (
+        <li key={operation} class="bad">
+          {waitsFor === undefined
+            ? `${textOf(operation)}: impossible, because ${about} is ${found(state)}`
+            : `${textOf(operation)}: not yet possible, because it was invoked after this completed: ${textOf(waitsFor)}`}
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+interface PrefixesProps extends Pick<OrderProps, 'about' | 'textOf'> {
+  readonly core: Core;
+  readonly prefixes: readonly Prefix[];
+}
+
+/** The possible states of the object after each return, over all orders. */
+function Prefixes({ about, core, prefixes, textOf }: PrefixesProps): VNode {
+  return (
+    <ScrollTable caption={`Possible states of ${about} after each completion, over all orders`}>
+      <thead>
+        <tr>
+          <th scope="col">after this completes</th>
+          <th scope="col">{about} can be</th>
+          <th scope="col">still pending</th>
+        </tr>
+      </thead>
+      <tbody>
+        {prefixes.map(({ operation, states }, i) => (
+          <tr key={operation} class={states.length === 0 ? 'cited' : undefined}>
+            <th scope="row">{textOf(operation)}</th>
+            <td>
+              {states.length === 0 ? (
+                <b class="bad">no possible state{beforeText(about, prefixes[i - 1])}</b>
+              ) : (
+                statesText(states)
+              )}
+            </td>
+            <td>{pendingAt(core, operation).map(textOf).join('; ') || 'nothing'}</td>
+          </tr>
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
+}
+
+/** The possible states one return earlier, in words. */
+function beforeText(about: string, before: Prefix | undefined): string {
+  return before === undefined
+    ? ': no order leads here'
+    : `: before, ${about} could only be ${statesText(before.states)}`;
+}
+
+/** Operations that were pending when another one returned. */
+function pendingAt({ operations }: Core, returned: number): readonly number[] {
+  const now = operations[returned]?.ret ?? 0;
+  return operations.flatMap(({ call, ret }, i) => (call < now && (ret === undefined || ret > now) ? [i] : []));
+}
+
+/** The possible states before the core, if it begins after the start of the history, in words. */
+function beginningText(about: string, { configurations }: Core): string {
+  const states = new Map(configurations.map(({ state }) => [canonicalText(state), state]));
+  return `Given the earlier operations, ${about} starts as ${statesText([...states.values()])}.`;
+}
+
+function statesText(states: readonly unknown[]): string {
+  return states.map(found).join(' or ');
+}
+
+function sayingOf(view: CaseView, operation: CoreOperation | undefined): string {
+  if (operation === undefined) return '';
+  const { index, f, argument, result, known } = operation;
+  const invoke = view.history.invocations.find((one) => one.invoke.index === index)?.invoke;
+  const letter = view.citations.cited.find(({ first }) => first.index === index)?.letter;
+  const who = invoke === undefined ? `operation ${index}` : view.wording.client(invoke.process);
+  const what =
+    f === 'read'
+      ? `reads ${known ? found(result) : ''}`
+      : f === 'write'
+        ? `writes ${shown(argument)}`
+        : callText(operation);
+  const ending = known ? '' : ', outcome unknown';
+  return `${letter === undefined ? '' : `${letter}: `}${who} ${what.trim()}${ending}`;
+}
+
+/** An operation of an object other than a register, such as `does dequeue and gets 3`. */
+function callText({ f, argument, result, known }: CoreOperation): string {
+  if (f === 'cas' && Array.isArray(argument)) return `changes ${found(argument[0])} to ${found(argument[1])}`;
+  const [given, answer] = [argument, known ? result : null].map((value) => value ?? undefined);
+  const call = [invokedName(f), ...(given === undefined ? [] : [shown(given)])].join(' ');
+  return answer === undefined || sameValue(answer, given) ? `calls ${call}` : `calls ${call} and gets ${found(answer)}`;
+}
+
+const ROW = 30;
+const LEFT = 8;
+const MOMENT = 46;
+const BAR = 12;
+const LONGEST = 52;
+const LETTER = 7.3;
+
+interface PictureProps {
+  readonly core: Core;
+  readonly order: PartialOrder;
+  textOf(operation: number): string;
+}
+
+/**
+ * The operations of a core as bars over the order of their invocations and returns, with numbered linearization points.
+ */
+function OrderPicture({ core: { operations }, order, textOf }: PictureProps): VNode {
+  const moments = [...new Set(operations.flatMap(({ call, ret }) => (ret === undefined ? [call] : [call, ret])))];
+  moments.sort((a, b) => a - b);
+  const end = moments.length;
+  const at = (moment: number | undefined): number =>
+    LEFT + MOMENT * (moment === undefined ? end : moments.indexOf(moment));
+  const labelEnds = operations.map(({ call }, i) => at(call) + Math.ceil(LETTER * Math.min(textOf(i).length, LONGEST)));
+  const width = Math.max(at(undefined), ...labelEnds) + LEFT;
+  const points = pointsIn(operations, order, moments);
+  const stuck = new Set(order.blocked.map(({ operation }) => operation));
+  return (
+    <div class="scroll" role="region" aria-label="Order of operations" tabindex={0}>
+      <svg
+        class="linearization"
+        width={Math.max(width, 360)}
+        height={ROW * operations.length + 6}
+        role="img"
+        aria-label="Operations as bars, and the points at which they take effect; the steps are listed below"
+      >
+        {operations.map(({ index, call, ret }, i) => {
+          const y = ROW * i + 20;
+          const bar = ret === undefined ? 'open' : stuck.has(i) ? 'stuck' : 'possible';
+          return (
+            <g key={index}>
+              <text x={at(call)} y={y - 4}>
+                {clipped(textOf(i), LONGEST)}
+              </text>
+              <rect class={bar} x={at(call)} y={y} width={at(ret) - at(call)} height={BAR} />
+            </g>
+          );
+        })}
+        {points.map(({ operation, moment }, i) => (
+          <g key={operation} class="point">
+            <circle cx={LEFT + MOMENT * moment} cy={ROW * operation + 20 + BAR / 2} r={8} />
+            <text x={LEFT + MOMENT * moment} y={ROW * operation + 20 + BAR / 2 + 4} text-anchor="middle">
+              {i + 1}
+            </text>
+          </g>
+        ))}
+      </svg>
+    </div>
+  );
+}
+
+interface PlacedPoint {
+  readonly operation: number;
+  /** Position on the axis. A fraction lies between two events. */
+  readonly moment: number;
+}
+
+/** Places the linearization points of an order one at a time, each within its operation's bar. */
+function pointsIn(
+  operations: Core['operations'],
+  { steps }: PartialOrder,
+  moments: readonly number[],
+): readonly PlacedPoint[] {
+  const latest = (i: number): number =>
+    Math.min(
+      ...steps.slice(i).map(({ operation }) => {
+        const ret = operations[operation]?.ret;
+        return ret === undefined ? moments.length : moments.indexOf(ret);
+      }),
+    );
+  let now = 0;
+  return steps.map(({ operation }, i) => {
+    now = Math.max(now, moments.indexOf(operations[operation]?.call ?? 0));
+    const until = Math.max(now, latest(i));
+    now += (until - now) / (steps.length - i + 1);
+    return { operation, moment: now };
+  });
+}

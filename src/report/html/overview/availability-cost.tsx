@@ -1,0 +1,100 @@
+import type { VNode } from 'preact';
+import { countText, durationText, words } from '../../../history/text/plain-text.ts';
+import { VerdictMark } from '../document.tsx';
+import type { ReportView } from '../report-view.ts';
+import { CapChart } from './cap-chart.tsx';
+import { ShareBar, ShareText } from './share.tsx';
+import { costsOf, type SystemCost } from './system-cost.ts';
+
+/** Availability during partitions against anomalies, as a chart and a table. */
+export function CostSection({ view }: { readonly view: ReportView }): VNode | null {
+  const costs = costsOf(view);
+  if (costs.length === 0) return null;
+  const hasSplit = costs.some(({ total }) => total.minorityOperations > 0);
+  return (
+    <section aria-labelledby="availability">
+      <h2 id="availability">{hasSplit ? 'Availability against anomalies' : 'Availability'}</h2>
+      {hasSplit && (
+        <p class="quiet">
+          These numbers count all requests, also those outside the scope of a stated choice: a CP system may buffer
+          writes, and an AP system may need a majority within one region.
+        </p>
+      )}
+      <CapChart costs={costs} />
+      <table class="cost stacked">
+        <caption>Client requests to the correct systems, in runs with faults</caption>
+        <thead>
+          <tr>
+            <th scope="col">system</th>
+            {hasSplit &&
+              SPLIT_COLUMNS.map((title) => (
+                <th key={title} scope="col">
+                  {title}
+                </th>
+              ))}
+            <th scope="col">answered overall</th>
+          </tr>
+        </thead>
+        <tbody>
+          {costs.map((cost) => (
+            <tr key={cost.name}>
+              <th scope="row">
+                {cost.name} {cost.isViolated && <VerdictMark verdict="violated" />}
+              </th>
+              {hasSplit && <SplitCells cost={cost} />}
+              <td data-label="overall">
+                <ShareText share={{ observed: cost.total.answered, of: cost.total.operations }} />
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <p class="quiet">
+        A rejection that the system declares, such as a failed precondition, counts as an answer.
+        {hasSplit &&
+          ' A client is cut off if its side of a partition lacks a majority of the voters for the whole request. ' +
+            'Anomalies are documented trade-offs, counted in the runs that cut off a client.'}
+      </p>
+    </section>
+  );
+}
+
+const SPLIT_COLUMNS = [
+  'writes answered while cut off',
+  'reads answered while cut off',
+  'most frequent anomaly',
+  'slowest recovery',
+] as const;
+
+function SplitCells({ cost }: { readonly cost: SystemCost }): VNode {
+  const { writes, reads, anomaly, total } = cost;
+  if (total.minorityOperations === 0)
+    return (
+      <td colSpan={SPLIT_COLUMNS.length} class="quiet">
+        never cut off
+      </td>
+    );
+  const counts = `${countText(anomaly.observed)} in ${countText(anomaly.of)} answers`;
+  return (
+    <>
+      <td data-label="writes, cut off">
+        <ShareBar share={writes} />
+      </td>
+      <td data-label="reads, cut off">
+        <ShareBar share={reads} />
+      </td>
+      <td data-label="anomaly">
+        <span class="measure">
+          {anomaly.name === undefined ? 'none' : words(anomaly.name)} <span class="quiet">{counts}</span>
+        </span>
+      </td>
+      <td data-label="recovery">
+        {total.serveAgainMicros === undefined ? (
+          <span class="quiet">no data</span>
+        ) : (
+          durationText(total.serveAgainMicros)
+        )}
+      </td>
+    </>
+  );
+}

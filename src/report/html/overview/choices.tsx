@@ -1,0 +1,103 @@
+import type { VNode } from 'preact';
+import { checkChoice, type ChoiceResult } from '../../../checkers/core/claims/choice.ts';
+import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { Claim } from '../../../checkers/core/claims/vocabulary.ts';
+import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
+import { VerdictMark } from '../document.tsx';
+import type { ReportView } from '../report-view.ts';
+import { MIN_SAMPLE } from './share.tsx';
+
+interface Row extends ChoiceResult {
+  readonly name: string;
+  readonly claim: Claim;
+  readonly score: Score;
+}
+
+/** The correct systems that state a choice, CP systems first. */
+function collectRows({ names, groups, factsOf, measured }: ReportView): readonly Row[] {
+  const rows = names.flatMap((name): readonly Row[] => {
+    const claim = factsOf(name)?.claim;
+    const results = groups.correct.filter(({ system }) => system === name);
+    if (claim?.cap === undefined || results.length === 0) return [];
+    const score = partialScore(scoreRuns(results), measured.incomplete);
+    return [{ name, claim, score, ...checkChoice(claim, score) }];
+  });
+  return rows.toSorted((a, b) => Number(a.claim.cap === 'AP') - Number(b.claim.cap === 'AP'));
+}
+
+/** Such as `All 3 systems kept their stated CAP choice.` Undefined unless all did. */
+export function choiceSentence(view: ReportView): string | undefined {
+  const rows = collectRows(view);
+  if (rows.length < view.names.length || rows.some(({ verdict }) => verdict !== 'holds')) return undefined;
+  const names = listText(rows.map(({ name, claim }) => `${name} (${claim.cap})`));
+  if (rows.length <= 1) return rows[0] && `${names} kept its stated CAP choice.`;
+  return `${rows.length > 2 ? `All ${rows.length} systems` : names} kept their stated CAP choice.`;
+}
+
+/** One row for each system: its stated choice, its scope, what was measured, and the verdict. */
+export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | null {
+  const rows = collectRows(view);
+  if (rows.length === 0) return null;
+  return (
+    <section aria-labelledby="choices">
+      <h2 id="choices">Did {rows.length === 1 ? 'it' : 'each system'} keep its stated choice?</h2>
+      <table class="choices stacked">
+        <caption>The correct systems, within their fault models</caption>
+        <thead>
+          <tr>
+            <th scope="col">stated choice</th>
+            <th scope="col">scope</th>
+            <th scope="col">measured</th>
+            <th scope="col">verdict</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <ChoiceRow key={row.name} row={row} />
+          ))}
+        </tbody>
+      </table>
+      <p class="quiet">
+        Each measurement counts only the operations listed below it. The verdict covers all guarantees of the system,
+        including consistency and convergence. It is vacuous if no request tested the stated choice.
+      </p>
+    </section>
+  );
+}
+
+function ChoiceRow({ row: { name, claim, score, measures, verdict } }: { readonly row: Row }): VNode {
+  const held = score.guarantees.filter((guarantee) => guarantee.verdict === 'holds').length;
+  return (
+    <tr>
+      <th scope="row">
+        {name} <span class="cap">{claim.cap}</span>
+      </th>
+      <td data-label="scope">{claim.scope ?? claim.statement}</td>
+      <td data-label="measured">
+        <div>
+          {measures.length === 0 && (
+            <span class="quiet">
+              No guarantee tested the choice itself, as{' '}
+              <code>{claim.cap === 'CP' ? 'minorityRefuses()' : 'TOTAL_AVAILABILITY'}</code> does.
+            </span>
+          )}
+          {measures.map(({ cap, text, requests, operations }) => (
+            <p key={text}>
+              <strong>{cap}</strong> {text}
+              {requests > 0 && requests < MIN_SAMPLE && ' (small sample)'}{' '}
+              <span class="quiet">{operations.join(', ')}</span>
+            </p>
+          ))}
+        </div>
+      </td>
+      <td data-label="verdict">
+        <p>
+          <VerdictMark verdict={verdict} />{' '}
+          <span class="quiet">
+            {partOf(held, score.guarantees.length, 'guarantee')} held in {countOf(score.runs, 'run')}
+          </span>
+        </p>
+      </td>
+    </tr>
+  );
+}

@@ -1,0 +1,148 @@
+import type { VNode } from 'preact';
+import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { VerdictKind } from '../../../checkers/core/verdict.ts';
+import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { ScrollTable, VerdictMark } from '../document.tsx';
+import type { OtherRuns } from '../report-view.ts';
+
+interface ComparedProps {
+  readonly results: readonly RunResult[];
+  readonly other: OtherRuns;
+}
+
+/** Differences between the verdicts of this report and those of other runs. */
+export function Compared({ results, other }: ComparedProps): VNode {
+  const { common, onlyHere, onlyThere, differences } = compareRuns(results, other.results);
+  return (
+    <section aria-labelledby="compared">
+      <h2 id="compared">Compared with {other.name}</h2>
+      <p class="quiet">
+        {countOf(other.results.length, 'run')} in that report, {countOf(results.length, 'run')} in this one;{' '}
+        {countOf(common, 'setting')} (system, variant and faults) in common.{' '}
+        {differences.length === 0
+          ? 'All verdicts are the same.'
+          : `${countOf(differences.length, 'verdict')} ${differences.length === 1 ? 'differs' : 'differ'}.`}
+      </p>
+      {differences.length > 0 && (
+        <ScrollTable caption="Verdicts that differ" class="compared">
+          <thead>
+            <tr>
+              <th scope="col">setting</th>
+              <th scope="col">guarantee</th>
+              <th scope="col">other report</th>
+              <th scope="col">this report</th>
+            </tr>
+          </thead>
+          <tbody>
+            {differences.map(({ setting, guarantee, there, here }) => (
+              <tr key={`${setting} ${guarantee}`} data-filter={`${setting} ${guarantee}`}>
+                <th scope="row">{setting}</th>
+                <td>{words(guarantee)}</td>
+                <td>
+                  <VerdictText checked={there} />
+                </td>
+                <td>
+                  <VerdictText checked={here} />
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </ScrollTable>
+      )}
+      <Only title="Only in this report" settings={onlyHere} />
+      <Only title="Only in the other report" settings={onlyThere} />
+    </section>
+  );
+}
+
+function VerdictText({ checked }: { readonly checked: SettingVerdict | undefined }): VNode {
+  if (checked === undefined) return <span class="quiet">not checked</span>;
+  const { verdict, runs, violated } = checked;
+  return (
+    <>
+      <VerdictMark verdict={verdict} />{' '}
+      <span class="quiet">{violated > 0 ? `in ${partOf(violated, runs, 'run')}` : `of ${countOf(runs, 'run')}`}</span>
+    </>
+  );
+}
+
+function Only({ title, settings }: { readonly title: string; readonly settings: readonly string[] }): VNode | null {
+  if (settings.length === 0) return null;
+  return (
+    <details>
+      <summary>
+        {title}: {countText(settings.length)}
+      </summary>
+      <ul>
+        {settings.map((setting) => (
+          <li key={setting}>{setting}</li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+/** The verdict on a guarantee over all runs of one setting. */
+interface SettingVerdict {
+  readonly verdict: VerdictKind;
+  readonly runs: number;
+  readonly violated: number;
+}
+
+/** A guarantee whose verdicts differ between two groups of runs with the same setting. */
+interface Difference {
+  /** Such as `dynamo / last-writer-wins, everything`. */
+  readonly setting: string;
+  readonly guarantee: string;
+  /** Undefined if the guarantee was not checked. */
+  readonly there: SettingVerdict | undefined;
+  readonly here: SettingVerdict | undefined;
+}
+
+interface Comparison {
+  /** Number of settings (system, variant, faults) in both groups. */
+  readonly common: number;
+  readonly onlyHere: readonly string[];
+  readonly onlyThere: readonly string[];
+  /** Differences in common settings. */
+  readonly differences: readonly Difference[];
+}
+
+/**
+ * Compares two groups of runs by setting. Only different verdicts count as differences, not different numbers of
+ * violations, since the seeds may differ.
+ */
+export function compareRuns(here: readonly RunResult[], there: readonly RunResult[]): Comparison {
+  const [own, other] = [groupBy(here, settingOf), groupBy(there, settingOf)];
+  const common = [...own.keys()].filter((setting) => other.has(setting));
+  return {
+    common: common.length,
+    onlyHere: [...own.keys()].filter((setting) => !other.has(setting)),
+    onlyThere: [...other.keys()].filter((setting) => !own.has(setting)),
+    differences: common.flatMap((setting) => differencesOf(setting, own.get(setting) ?? [], other.get(setting) ?? [])),
+  };
+}
+
+function differencesOf(
+  setting: string,
+  here: readonly RunResult[],
+  there: readonly RunResult[],
+): readonly Difference[] {
+  const [own, other] = [verdictsOf(here), verdictsOf(there)];
+  return [...new Set([...own.keys(), ...other.keys()])]
+    .map((guarantee) => ({ setting, guarantee, here: own.get(guarantee), there: other.get(guarantee) }))
+    .filter((one) => one.here?.verdict !== one.there?.verdict);
+}
+
+function verdictsOf(results: readonly RunResult[]): ReadonlyMap<string, SettingVerdict> {
+  const { guarantees } = scoreRuns(results);
+  return new Map(
+    guarantees.map(({ name, verdict, runs }) => [name, { verdict, runs: results.length, violated: runs.violated }]),
+  );
+}
+
+function settingOf({ system, variant, preset, pastContract }: RunResult): string {
+  return `${system}${variant === null ? '' : ` / ${variant}`}, ${pastContract === null ? preset : `outside the fault model: ${pastContract}`}`;
+}

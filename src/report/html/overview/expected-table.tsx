@@ -1,0 +1,139 @@
+import type { VNode } from 'preact';
+import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import { ScrollTable } from '../document.tsx';
+import { type CaseLink, isViolated, type ReportView } from '../report-view.ts';
+
+/** A variant or a fault outside the fault model, which must violate a guarantee. */
+export interface Expected {
+  readonly system: string;
+  readonly name: string;
+  readonly what: string;
+  readonly guarantee: string;
+  readonly results: readonly RunResult[];
+  readonly cases: readonly CaseLink[];
+}
+
+/** The variants of all systems in the report, or only those that were run. */
+export function expectedVariants(view: ReportView, isRunOnly: boolean): readonly Expected[] {
+  const { variants } = view.groups;
+  const all = view.names.flatMap((system) =>
+    (view.factsOf(system)?.variants ?? []).map(({ name, bug, guarantee }) => {
+      const isOf = (result: RunResult): boolean => result.system === system && result.variant === name;
+      return { system, name, what: bug, guarantee, ...runsOf(view, variants, isOf) };
+    }),
+  );
+  return isRunOnly ? all.filter(({ results }) => results.length > 0) : all;
+}
+
+/** The faults outside the fault model, for all systems in the report, or only those that were run. */
+export function expectedPastContract(view: ReportView, isRunOnly: boolean): readonly Expected[] {
+  const all = view.names.flatMap((system) =>
+    (view.factsOf(system)?.claim.pastContract ?? []).map(({ name, description, breaks }) => {
+      const isOf = (result: RunResult): boolean => result.system === system && result.pastContract === name;
+      return { system, name, what: description, guarantee: breaks, ...runsOf(view, view.groups.pastContract, isOf) };
+    }),
+  );
+  return isRunOnly ? all.filter(({ results }) => results.length > 0) : all;
+}
+
+function runsOf(
+  view: ReportView,
+  among: readonly RunResult[],
+  isOf: (result: RunResult) => boolean,
+): Pick<Expected, 'results' | 'cases'> {
+  return { results: among.filter(isOf), cases: view.cases.filter(({ failure }) => isOf(failure.result)) };
+}
+
+interface ExpectedTableProps {
+  readonly caption: string;
+  readonly kind: string;
+  readonly rows: readonly Expected[];
+}
+
+/** A table of variants or faults outside the fault model, with the runs that violated the expected guarantee. */
+export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNode {
+  return (
+    <ScrollTable caption={caption} class="stacked">
+      <thead>
+        <tr>
+          <th scope="col">system</th>
+          <th scope="col">{kind}</th>
+          <th scope="col">expected violation</th>
+          <th scope="col">caught</th>
+          <th scope="col">cases</th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(({ system, name, what, guarantee, results, cases }) => (
+          <tr key={`${system} ${name}`} data-filter={`${system} ${name} ${guarantee}`}>
+            <th scope="row">{system}</th>
+            <td>
+              <b>{name}</b> <span class="quiet">{what}</span>
+            </td>
+            <td data-label="expected violation">{words(guarantee)}</td>
+            <td data-label="caught">
+              <CaughtText tally={tallyExpected(results, guarantee)} hasCase={cases.length > 0} />
+            </td>
+            <td>{cases.length > 0 && <SeedLinks cases={cases} />}</td>
+          </tr>
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
+}
+
+const MAX_LINKS = 12;
+
+function SeedLinks({ cases }: { readonly cases: readonly CaseLink[] }): VNode {
+  return (
+    <ul class="inline">
+      {cases.slice(0, MAX_LINKS).map(({ failure, page }) => (
+        <li key={page}>
+          <a href={page}>seed {failure.result.seed}</a>
+        </li>
+      ))}
+      {cases.length > MAX_LINKS && <li class="quiet">{countOf(cases.length - MAX_LINKS, 'more page')}</li>}
+    </ul>
+  );
+}
+
+function CaughtText({ tally, hasCase }: { readonly tally: ExpectedTally; readonly hasCase: boolean }): VNode {
+  const { runs, caught, caughtOtherwise, firstSeed } = tally;
+  if (runs === 0) return <span class="quiet">{hasCase ? 'in the saved case' : 'not run'}</span>;
+  return (
+    <>
+      {caught === 0 ? (
+        <strong class="bad">not caught in {countOf(runs, 'run')}</strong>
+      ) : (
+        <>
+          {partOf(caught, runs, 'run')}, first at seed {firstSeed}
+        </>
+      )}
+      {caughtOtherwise > 0 && <span class="quiet">, {countText(caughtOtherwise)} violated only other guarantees</span>}
+    </>
+  );
+}
+
+/** Results of runs that must violate a guarantee. */
+interface ExpectedTally {
+  readonly runs: number;
+  /** Number of runs that violated the expected guarantee. */
+  readonly caught: number;
+  /** Number of runs that violated only other guarantees. */
+  readonly caughtOtherwise: number;
+  /** The lowest seed that violated the expected guarantee. */
+  readonly firstSeed: number | undefined;
+}
+
+function tallyExpected(results: readonly RunResult[], guarantee: string): ExpectedTally {
+  const isCaught = ({ claimResult }: RunResult): boolean =>
+    claimResult.guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
+  const caught = results.filter(isCaught);
+  return {
+    runs: results.length,
+    caught: caught.length,
+    caughtOtherwise: results.filter((result) => isViolated(result) && !isCaught(result)).length,
+    firstSeed: caught.length === 0 ? undefined : Math.min(...caught.map(({ seed }) => seed)),
+  };
+}

@@ -1,0 +1,291 @@
+import type { VNode } from 'preact';
+import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
+import { clipped, countOf, countText, shareText, words } from '../../../history/text/plain-text.ts';
+import { PRESETS } from '../../../nemesis/preset.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { caseViewOf, witnessOf, witnessText } from '../case/case-view.ts';
+import { failureHeadline } from '../case/headline.ts';
+import { ScrollTable } from '../document.tsx';
+import { systemPageName } from '../page-names.ts';
+import { type CaseLink, isViolated, type ReportView } from '../report-view.ts';
+
+const SHOWN = 4;
+const MESSAGE_LENGTH = 200;
+
+/**
+ * Failures of correct systems within their fault models, by system and guarantee. Expected failures have their own
+ * tables.
+ */
+export function FailureList({ view }: { readonly view: ReportView }): VNode | null {
+  const groups = failureGroups(view);
+  const clean = cleanCases(view);
+  if (view.groups.correct.length + groups.length + clean.length === 0) return null;
+  return (
+    <section aria-labelledby="failures">
+      <h2 id="failures">Failures within the fault model</h2>
+      {groups.length === 0 && <p>None.</p>}
+      {groups.map((group) => (
+        <GroupOfFailures key={group.title} view={view} group={group} />
+      ))}
+      {clean.length > 0 && (
+        <p>
+          Saved runs without a violation:{' '}
+          {clean.map(({ failure, page }, i) => (
+            <span key={page}>
+              {i > 0 && ', '}
+              <a href={page}>
+                {failure.result.system}, seed {failure.result.seed}, {failure.result.preset}
+              </a>
+            </span>
+          ))}
+          .
+        </p>
+      )}
+    </section>
+  );
+}
+
+function GroupOfFailures({ view, group }: { readonly view: ReportView; readonly group: FailureGroup }): VNode {
+  const { title, runs, links } = group;
+  const rest = links.slice(SHOWN);
+  return (
+    <div class="failures bug">
+      <h3>
+        {title} <span class="quiet">{countOf(runs, 'run')}</span>
+      </h3>
+      <CaseLinks view={view} links={links.slice(0, SHOWN)} />
+      {rest.length > 0 && (
+        <details>
+          <summary>{countOf(rest.length, 'more page')}</summary>
+          <CaseLinks view={view} links={rest} />
+        </details>
+      )}
+      {runs > links.length && <p class="quiet">{countOf(runs - links.length, 'more failing run')} without a page.</p>}
+    </div>
+  );
+}
+
+function CaseLinks({ view, links }: { readonly view: ReportView; readonly links: readonly CaseLink[] }): VNode {
+  return (
+    <ul class="cases">
+      {links.map(({ failure, page }) => {
+        const { result } = failure;
+        const facts = view.factsOf(result.system);
+        return (
+          <li key={page}>
+            <a href={page}>
+              seed {result.seed}, {result.preset}
+            </a>{' '}
+            {failureHeadline(failure, facts)}{' '}
+            <span class="quiet">{clipped(witnessText(caseViewOf(failure, facts)), MESSAGE_LENGTH)}</span>
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+/** Runs of a correct system within its fault model that violate the same guarantee: a bug. */
+interface FailureGroup {
+  readonly title: string;
+  /** Number of failing runs, with or without a page. */
+  readonly runs: number;
+  readonly links: readonly CaseLink[];
+}
+
+/** All such failures, by system and guarantee. */
+function failureGroups(view: ReportView): readonly FailureGroup[] {
+  const title = (result: RunResult): string => titleOf(view, result);
+  const links = groupBy(
+    view.cases.filter(({ failure }) => isBug(failure.result) && isViolated(failure.result)),
+    ({ failure }) => title(failure.result),
+  );
+  const failing = groupBy(view.groups.correct.filter(isViolated), title);
+  return [...new Set([...failing.keys(), ...links.keys()])].map((name) => {
+    const own = links.get(name) ?? [];
+    return { title: name, runs: Math.max(own.length, failing.get(name)?.length ?? 0), links: own };
+  });
+}
+
+/** Saved runs of correct systems without violation, such as an incident that the system survives. */
+function cleanCases({ cases }: ReportView): readonly CaseLink[] {
+  return cases.filter(({ failure }) => isBug(failure.result) && !isViolated(failure.result));
+}
+
+function isBug({ variant, pastContract }: RunResult): boolean {
+  return variant === null && pastContract === null;
+}
+
+function titleOf(view: ReportView, result: RunResult): string {
+  const witness = witnessOf({ result }, view.factsOf(result.system));
+  return `${result.system}: ${witness === undefined ? 'nothing' : words(witness.guarantee)}`;
+}
+
+/** With more presets than these, their names are vertical. */
+const MAX_LEVEL = 6;
+
+/** Violations by system or variant and fault preset; null if there are none, or only single runs of variants. */
+export function HeatMap({ view }: { readonly view: ReportView }): VNode | null {
+  const custom = view.names.flatMap((name) => view.factsOf(name)?.presets ?? []);
+  const known = [...new Map([...PRESETS, ...custom].map((preset) => [preset.name, preset])).values()];
+  const results = view.results.filter(
+    ({ preset, pastContract }) => pastContract === null && known.some(({ name }) => name === preset),
+  );
+  const presets = known.filter(({ name }) => results.some((result) => result.preset === name));
+  const rows = rowsOf(results);
+  if (!rows.some(({ variant, own }) => own.some(isViolated) && (variant === null || own.length > 1))) return null;
+  return (
+    <section aria-labelledby="heat">
+      <h2 id="heat">Violations by fault preset</h2>
+      <p class="quiet">
+        Runs that violated a guarantee, out of all runs. Correct systems are in bold: for them, any violation is a bug.
+      </p>
+      <ScrollTable caption="Violating runs out of all runs" class={presets.length > MAX_LEVEL ? 'heat steep' : 'heat'}>
+        <thead>
+          <tr>
+            <th scope="col">system</th>
+            {presets.map(({ name, description }) => (
+              <th key={name} scope="col" title={description}>
+                <span>{name}</span>
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ system, variant, own }) => (
+            <tr
+              key={`${system}/${variant ?? ''}`}
+              class={variant === null ? 'correct' : undefined}
+              data-filter={`${system} ${variant ?? ''}`}
+            >
+              <th scope="row">
+                {variant === null ? <a href={systemPageName(system)}>{system}</a> : `${system} / ${variant}`}
+              </th>
+              {presets.map(({ name }) => (
+                <Cell key={name} results={own.filter(({ preset }) => preset === name)} />
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+function Cell({ results }: { readonly results: readonly RunResult[] }): VNode {
+  if (results.length === 0) return <td class="heat-none">–</td>;
+  const broken = results.filter(isViolated).length;
+  // Five levels of colour. Each cell also has the number, so that colour is not the only information.
+  const step = broken === 0 ? 0 : Math.max(1, Math.ceil((4 * broken) / results.length));
+  return (
+    <td class={`heat-${step}`} title={`${shareText(broken, results.length)} violated`}>
+      {countText(broken)}
+      <span class="quiet"> / {countText(results.length)}</span>
+    </td>
+  );
+}
+
+interface Row {
+  readonly system: string;
+  readonly variant: string | null;
+  readonly own: readonly RunResult[];
+}
+
+/** Each system, followed by its variants. */
+function rowsOf(results: readonly RunResult[]): readonly Row[] {
+  const rows = new Map<string, { system: string; variant: string | null; own: RunResult[] }>();
+  for (const result of results) {
+    const { system, variant } = result;
+    const key = JSON.stringify([system, variant]);
+    const row = rows.get(key);
+    if (row === undefined) rows.set(key, { system, variant, own: [result] });
+    else row.own.push(result);
+  }
+  return [...rows.values()];
+}
+
+interface Signature {
+  readonly system: string;
+  readonly variant: string | null;
+  readonly guarantee: string;
+  readonly kind: string;
+  runs: number;
+}
+
+/** Numbers of failures with the same system, variant, guarantee and kind of anomaly, the most frequent first. */
+export function Signatures({ view }: { readonly view: ReportView }): VNode | null {
+  const signatures = signaturesOf(view);
+  if (signatures.length === 0) return null;
+  return (
+    <section aria-labelledby="signatures">
+      <h2 id="signatures">Failures by signature</h2>
+      <ScrollTable caption="All failing runs, expected or not" class="signatures stacked">
+        <thead>
+          <tr>
+            <th scope="col">anomaly</th>
+            <th scope="col">system</th>
+            <th scope="col">guarantee</th>
+            <th scope="col" class="number">
+              runs
+            </th>
+            <th scope="col">cases</th>
+          </tr>
+        </thead>
+        <tbody>
+          {signatures.map(({ system, variant, guarantee, kind, runs }) => {
+            const pages = view.cases.filter(({ failure }) => {
+              const { result } = failure;
+              const anomaly = witnessOf(failure, view.factsOf(result.system))?.anomaly;
+              return result.system === system && result.variant === variant && anomaly?.kind === kind;
+            });
+            return (
+              <tr
+                key={`${system} ${variant ?? ''} ${guarantee} ${kind}`}
+                data-filter={`${system} ${variant ?? ''} ${guarantee} ${kind}`}
+              >
+                <th scope="row">
+                  {kind} <span class="quiet">{anomalySentence(guarantee, kind, view.factsOf(system)?.claim)}</span>
+                </th>
+                <td>{variant === null ? <b>{system}</b> : `${system} / ${variant}`}</td>
+                <td data-label="guarantee">{words(guarantee)}</td>
+                <td class="number" data-label="runs">
+                  {countText(runs)}
+                </td>
+                <td>
+                  <ul class="inline">
+                    {pages.map(({ page, failure }) => (
+                      <li key={page}>
+                        <a
+                          href={page}
+                          aria-label={`${kind} in ${system}, seed ${failure.result.seed}, ${failure.result.preset}`}
+                        >
+                          seed {failure.result.seed}
+                        </a>
+                      </li>
+                    ))}
+                  </ul>
+                </td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+function signaturesOf({ results, factsOf }: ReportView): readonly Signature[] {
+  const found = new Map<string, Signature>();
+  for (const result of results) {
+    const witness = witnessOf({ result }, factsOf(result.system));
+    if (witness === undefined) continue;
+    const { system, variant } = result;
+    const { guarantee, anomaly } = witness;
+    const key = JSON.stringify([system, variant, guarantee, anomaly.kind]);
+    const known = found.get(key) ?? { system, variant, guarantee, kind: anomaly.kind, runs: 0 };
+    known.runs++;
+    found.set(key, known);
+  }
+  return [...found.values()].sort((a, b) => b.runs - a.runs);
+}

@@ -1,0 +1,46 @@
+import { type AvailabilityCost, minorityShares, type Share } from '../../../checkers/core/claims/claim-result.ts';
+import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { CapChoice } from '../../../checkers/core/claims/vocabulary.ts';
+import { isViolated, type ReportView } from '../report-view.ts';
+
+/** The cost of a system's CAP choice: unanswered requests during partitions, and anomalies because of the others. */
+export interface SystemCost {
+  readonly name: string;
+  readonly cap: CapChoice | undefined;
+  /** Totals of all runs with faults. */
+  readonly total: AvailabilityCost;
+  /** Answered requests of clients that were cut off from the majority. */
+  readonly writes: Share;
+  readonly reads: Share;
+  /**
+   * The most frequent documented anomaly in the runs that cut off a client, out of all answered requests in them. Kinds
+   * are not added up, since one read can count for several. `name` is undefined if none was observed.
+   */
+  readonly anomaly: Share & { readonly name: string | undefined };
+  /** Whether a run violated a guarantee, which `anomaly` does not count. */
+  readonly isViolated: boolean;
+}
+
+/** The costs of the correct systems within their fault models, CP systems first. */
+export function costsOf({ names, groups, factsOf }: ReportView): readonly SystemCost[] {
+  const costs = names.flatMap((name): readonly SystemCost[] => {
+    const results = groups.correct.filter(({ system }) => system === name);
+    const faulty = results.filter(({ faults }) => faults.length > 0);
+    if (faulty.length === 0) return [];
+    const claim = factsOf(name)?.claim;
+    const total = scoreRuns(faulty).availabilityCost;
+    const split = scoreRuns(faulty.filter(({ claimResult }) => claimResult.availabilityCost.minorityOperations > 0));
+    const [worst] = split.tradeoffs
+      .filter(({ observed, rate }) => observed > 0 && rate === undefined)
+      .filter((measure) => claim?.tradeoffs.find((one) => one.name === measure.name)?.isAnomaly !== false)
+      .toSorted((a, b) => b.observed - a.observed);
+    const anomaly = { name: worst?.name, observed: worst?.observed ?? 0, of: split.availabilityCost.answered };
+    return [{ name, cap: claim?.cap, total, ...minorityShares(total), anomaly, isViolated: results.some(isViolated) }];
+  });
+  return costs.toSorted((a, b) => Number(a.cap === 'AP') - Number(b.cap === 'AP'));
+}
+
+/** Anomalies per 1,000 answered requests. */
+export function anomalyRate({ anomaly: { observed, of } }: SystemCost): number {
+  return of === 0 ? 0 : (1000 * observed) / of;
+}

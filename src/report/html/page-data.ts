@@ -1,0 +1,216 @@
+import { History } from '../../history/history.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { TracedAnnotation, TracedMessage, TracedRun } from '../../simulation/trace.ts';
+import type { Point } from './linearization/linearization.ts';
+import type { FailureCase, CheckedHistory, SystemFacts } from './report-view.ts';
+
+/** The data of a case page. The page contains it, so that its script can draw everything again. */
+export interface PageSubject {
+  readonly checked: FailureCase | CheckedHistory;
+  readonly system: SystemFacts | undefined;
+  /** Linearization points, if they were computed. */
+  readonly points: readonly Point[];
+}
+
+/** A page's subject as plain data (JSON). */
+export interface PageData {
+  readonly format: 'capcheck-page/1';
+  /** The checked run or history, without its entries and trace, which are packed separately. */
+  readonly checked:
+    (Omit<FailureCase, 'run'> & Pick<FailureCase['run'], 'plan' | 'isSimulated'>) | Omit<CheckedHistory, 'history'>;
+  readonly system: SystemFacts | null;
+  readonly history: HistoryColumns;
+  readonly trace: TraceColumns | null;
+  readonly points: readonly Point[];
+}
+
+export function packSubject({ checked, system, points }: PageSubject): PageData {
+  const shared = { format: 'capcheck-page/1', system: system === undefined ? null : factsOf(system), points } as const;
+  if (!('run' in checked)) {
+    const { history, ...rest } = checked;
+    return { ...shared, checked: rest, history: packHistory(history), trace: null };
+  }
+  const { run, ...rest } = checked;
+  const { history, plan, trace, isSimulated } = run;
+  const packedTrace = trace === undefined ? null : packTrace(trace);
+  return { ...shared, checked: { ...rest, plan, isSimulated }, history: packHistory(history), trace: packedTrace };
+}
+
+export function unpackSubject({ checked, system, history: columns, trace, points }: PageData): PageSubject {
+  const history = unpackHistory(columns);
+  const shared = { system: system ?? undefined, points };
+  if (!('plan' in checked)) return { ...shared, checked: { ...checked, history } };
+  const { plan, isSimulated, ...rest } = checked;
+  return {
+    ...shared,
+    checked: { ...rest, run: { plan, isSimulated, history, trace: trace === null ? undefined : unpackTrace(trace) } },
+  };
+}
+
+/** The data of a system, without its functions. */
+function factsOf({ name, title, claim, variants }: SystemFacts): SystemFacts {
+  return { name, title, claim, variants };
+}
+
+/** A history as columns of small numbers, which compress well. Plain data; row `i` is entry `i`. */
+interface HistoryColumns {
+  readonly processes: readonly (number | string)[];
+  readonly names: readonly string[];
+  readonly values: readonly unknown[];
+  readonly extras: readonly unknown[];
+  /** Indices into `processes`, `names` (for `f`), `values` and `extras`; 0 in `extra` means none. */
+  readonly process: readonly number[];
+  readonly f: readonly number[];
+  readonly value: readonly number[];
+  readonly extra: readonly number[];
+  /** Index into `TYPES`. */
+  readonly type: readonly number[];
+  /** Nanoseconds since the previous entry. */
+  readonly elapsed: readonly number[];
+  /** Only if indices differ from positions, as in excerpts of other tools' histories. */
+  readonly index?: readonly number[];
+}
+
+const TYPES = ['invoke', 'ok', 'fail', 'info'] as const;
+
+function packHistory({ operations }: History): HistoryColumns {
+  const processes = new Interner<number | string>();
+  const names = new Interner<string>();
+  const values = new Interner<unknown>();
+  const extras = new Interner<unknown>();
+  extras.numberOf({});
+  let last = 0;
+  const lines = operations.map(({ index: _, time, process, type, f, value, ...extra }) => {
+    const elapsed = time - last;
+    last = time;
+    return {
+      process: processes.numberOf(process),
+      f: names.numberOf(f),
+      value: values.numberOf(value),
+      extra: extras.numberOf(extra),
+      type: TYPES.indexOf(type),
+      elapsed,
+    };
+  });
+  return {
+    processes: processes.items,
+    names: names.items,
+    values: values.items,
+    extras: extras.items,
+    process: lines.map((line) => line.process),
+    f: lines.map((line) => line.f),
+    value: lines.map((line) => line.value),
+    extra: lines.map((line) => line.extra),
+    type: lines.map((line) => line.type),
+    elapsed: lines.map((line) => line.elapsed),
+    ...(operations.some(({ index }, position) => index !== position)
+      ? { index: operations.map(({ index }) => index) }
+      : {}),
+  };
+}
+
+/** Restores the packed history exactly. */
+function unpackHistory(columns: HistoryColumns): History {
+  let time = 0;
+  const operations = columns.process.map((process, position): Operation => {
+    time += columns.elapsed[position] ?? 0;
+    return {
+      index: columns.index?.[position] ?? position,
+      time,
+      process: columns.processes[process] ?? '',
+      type: TYPES[columns.type[position] ?? 0] ?? 'info',
+      f: columns.names[columns.f[position] ?? 0] ?? '',
+      value: columns.values[columns.value[position] ?? 0],
+      ...(columns.extras[columns.extra[position] ?? 0] as object),
+    };
+  });
+  // Skips the strict check of times, since the history was read successfully before.
+  return new History(operations, { approximateTime: true });
+}
+
+/** The trace of a run as columns of small numbers. Plain data. Times are microseconds. */
+interface TraceColumns {
+  readonly names: readonly string[];
+  /** Time since the previous message. */
+  readonly sent: readonly number[];
+  readonly from: readonly number[];
+  readonly to: readonly number[];
+  readonly kind: readonly number[];
+  /** Index into `names`; -1 for none. */
+  readonly text: readonly number[];
+  readonly source: readonly number[];
+  readonly operation: readonly number[];
+  readonly copies: readonly number[];
+  readonly arrived: readonly number[];
+  /** Delays of all copies of all messages. For a copy lost on arrival, the delay is negated and reduced by one. */
+  readonly delays: readonly number[];
+  readonly annotations: readonly TracedAnnotation[];
+}
+
+function packTrace({ messages, annotations }: TracedRun): TraceColumns {
+  const names = new Interner<string>();
+  let last = 0;
+  const sent = messages.map(({ sentMicros }) => {
+    const elapsed = sentMicros - last;
+    last = sentMicros;
+    return elapsed;
+  });
+  return {
+    sent,
+    from: messages.map(({ from }) => names.numberOf(from)),
+    to: messages.map(({ to }) => names.numberOf(to)),
+    kind: messages.map(({ kind }) => names.numberOf(kind)),
+    text: messages.map(({ text }) => (text === undefined ? -1 : names.numberOf(text))),
+    source: messages.map(({ source }) => (source === undefined ? -1 : names.numberOf(source))),
+    operation: messages.map(({ operation }) => operation),
+    copies: messages.map(({ copies }) => copies),
+    arrived: messages.map(({ arrivals }) => arrivals.length),
+    delays: messages.flatMap(({ sentMicros, arrivals }) =>
+      arrivals.map(({ micros, isLost }) => (isLost ? -1 - (micros - sentMicros) : micros - sentMicros)),
+    ),
+    names: names.items,
+    annotations,
+  };
+}
+
+function unpackTrace(columns: TraceColumns): TracedRun {
+  const { names, delays } = columns;
+  let sentMicros = 0;
+  let next = 0;
+  const messages = columns.sent.map((elapsed, at): TracedMessage => {
+    sentMicros += elapsed;
+    const first = next;
+    next += columns.arrived[at] ?? 0;
+    const now = sentMicros;
+    const [text, source] = [names[columns.text[at] ?? -1], names[columns.source[at] ?? -1]];
+    return {
+      sentMicros,
+      from: names[columns.from[at] ?? 0] ?? '',
+      to: names[columns.to[at] ?? 0] ?? '',
+      kind: names[columns.kind[at] ?? 0] ?? '',
+      ...(text !== undefined && { text }),
+      ...(source !== undefined && { source }),
+      operation: columns.operation[at] ?? -1,
+      copies: columns.copies[at] ?? 0,
+      arrivals: delays
+        .slice(first, next)
+        .map((delay) => ({ micros: now + (delay < 0 ? -1 - delay : delay), isLost: delay < 0 })),
+    };
+  });
+  return { messages, annotations: columns.annotations };
+}
+
+/** Numbers equal plain values equally, in the order of their first appearance. */
+class Interner<T> {
+  readonly items: T[] = [];
+  readonly #numbers = new Map<string, number>();
+
+  numberOf(item: T): number {
+    const text = stringifyJson(item);
+    const known = this.#numbers.get(text);
+    if (known !== undefined) return known;
+    this.#numbers.set(text, this.items.length);
+    return this.items.push(item) - 1;
+  }
+}

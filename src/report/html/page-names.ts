@@ -1,0 +1,37 @@
+import { faultsName } from '../../checkers/core/claims/faults-name.ts';
+import { crc32 } from '../../history/bytes.ts';
+import { fileNameOf } from '../../history/text/plain-text.ts';
+import type { RunResult } from '../../search/plans/run-result.ts';
+
+const SAFE = /^[a-z0-9][a-z0-9+-]*$/;
+const LONGEST = 48;
+
+/** File name of a system's page. */
+export function systemPageName(system: string): string {
+  return `system-${safePart(system)}.html`;
+}
+
+/** File name of a failing run's page. Valid on all file systems and in links. */
+export function casePageName(result: RunResult): string {
+  const { system, variant, pastContract, seed } = result;
+  const faults = pastContract === null ? faultsName(result) : `past-${pastContract}`;
+  const parts = [system, ...(variant === null ? [] : [variant]), faults].map(safePart);
+  return `case-${parts.join('-')}-${seed}.html`;
+}
+
+/** File name of the page for a history from elsewhere, such as `history-store-queue-edn.html` for `store/queue.edn`. */
+export function historyPageName(name: string): string {
+  const plain = name.replace(/[./]+/g, '-').replace(/^-/, '');
+  return `history-${safePart(plain)}.html`;
+}
+
+/**
+ * A name as part of a file name: unchanged if it is plain, otherwise its plain characters and a digest that makes it
+ * unique.
+ */
+function safePart(name: string): string {
+  if (SAFE.test(fileNameOf(name)) && name.length <= LONGEST) return fileNameOf(name);
+  const plain = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  const digest = crc32(new TextEncoder().encode(name)).toString(16).padStart(8, '0');
+  return `${plain.slice(0, LONGEST).replace(/^-+|-+$/g, '') || 'x'}-${digest}`;
+}

@@ -1,0 +1,158 @@
+import { scaleLinear } from 'd3-scale';
+import { curveStepAfter, line } from 'd3-shape';
+import type { VNode } from 'preact';
+import { isServedWell } from '../../../checkers/availability/answers.ts';
+import type { Plan } from '../../../definition/plan.ts';
+import { declarationsOf } from '../../../history/declarations.ts';
+import type { FaultInterval } from '../../../history/fault-intervals.ts';
+import type { History } from '../../../history/history.ts';
+import { durationText } from '../../../history/text/plain-text.ts';
+import type { CaseView } from '../case/case-view.ts';
+import { round } from '../timeline/layout.ts';
+import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
+
+/** Built-in scenarios are named after the incident and its year. */
+const SCENARIO_NAME = /-20\d\d$/;
+
+interface GoodputPlotProps {
+  readonly view: CaseView;
+  readonly x: TimeScale;
+  /** Runs whose plots have the same vertical scale as this one. */
+  readonly beside?: readonly CaseView[];
+}
+
+/**
+ * Rates of requests and successes around overload faults, or around the steps of a script; null for a run without
+ * either.
+ */
+export function GoodputPlot({ view, x, beside = [] }: GoodputPlotProps): VNode | null {
+  const incidents = isScripted(view.failure?.run.plan)
+    ? view.faults
+    : view.faults.filter(({ kind }) => OVERLOADS.has(kind));
+  const [goodput, ...others] = [view, ...beside].map(({ history }) =>
+    goodputOf(history, incidents, x.domain()[1] ?? 1),
+  );
+  if (goodput === undefined) return null;
+  const { bins, widthMicros, before, during } = goodput;
+  const scaled = [...bins, ...others.flatMap((other) => other?.bins ?? [])];
+  const rate = (count: number): number => (count * 1e6) / widthMicros;
+  const y = scaleLinear(
+    [0, Math.max(1, ...scaled.map(({ invoked, done }) => rate(Math.max(invoked, done))))],
+    [PLOT.height - PLOT.bottom, PLOT.top],
+  );
+  const path = (field: 'invoked' | 'done'): string =>
+    line<(typeof bins)[number]>(
+      (_, i) => round(x(i * widthMicros)),
+      (bin) => round(y(rate(bin[field]))),
+    ).curve(curveStepAfter)([...bins, ...bins.slice(-1)]) ?? '';
+  return (
+    <PlotFrame
+      view={view}
+      title="Goodput"
+      summary={`requests served within the objective (solid) and all requests (dashed): ${before.toFixed(1)} per second before the first incident, ${during.toFixed(1)} during incidents${recoveryText(view, goodput)}.`}
+      x={x}
+      y={y}
+      marks={y.ticks(4)}
+      format={(perSecond) => `${perSecond}/s`}
+    >
+      <path class="goodput invoked" d={path('invoked')} />
+      <path class="goodput done" d={path('done')} />
+    </PlotFrame>
+  );
+}
+
+/** The checker's verdict comes first: a system that stays down may still have one good moment. */
+function recoveryText({ guarantees }: CaseView, { before, recoveryMicros }: Goodput): string {
+  if (guarantees.some(({ name, verdict }) => name === 'goodput-recovery' && verdict.verdict === 'violated'))
+    return '; it did not recover within the promised time';
+  if (before === 0) return '';
+  return recoveryMicros === undefined
+    ? '; it did not recover to 90 % of that in the time shown'
+    : `; it recovered to 90 % of that ${durationText(Math.round(recoveryMicros))} after the last incident`;
+}
+
+/** Whether the faults follow a script. */
+export function isScripted(plan: Plan | undefined): boolean {
+  return plan?.scenario !== undefined || SCENARIO_NAME.test(plan?.preset ?? '');
+}
+
+/** Faults that increase a system's load or reduce its capacity. */
+const OVERLOADS: ReadonlySet<string> = new Set([
+  'retry-storm',
+  'thundering-herd',
+  'duplicate-storm',
+  'bandwidth',
+  'clog',
+  'slow-cpu',
+  'slow-disk',
+  'stalled-disk',
+  'hung-disk',
+]);
+
+const MAX_BINS = 60;
+/** Narrower bins would show single requests instead of rates. */
+const MIN_BIN_MICROS = 500_000;
+/** Share of the earlier goodput that counts as recovery. */
+const RECOVERED = 0.9;
+
+/** Numbers of begun and completed requests in one bin. */
+interface GoodputBin {
+  invoked: number;
+  done: number;
+}
+
+export interface Goodput {
+  readonly bins: readonly GoodputBin[];
+  readonly widthMicros: number;
+  /** Mean number of successful requests per second before the first incident, and during incidents. */
+  readonly before: number;
+  readonly during: number;
+  /**
+   * Time from the end of the last incident until the goodput reaches 90 % of the earlier one; undefined if it never
+   * does.
+   */
+  readonly recoveryMicros: number | undefined;
+}
+
+/** Goodput before, during and after incidents; undefined for a run without incidents. */
+export function goodputOf(
+  history: History,
+  incidents: readonly FaultInterval[],
+  endMicros: number,
+): Goodput | undefined {
+  if (incidents.length === 0 || declarationsOf(history) === undefined) return undefined;
+  const length = Math.max(1, Math.min(MAX_BINS, Math.floor(endMicros / MIN_BIN_MICROS)));
+  const widthMicros = endMicros / length;
+  const bins = Array.from({ length }, (): GoodputBin => ({ invoked: 0, done: 0 }));
+  const binAt = (nanos: number): GoodputBin | undefined =>
+    nanos / 1000 > endMicros ? undefined : bins[Math.min(length - 1, Math.floor(nanos / 1000 / widthMicros))];
+  for (const invocation of history.invocations) {
+    const { invoke, completion } = invocation;
+    const begun = binAt(invoke.time);
+    if (begun !== undefined) begun.invoked++;
+    const ended = isServedWell(history, invocation) && completion !== undefined ? binAt(completion.time) : undefined;
+    if (ended !== undefined) ended.done++;
+  }
+  const first = Math.min(...incidents.map(({ fromNanos }) => fromNanos)) / 1000;
+  const last = Math.max(...incidents.map(({ toNanos }) => toNanos)) / 1000;
+  const nths = bins.map((_, i) => i);
+  const isDuring = (i: number): boolean =>
+    incidents.some(
+      ({ fromNanos, toNanos }) => fromNanos / 1000 < (i + 1) * widthMicros && toNanos / 1000 > i * widthMicros,
+    );
+  const rateOf = (chosen: readonly number[]): number =>
+    chosen.length === 0
+      ? 0
+      : (chosen.reduce((sum, i) => sum + (bins[i]?.done ?? 0), 0) * 1e6) / (chosen.length * widthMicros);
+  const before = rateOf(nths.filter((i) => (i + 1) * widthMicros <= first));
+  const again = nths.find(
+    (i) => i * widthMicros >= last && ((bins[i]?.done ?? 0) * 1e6) / widthMicros >= RECOVERED * before,
+  );
+  return {
+    bins,
+    widthMicros,
+    before,
+    during: rateOf(nths.filter(isDuring)),
+    recoveryMicros: again === undefined || before === 0 ? undefined : again * widthMicros - last,
+  };
+}

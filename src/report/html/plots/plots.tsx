@@ -1,0 +1,262 @@
+import { scaleLinear, scaleLog } from 'd3-scale';
+import { area, curveStepAfter, line } from 'd3-shape';
+import type { VNode } from 'preact';
+import { isAnswered, requestsOf } from '../../../checkers/availability/answers.ts';
+import { MinoritySide } from '../../../checkers/availability/minority-side.ts';
+import { Cluster } from '../../../checkers/core/cluster/cluster.ts';
+import { declarationsOf } from '../../../history/declarations.ts';
+import type { Outcome } from '../../../history/history.ts';
+import { countOf, countText, durationText, shareText } from '../../../history/text/plain-text.ts';
+import type { CaseView } from '../case/case-view.ts';
+import { round } from '../timeline/layout.ts';
+import { PLOT, PlotFrame, type TimeScale, timeScaleUntil } from './frame.tsx';
+import { GoodputPlot } from './goodput-plot.tsx';
+import { StalenessPlot } from './staleness-plot.tsx';
+
+const MIN_OPERATIONS = 8;
+
+/** Plots of the whole run from the clients' point of view, with bands for the faults. */
+export function Plots({ view }: { readonly view: CaseView }): VNode | null {
+  // A shrunk case has too few operations for these plots, and a history without times has no time axis.
+  const isLong = view.isTimed && view.history.invocations.length >= MIN_OPERATIONS;
+  const hasClocks = view.trace?.annotations.some(({ name }) => name === 'clock') === true;
+  if (!isLong && !hasClocks) return null;
+  const x = timeScaleUntil(view.endNanos);
+  return (
+    <section aria-labelledby="plots">
+      <h2 id="plots">Metrics</h2>
+      <p class="quiet">Shaded bands mark faults.</p>
+      <div class="charts">
+        {isLong && <LatencyPlot view={view} x={x} />}
+        {isLong && <ThroughputPlot view={view} x={x} />}
+        {isLong && <AvailabilityPlot view={view} x={x} />}
+        {isLong && <GoodputPlot view={view} x={x} />}
+        {isLong && <StalenessPlot view={view} x={x} />}
+        <ClockPlot view={view} x={x} />
+      </div>
+    </section>
+  );
+}
+
+const THROUGHPUT_BINS = 60;
+const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'info'];
+
+/** Number of completed operations over time, stacked by outcome. */
+function ThroughputPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
+  const [, endMicros = 1] = x.domain();
+  const width = endMicros / THROUGHPUT_BINS;
+  const counts = Array.from({ length: THROUGHPUT_BINS + 1 }, () => ({ ok: 0, fail: 0, info: 0 }));
+  for (const { invoke, completion, outcome } of view.history.invocations) {
+    const bin = counts[Math.min(THROUGHPUT_BINS, Math.floor((completion ?? invoke).time / 1000 / width))];
+    if (bin !== undefined) bin[outcome]++;
+  }
+  const max = Math.max(...counts.map(({ ok, fail, info }) => ok + fail + info));
+  if (max === 0) return null;
+  const y = scaleLinear([0, max], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const layerOf = (outcome: Outcome): string | null => {
+    const below = OUTCOMES.slice(0, OUTCOMES.indexOf(outcome));
+    const baseOf = (bin: Readonly<Record<Outcome, number>>): number =>
+      below.reduce((sum, other) => sum + bin[other], 0);
+    return area<Readonly<Record<Outcome, number>>>(
+      (_, i) => round(x(Math.min(endMicros, i * width))),
+      (bin) => round(y(baseOf(bin))),
+      (bin) => round(y(baseOf(bin) + bin[outcome])),
+    ).curve(curveStepAfter)(counts);
+  };
+  const total = (outcome: Outcome): number => counts.reduce((sum, bin) => sum + bin[outcome], 0);
+  return (
+    <PlotFrame
+      view={view}
+      title="Throughput"
+      summary={`${countText(total('ok'))} ok, ${countText(total('fail'))} failed, ${countText(total('info'))} unknown; at most ${max} completed per ${(width / 1e6).toFixed(2)} s.`}
+      x={x}
+      y={y}
+      marks={y.ticks(4).filter(Number.isInteger)}
+      format={String}
+    >
+      {OUTCOMES.map((outcome) => (
+        <path key={outcome} class={`layer ${outcome}`} d={layerOf(outcome) ?? ''} />
+      ))}
+    </PlotFrame>
+  );
+}
+
+/** Maximum number of dots, for the size of the page. */
+const MAX_DOTS = 1500;
+const DECADES = [10, 100, 1000, 10_000, 100_000, 1_000_000, 10_000_000];
+
+interface Dot {
+  readonly at: number;
+  readonly took: number;
+  readonly outcome: Outcome;
+}
+
+/** Latency of operations by outcome, on a logarithmic scale. */
+function LatencyPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
+  const all = view.history.invocations.flatMap(({ invoke, completion, outcome }): readonly Dot[] =>
+    completion === undefined
+      ? []
+      : [{ at: invoke.time / 1000, took: Math.max(1, (completion.time - invoke.time) / 1000), outcome }],
+  );
+  if (all.length === 0) return null;
+  const sorted = all.map(({ took }) => took).sort((a, b) => a - b);
+  const [min = 1, max = 1] = [sorted[0], sorted.at(-1)];
+  const y = scaleLog([min / 1.3, max * 1.3], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const stride = Math.ceil(all.length / MAX_DOTS);
+  const dots = all.filter(({ took }, i) => i % stride === 0 || took === max);
+  const half = sorted[sorted.length >> 1] ?? 0;
+  const marks = DECADES.filter((decade) => decade >= min / 1.3 && decade <= max * 1.3);
+  return (
+    <PlotFrame
+      view={view}
+      title="Latency"
+      summary={`median ${durationText(Math.round(half))}, maximum ${durationText(Math.round(max))}.`}
+      x={x}
+      y={y}
+      marks={marks}
+      format={durationText}
+    >
+      {(['ok', 'fail', 'info'] as const).map((outcome) => (
+        <path
+          key={outcome}
+          class={`dots ${outcome}`}
+          d={dots
+            .filter((dot) => dot.outcome === outcome)
+            .map((dot) => SHAPES[outcome](round(x(dot.at)), round(y(dot.took))))
+            .join('')}
+        />
+      ))}
+    </PlotFrame>
+  );
+}
+
+/** Shapes of the outcomes, so that colour is not the only distinction: a square, a cross, a hollow triangle. */
+const SHAPES: Readonly<Record<Outcome, (x: number, y: number) => string>> = {
+  ok: (x, y) => `M${round(x - 1.5)} ${round(y - 1.5)}h3v3h-3z`,
+  fail: (x, y) => `M${round(x - 2.5)} ${round(y - 2.5)}l5 5m-5 0l5-5`,
+  info: (x, y) => `M${round(x - 3)} ${round(y + 2.5)}h6l-3-5.5z`,
+};
+
+const AVAILABILITY_BINS = 40;
+
+interface Bin {
+  readonly index: number;
+  invoked: number;
+  ok: number;
+}
+
+/** Share of answered requests over time, by side of the partition. */
+function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
+  const cluster = Cluster.of(view.history);
+  if (cluster === undefined || declarationsOf(view.history) === undefined) return null;
+  const [, endMicros = 1] = x.domain();
+  const width = endMicros / AVAILABILITY_BINS;
+  const makeBins = (): Bin[] => Array.from({ length: AVAILABILITY_BINS }, (_, index) => ({ index, invoked: 0, ok: 0 }));
+  const sides = { majority: makeBins(), minority: makeBins() };
+  // Without voters there is no majority from which a client could be cut off.
+  const minority = cluster.topology.servers.some(({ votes }) => votes)
+    ? new MinoritySide(view.history, cluster)
+    : undefined;
+  for (const invocation of requestsOf(view.history)) {
+    const side = minority?.has(invocation, 0) === true ? sides.minority : sides.majority;
+    const bin = side[Math.min(AVAILABILITY_BINS - 1, Math.floor(invocation.invoke.time / 1000 / width))];
+    if (bin === undefined) continue;
+    bin.invoked++;
+    if (isAnswered(view.history, invocation)) bin.ok++;
+  }
+  const y = scaleLinear([0, 1], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const path = line<Bin>(
+    ({ index }) => round(x(index * width)),
+    ({ invoked, ok }) => round(y(ok / invoked)),
+  )
+    .defined(({ invoked }) => invoked > 0)
+    .curve(curveStepAfter);
+  const words = (bins: readonly Bin[]): string => {
+    const invoked = bins.reduce((sum, bin) => sum + bin.invoked, 0);
+    return invoked === 0
+      ? 'no requests'
+      : `${shareText(
+          bins.reduce((sum, bin) => sum + bin.ok, 0),
+          invoked,
+        )} of ${countOf(invoked, 'request')} answered`;
+  };
+  return (
+    <PlotFrame
+      view={view}
+      title="Availability"
+      summary={
+        minority === undefined
+          ? `${words(sides.majority)}.`
+          : `on the majority side (line) ${words(sides.majority)}; on a minority side (dots) ${words(sides.minority)}.`
+      }
+      x={x}
+      y={y}
+      marks={[0, 0.5, 1]}
+      format={(share) => `${share * 100} %`}
+    >
+      <path class="side majority" d={path(sides.majority) ?? ''} />
+      {sides.minority
+        .filter(({ invoked }) => invoked > 0)
+        .map(({ index, invoked, ok }) => (
+          <circle
+            key={index}
+            class="side minority"
+            cx={round(x((index + 0.5) * width))}
+            cy={round(y(ok / invoked))}
+            r={3}
+          />
+        ))}
+    </PlotFrame>
+  );
+}
+
+interface Belief {
+  readonly micros: number;
+  readonly node: string;
+  readonly earliest: number;
+  readonly latest: number;
+}
+
+/** The servers' intervals for the true time, relative to it. An interval without 0 was wrong. */
+function ClockPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
+  const beliefs = (view.trace?.annotations ?? []).flatMap(({ name, node, micros, value, clockOffsetMicros }) => {
+    if (name !== 'clock') return [];
+    const { earliest = 0, latest = 0 } = JSON.parse(value) as { earliest?: number; latest?: number };
+    return [{ micros, node, earliest: earliest + clockOffsetMicros, latest: latest + clockOffsetMicros }];
+  });
+  if (beliefs.length === 0) return null;
+  const reach = Math.max(...beliefs.flatMap(({ earliest, latest }) => [Math.abs(earliest), Math.abs(latest)])) * 1.1;
+  const y = scaleLinear([-reach, reach], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const wrong = beliefs.filter(({ earliest, latest }) => earliest > 0 || latest < 0).length;
+  const nodes = [...new Set(beliefs.map(({ node }) => node))];
+  const path = line<Belief>(
+    ({ micros }) => round(x(micros)),
+    ({ earliest, latest }) => round(y((earliest + latest) / 2)),
+  );
+  return (
+    <PlotFrame
+      view={view}
+      title="Clocks"
+      summary={`each server's clock uncertainty interval at synchronization, relative to true time; ${wrong} of ${beliefs.length} intervals do not contain the true time.`}
+      x={x}
+      y={y}
+      marks={y.ticks(5)}
+      format={(micros) => durationText(Math.round(micros))}
+    >
+      <line class="truth" x1={PLOT.left} x2={PLOT.width - PLOT.right} y1={round(y(0))} y2={round(y(0))} />
+      {nodes.map((node) => (
+        <path key={node} class="belief" d={path(beliefs.filter((one) => one.node === node)) ?? ''} />
+      ))}
+      {beliefs.map(({ micros, node, earliest, latest }) => (
+        <line
+          key={`${node} ${micros}`}
+          class={earliest > 0 || latest < 0 ? 'interval wrong' : 'interval'}
+          x1={round(x(micros))}
+          x2={round(x(micros))}
+          y1={round(y(earliest))}
+          y2={round(y(latest))}
+        />
+      ))}
+    </PlotFrame>
+  );
+}

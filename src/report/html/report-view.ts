@@ -1,0 +1,128 @@
+import type { GuaranteeResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
+import type { Spec } from '../../checkers/linearizability/spec.ts';
+import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
+import type { Progress } from '../../checkers/progress/measure-progress.ts';
+import type { Run } from '../../definition/run.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { History } from '../../history/history.ts';
+import type { BoundaryRow } from '../../search/campaign/boundary.ts';
+import type { Explanation } from '../../search/explain/explanation.ts';
+import type { RunResult } from '../../search/plans/run-result.ts';
+import type { VariantRecall } from '../../search/recall/recall.ts';
+import type { ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
+
+/** A failing run and the name of its page. */
+export interface CaseLink {
+  readonly failure: FailureCase;
+  readonly page: string;
+}
+
+/** The data of all pages of a report. Its order doesn't depend on the order in which runs ended. */
+export interface ReportView {
+  readonly results: readonly RunResult[];
+  readonly groups: RunGroups;
+  readonly cases: readonly CaseLink[];
+  /** Names of the systems in the report. */
+  readonly names: readonly string[];
+  readonly measured: Measured;
+  /** Data of a system; undefined if this version doesn't have it. */
+  factsOf(name: string): SystemFacts | undefined;
+}
+
+/** The parts of a system that a report shows. Plain data. */
+export type SystemFacts = Pick<
+  System,
+  'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents' | 'expectedVerdict'
+>;
+
+/** A failing run with the data of its page. */
+export interface FailureCase {
+  /** Path of the case file, relative to the folder in which the command runs. */
+  readonly caseFile: string;
+  /** The command that reproduces the run. Default: a replay of the case file. */
+  readonly command?: string;
+  /** Version of the code that ran it, if known. */
+  readonly codeVersion?: string;
+  readonly result: RunResult;
+  /** Record of shrinking, if the case was shrunk. */
+  readonly shrunk?: ShrunkFrom;
+  /** Kinds of faults that the failure needs, if a campaign determined them. */
+  readonly neededKinds?: readonly string[];
+  /** Result of `capcheck explain`, if there is one. */
+  readonly explanation?: Explanation;
+  readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated' | 'unreplayable'>;
+}
+
+/** A checked history from a file. */
+export interface CheckedHistory {
+  /** Name of the file. */
+  readonly name: string;
+  readonly history: History;
+  readonly guarantees: readonly GuaranteeResult[];
+  /** The sequential specification that was checked. For a violation, the page proves that no linearization exists. */
+  readonly spec?: SpecName | Spec;
+  /** The checked claim, if there is one. Its own guarantees define their sentences. */
+  readonly claim?: Pick<Claim, 'guarantees' | 'operations' | 'observations'>;
+  /** Default: measured with the declarations of the history and the claim. */
+  readonly progress?: Progress;
+  /** The command that reproduces the verdicts. */
+  readonly command?: string;
+}
+
+/** The part of `capcheck recall --json` that the index page shows. */
+export interface RecallSummary {
+  readonly codeVersion: string;
+  readonly effort: { readonly ranges: number; readonly seeds: number };
+  readonly variants: readonly (Pick<VariantRecall, 'system' | 'variant' | 'preset' | 'guarantee'> & {
+    readonly found: number;
+    readonly rate?: number | null;
+    readonly medianSeeds: number | null;
+    readonly blackBox?: { readonly found: number };
+    readonly medianShrunkFaults: number | null;
+    readonly medianShrunkOperations: number | null;
+  })[];
+  readonly correct: readonly {
+    readonly system: string;
+    readonly runs: number;
+    readonly violatedSeeds: readonly number[];
+  }[];
+}
+
+/** Results of other runs, for a comparison. */
+export interface OtherRuns {
+  /** Name of their folder. */
+  readonly name: string;
+  readonly results: readonly RunResult[];
+}
+
+/** Further facts on the index page. */
+export interface Measured {
+  /** Why the runs do not prove that anything holds, such as an interruption. */
+  readonly incomplete?: string | undefined;
+  readonly recall?: RecallSummary;
+  readonly boundary?: readonly BoundaryRow[];
+  readonly other?: OtherRuns;
+}
+
+/** Runs grouped by their expected result. Only the first group counts for the claim. */
+export interface RunGroups {
+  /** Runs of the correct system within its fault model, which must violate nothing. */
+  readonly correct: readonly RunResult[];
+  /** Runs of variants, which must violate a guarantee. */
+  readonly variants: readonly RunResult[];
+  /** Runs of the correct system outside its fault model, which must violate a guarantee. */
+  readonly pastContract: readonly RunResult[];
+}
+
+export function groupRuns(results: readonly RunResult[]): RunGroups {
+  return {
+    correct: results.filter(({ variant, pastContract }) => variant === null && pastContract === null),
+    variants: results.filter(({ variant }) => variant !== null),
+    pastContract: results.filter(({ variant, pastContract }) => variant === null && pastContract !== null),
+  };
+}
+
+export function isViolated({ claimResult }: RunResult): boolean {
+  return claimResult.verdict === 'violated';
+}

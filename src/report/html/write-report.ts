@@ -1,0 +1,153 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { RunResult } from '../../search/plans/run-result.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { indexPage } from './overview/index-page.tsx';
+import { systemPage } from './overview/system-page.tsx';
+import { casePage, historyPage } from './page-html.ts';
+import { casePageName, historyPageName, systemPageName } from './page-names.ts';
+import {
+  type CaseLink,
+  type FailureCase,
+  groupRuns,
+  type CheckedHistory,
+  type Measured,
+  type ReportView,
+  type SystemFacts,
+} from './report-view.ts';
+
+/**
+ * Writes a report into a directory, which is created if necessary: `index.html`, a page for each system, and a page for
+ * each failing case. Each file is self-contained and written atomically; the index comes last.
+ *
+ * @returns the path of the index
+ * @throws the error of the file system when the directory cannot be written to
+ */
+export async function writeReport(
+  directory: string,
+  systems: readonly SystemFacts[],
+  results: readonly RunResult[],
+  failures: readonly FailureCase[],
+  measured: Measured = {},
+): Promise<{ readonly index: string }> {
+  await mkdir(directory, { recursive: true });
+  for (const { file, html } of renderReport(systems, results, failures, measured))
+    writeAtomically(join(directory, file), html);
+  return { index: join(directory, 'index.html') };
+}
+
+/**
+ * Writes the page of a failing case beside one of its files (`NAME.json`, `NAME.case.json` or `NAME.explain.json`). The
+ * page has no link to an index.
+ *
+ * @returns the path of the page
+ * @throws the error of the file system when it cannot be written
+ */
+export function writeCasePage(besideFile: string, failure: FailureCase, system: SystemFacts): string {
+  const file = `${besideFile.replace(/(\.(?:case|explain))?\.json$/, '')}.html`;
+  writeAtomically(file, casePage(failure, system, { isAlone: true }));
+  return file;
+}
+
+/**
+ * Writes the page of a failing case ahead of its report, under the name that it will have there.
+ *
+ * @returns the path of the page
+ * @throws the error of the file system when it cannot be written
+ */
+export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts): string {
+  const file = join(directory, casePageName(failure.result));
+  writeAtomically(file, casePage(failure, system, { isAlone: true }));
+  return file;
+}
+
+/**
+ * Writes the page of a checked history into a directory, which is created if necessary. For a violation, the page has a
+ * summary, a timeline with the faults, a proof that no order explains the history, and the operations around it.
+ * Otherwise it shows how often each guarantee was exercised. Faults are the entries of the process `nemesis`, as in
+ * Jepsen.
+ *
+ * @returns the path of the page
+ * @throws the error of the file system when the directory cannot be written to
+ */
+export async function writeHistoryPage(directory: string, checked: CheckedHistory): Promise<string> {
+  await mkdir(directory, { recursive: true });
+  const file = join(directory, historyPageName(checked.name));
+  writeAtomically(file, historyPage(checked));
+  return file;
+}
+
+/** A file of a report. */
+export interface Page {
+  readonly file: string;
+  readonly html: string;
+}
+
+/**
+ * All pages of a report, the index last. Deterministic: equal input gives equal bytes, in whatever order the runs
+ * ended.
+ */
+export function renderReport(
+  systems: readonly SystemFacts[],
+  results: readonly RunResult[],
+  failures: readonly FailureCase[],
+  measured: Measured = {},
+): readonly Page[] {
+  const known = systems.map(({ name }) => name);
+  const sorted = sortResults(results, (result) => result, known);
+  const cases = linkCases(sortResults(sortedByFile(failures), ({ result }) => result, known));
+  const everyResult = [...sorted, ...cases.map(({ failure }) => failure.result)];
+  const view: ReportView = {
+    results: sorted,
+    groups: groupRuns(sorted),
+    cases,
+    measured,
+    names: [...new Set(everyResult.map(({ system }) => system))],
+    factsOf: (name) => systems.find((system) => system.name === name),
+  };
+  return [
+    ...cases.map(({ failure, page }) => ({ file: page, html: casePage(failure, view.factsOf(failure.result.system)) })),
+    ...view.names.map((name) => ({ file: systemPageName(name), html: systemPage(view, name) })),
+    { file: 'index.html', html: indexPage(view) },
+  ];
+}
+
+function sortedByFile(failures: readonly FailureCase[]): readonly FailureCase[] {
+  return failures.toSorted((a, b) => (a.caseFile < b.caseFile ? -1 : a.caseFile > b.caseFile ? 1 : 0));
+}
+
+/** Assigns a page to each case. Further cases with the same name, such as a shrunk one, get a number. */
+function linkCases(failures: readonly FailureCase[]): readonly CaseLink[] {
+  const uses = new Map<string, number>();
+  return failures.map((failure) => {
+    const name = casePageName(failure.result);
+    const use = (uses.get(name) ?? 0) + 1;
+    uses.set(name, use);
+    return { failure, page: use === 1 ? name : name.replace(/\.html$/, `_${use}.html`) };
+  });
+}
+
+/** Sorts results by system, then by name and seed, so that the order doesn't depend on which run ended first. */
+function sortResults<T>(
+  items: readonly T[],
+  resultOf: (item: T) => RunResult,
+  systems: readonly string[],
+): readonly T[] {
+  const place = (name: string): number => (systems.includes(name) ? systems.indexOf(name) : systems.length);
+  const texts = (result: RunResult): readonly string[] => [
+    result.system,
+    result.variant ?? '',
+    result.pastContract ?? '',
+    result.preset,
+  ];
+  return items.toSorted((one, other) => {
+    const [a, b] = [resultOf(one), resultOf(other)];
+    return place(a.system) - place(b.system) || compareTexts(texts(a), texts(b)) || a.seed - b.seed;
+  });
+}
+
+function compareTexts(a: readonly string[], b: readonly string[]): number {
+  const differing = a.findIndex((text, i) => text !== b[i]);
+  if (differing < 0) return 0;
+  return (a[differing] ?? '') < (b[differing] ?? '') ? -1 : 1;
+}

@@ -1,0 +1,123 @@
+import { dirname, join } from 'node:path';
+import { shownKind } from '../../checkers/core/invariants.ts';
+import { clipped, partOf } from '../../history/text/plain-text.ts';
+import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../../search/campaign/summary.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { casePageName } from '../html/page-names.ts';
+import { describeGroup } from './text/group-text.ts';
+import { nameSetting } from './text/reproduce.ts';
+import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
+import { count, paintVerdict, withCap } from './text/words.ts';
+
+/**
+ * Human-readable output. Without failures, a scorecard for each system. With failures, a summary and one failing run of
+ * each system; `isVerbose` adds the scorecards and all other kinds of failure.
+ */
+export function reportOnConsole(
+  summary: CampaignSummary,
+  { isVerbose = false }: { readonly isVerbose?: boolean } = {},
+): string {
+  const { systems, failures, canary, report } = summary;
+  const scorecards = systems.map((system) => formatScore(headingOf(system), system.score));
+  const overview = systems.flatMap((system) => summarize(system, summary));
+  const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
+  const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary);
+  const lines = [
+    ...(failures.length === 0 ? scorecards : [...overview, '', ...details]),
+    ...summary.unexpected,
+    ...(canary === null ? [] : [describeCanary(canary)]),
+    ...(report === null ? [] : [`report: ${report}`]),
+    ...describeLastRun(summary),
+  ];
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** The page of a failure has been named already. */
+function describeLastRun({ lastRun, failures }: CampaignSummary): readonly string[] {
+  if (lastRun === null) return [];
+  const { page, directory } = lastRun;
+  return failures.some(({ caseFile }) => caseFile !== null && dirname(caseFile) === directory)
+    ? [`history and logs: ${directory}`]
+    : [`page of the last run: ${page}`, `its history and logs: ${directory}`];
+}
+
+type Subject = Pick<SystemScore, 'system' | 'variant' | 'pastContract'>;
+
+function isOf(one: Subject, other: Subject): boolean {
+  return one.system === other.system && one.variant === other.variant && one.pastContract === other.pastContract;
+}
+
+function nameOf({ system, variant, cap }: SystemScore): string {
+  return withCap(variant === null ? system : `${system}/${variant}`, cap);
+}
+
+function scopeOf({ seeds: { first, last }, pastContract, presets }: SystemScore, maxPresets = Infinity): string {
+  const inside = presets.length > maxPresets ? count(presets.length, 'fault preset') : presets.join(', ');
+  const faults = pastContract === null ? inside : `OUTSIDE ITS FAULT MODEL: ${pastContract}`;
+  return `${first === last ? `seed ${first}` : `seeds ${first}..${last}`}, ${faults}`;
+}
+
+function headingOf(system: SystemScore): string {
+  return `${nameOf(system)}: ${count(system.score.runs, 'run')}, ${scopeOf(system)}`;
+}
+
+const MAX_PRESETS = 3;
+/** The message of a cycle can have thousands of characters; `--verbose` shows all of it. */
+const MAX_WITNESS_LENGTH = 2_000;
+
+/** The number of failing runs, the guarantees that are violated or undecided, and the statistics of a single system. */
+function summarize(system: SystemScore, { settings, systems }: CampaignSummary): readonly string[] {
+  const { score } = system;
+  const failed = settings.reduce((sum, one) => sum + (isOf(one.setting, system) ? one.failures.length : 0), 0);
+  const result =
+    failed === 0
+      ? `${paintVerdict(score.verdict)} in ${count(score.runs, 'run')}`
+      : `${partOf(failed, score.runs, 'run')} failed`;
+  const problems = (['violated', 'unknown'] as const).flatMap((kind) =>
+    score.guarantees
+      .filter(({ verdict }) => verdict === kind)
+      .map(({ name, runs }) => `  ${name} ${paintVerdict(kind)} in ${count(runs[kind], 'run')}`),
+  );
+  const heading = `${nameOf(system)}: ${result} (${scopeOf(system, MAX_PRESETS)})`;
+  return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : []), ...notesOf(score)];
+}
+
+/** For each system, its most frequent kind of failure among those that have a page of their own. */
+function describeExamples({ systems, failures, report }: CampaignSummary): readonly string[] {
+  const hasPage = ({ headline }: KeptGroup): number => Number(headline !== undefined);
+  const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
+  const examples = systems.flatMap((system) => ranked.find(({ signature }) => isOf(signature, system)) ?? []);
+  const others = failures.length - examples.length;
+  return [
+    ...examples.flatMap((group) => [
+      ...runLines(group, [
+        `${shownKind(group.signature.guarantee, group.signature.anomaly)}: ${clipped(group.message, MAX_WITNESS_LENGTH)}`,
+      ]),
+      ...(report === null || group.caseFile === null
+        ? []
+        : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),
+      '',
+    ]),
+    `Add --verbose for ${others === 0 ? '' : `${count(others, 'more kind')} of failure and `}all verdicts.`,
+  ];
+}
+
+/** Describes groups with the same fastest run together. */
+function describeRun(groups: readonly KeptGroup[]): readonly string[] {
+  const first = groups.find(({ headline }) => headline !== undefined) ?? groups[0];
+  return first === undefined ? [] : runLines(first, groups.map(describeGroup));
+}
+
+function runLines({ fastest, headline, reproduce }: KeptGroup, witnesses: readonly string[]): readonly string[] {
+  return [
+    `${nameSetting(fastest)}, seed ${fastest.seed}:`,
+    ...[...(headline === undefined ? [] : [headline]), ...witnesses].map((line) => `  ${line}`),
+    `reproduce: ${reproduce}`,
+  ];
+}
+
+function describeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryReport): string {
+  const what = `canary ${nameSetting(setting)}:`;
+  if (caseFile === null) return `${what} NOT DETECTED: ${guarantee} was not violated in ${count(runs, 'run')}.`;
+  return `${what} detected, ${guarantee} violated in ${caught} of ${count(runs, 'run')} (${caseFile}).`;
+}

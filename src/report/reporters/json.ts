@@ -1,0 +1,87 @@
+import type { Score } from '../../checkers/core/claims/scorecard.ts';
+import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { Signature } from '../../search/campaign/failure-groups.ts';
+import type { MarkCount } from '../../search/campaign/mark-counts.ts';
+import type {
+  CampaignSummary,
+  CanaryReport,
+  StopReason,
+  FailingSeed,
+  KeptGroup,
+} from '../../search/campaign/summary.ts';
+import type { BrokenRun } from '../../search/engine/run-batch.ts';
+import type { RunResult } from '../../search/plans/run-result.ts';
+import type { SeedRange } from '../../search/plans/setting.ts';
+
+/** The results of one system, variant and preset. */
+export interface ResultEntry
+  extends Pick<RunResult, 'system' | 'variant' | 'preset' | 'pastContract' | 'scenario'>, Score {
+  readonly seeds: SeedRange;
+  readonly marks: readonly MarkCount[];
+  readonly failures: readonly FailingSeed[];
+}
+
+/** Failing runs with the same signature, with data of the fastest one. */
+export interface GroupEntry
+  extends Signature, Pick<RunResult, 'preset' | 'seed' | 'digest' | 'events'>, Pick<KeptGroup, 'necessary'> {
+  readonly runs: number;
+  readonly message: string;
+  readonly caseFile: string | null;
+  readonly reproduce: string;
+}
+
+/** The output of `run --json` (histories/schema/result.schema.json). */
+export interface RunDocument {
+  readonly verdict: VerdictKind;
+  readonly codeVersion: string;
+  readonly ended: StopReason;
+  /** Whether the user ended it early. */
+  readonly interrupted: boolean;
+  /** Why nothing is said to hold, such as an interruption or runs that ended in an error; otherwise null. */
+  readonly incomplete: string | null;
+  readonly expected: CampaignSummary['expected'];
+  /** A sentence for each test whose verdict is the opposite of its `expect`. */
+  readonly unexpected: readonly string[];
+  readonly runs: { readonly planned: number; readonly finished: number };
+  readonly results: readonly ResultEntry[];
+  readonly failures: readonly GroupEntry[];
+  /** Runs in which the code under test or the harness failed. */
+  readonly broken: readonly BrokenRun[];
+  readonly canary: CanaryReport | null;
+  /** Path of the report's index page; null without a report. */
+  readonly report: string | null;
+  readonly lastRun: CampaignSummary['lastRun'];
+}
+
+/** One JSON document, for programs. */
+export function reportAsJson(summary: CampaignSummary): string {
+  return `${JSON.stringify(composeDocument(summary), undefined, 2)}\n`;
+}
+
+function composeDocument(summary: CampaignSummary): RunDocument {
+  const { verdict, codeVersion, ended, planned, finished, settings, failures, broken, canary, report } = summary;
+  return {
+    verdict,
+    codeVersion,
+    ended,
+    interrupted: ended === 'interrupted',
+    incomplete: summary.incomplete,
+    expected: summary.expected,
+    unexpected: summary.unexpected,
+    runs: { planned, finished },
+    results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
+      const { operations: _, ...what } = setting;
+      return { ...what, seeds, ...score, marks, failures: failing };
+    }),
+    failures: failures.map(composeGroup),
+    broken,
+    canary,
+    report,
+    lastRun: summary.lastRun,
+  };
+}
+
+function composeGroup({ signature, necessary, runs, fastest, message, caseFile, reproduce }: KeptGroup): GroupEntry {
+  const { preset, seed, digest, events } = fastest;
+  return { ...signature, necessary, runs, preset, seed, digest, events, message, caseFile, reproduce };
+}

@@ -1,0 +1,149 @@
+import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
+import { shownKind } from '../../checkers/core/invariants.ts';
+import type { CampaignSummary, CanaryReport, KeptGroup, SettingScore } from '../../search/campaign/summary.ts';
+import type { BrokenRun } from '../../search/engine/run-batch.ts';
+import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { describeGroup } from './text/group-text.ts';
+import { nameSetting, replayCommand } from './text/reproduce.ts';
+import { noteLines } from './text/scorecard.ts';
+import { count, describeExercised } from './text/words.ts';
+import { escapeXmlAttribute, escapeXmlText } from './text/xml.ts';
+
+/** The JUnit outcomes other than passed. */
+type JunitResult = 'failure' | 'error' | 'skipped';
+
+interface Case {
+  readonly name: string;
+  readonly outcome: JunitResult | 'passed';
+  readonly title?: string;
+  readonly text?: string;
+}
+
+interface Suite {
+  readonly name: string;
+  readonly cases: readonly Case[];
+}
+
+/** Maximum number of listed seeds for a violated guarantee. */
+const SEEDS_NAMED = 20;
+
+/**
+ * JUnit XML for CI servers: a suite for each setting and a test case for each guarantee, so that names don't depend on
+ * the seeds. A violation is a failure and `unknown` an error. `vacuous` is skipped, since it is not a pass.
+ */
+export function reportAsJunit(summary: CampaignSummary): string {
+  const suites = composeSuites(summary);
+  const cases = suites.flatMap((suite) => suite.cases);
+  const lines = [
+    '<?xml version="1.0" encoding="UTF-8"?>',
+    `<testsuites name="capcheck" ${countsOf(cases)} time="0">`,
+    ...suites.flatMap(formatSuite),
+    '</testsuites>',
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function composeSuites(summary: CampaignSummary): readonly Suite[] {
+  const { settings, failures, broken, canary } = summary;
+  const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
+  const checked = settings.map((scored): Suite => {
+    const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
+    brokenRuns.delete(settingKey(scored.setting));
+    const guarantees = scored.score.guarantees.map((guarantee) => composeCase(guarantee, scored, failures));
+    const skipped = (scored.score.skippedFaults ?? []).map(({ kind, reason }): Case => ({
+      name: `fault ${kind}`,
+      outcome: 'skipped',
+      title: reason,
+    }));
+    return { name: nameSetting(scored.setting), cases: [...guarantees, ...skipped, ...own.map(composeBroken)] };
+  });
+  const unchecked = [...brokenRuns.values()].map((runs): Suite => ({
+    name: runs.slice(0, 1).map(nameOfBroken).join(''),
+    cases: runs.map(composeBroken),
+  }));
+  return [...checked, ...unchecked, ...(canary === null ? [] : [composeCanary(canary)]), ...composeProblems(summary)];
+}
+
+/** The reasons for a nonzero exit code that no other test case shows. CI servers pass a file without failures and errors. */
+function composeProblems({ verdict, settings, broken, incomplete, unexpected }: CampaignSummary): readonly Suite[] {
+  const isShown = settings.some(({ score }) => score.guarantees.some((one) => one.verdict === 'unknown'));
+  const cases = unexpected.map((title): Case => ({ name: 'expected verdict', outcome: 'error', title }));
+  if (verdict === 'vacuous') cases.push({ name: 'tests something', outcome: 'error', title: 'the verdict is vacuous' });
+  if (incomplete !== null && !isShown && broken.length === 0)
+    cases.push({ name: 'is complete', outcome: 'error', title: incomplete });
+  return cases.length === 0 ? [] : [{ name: 'capcheck', cases }];
+}
+
+function nameOfBroken({ request }: BrokenRun): string {
+  return nameSetting(request);
+}
+
+function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
+  const { name, verdict, reason = '', exercised } = guarantee;
+  if (verdict === 'holds') return { name, outcome: 'passed', text: describeExercised(exercised) };
+  if (verdict === 'unknown') return { name, outcome: 'error', title: `unknown: ${reason}` };
+  if (verdict === 'vacuous') return { name, outcome: 'skipped', title: `vacuous: ${reason}` };
+  return composeFailure(guarantee, scored, groups);
+}
+
+function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
+  const { name, anomalies, runs } = guarantee;
+  const failing = scored.failures.filter(({ guarantees }) => guarantees.includes(name));
+  const seeds = failing.slice(0, SEEDS_NAMED).map(({ seed }) => seed);
+  const more = failing.length > seeds.length ? ` and ${failing.length - seeds.length} more` : '';
+  const own = groups.filter(({ signature }) => signature.guarantee === name && isOf(scored.setting, signature));
+  const [first] = failing;
+  const text = [
+    ...anomalies.slice(0, 1).map(({ message }) => message),
+    `violated in ${count(runs.violated, 'run')}, seeds ${seeds.join(', ')}${more}`,
+    ...noteLines(scored.score.caveats),
+    ...(first === undefined ? [] : [`reproduce: ${first.reproduce}`]),
+    ...own.flatMap((group) => ['', describeGroup(group), `reproduce: ${group.reproduce}`]),
+  ];
+  const kind = anomalies[0]?.kind ?? 'violated';
+  return { name, outcome: 'failure', title: `${name} violated, ${shownKind(name, kind)}`, text: text.join('\n') };
+}
+
+function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
+  const { system, variant, pastContract } = setting;
+  return signature.system === system && signature.variant === variant && signature.pastContract === pastContract;
+}
+
+function composeBroken({ request, message }: BrokenRun): Case {
+  const text = `${message}\nreproduce: ${replayCommand(request)}`;
+  return { name: `seed ${request.seed}`, outcome: 'error', title: 'the run could not be checked', text };
+}
+
+function composeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryReport): Suite {
+  const title = `${guarantee} was not violated in ${count(runs, 'run')}`;
+  const isCaught = caseFile !== null;
+  const reported: Case = isCaught
+    ? { name: 'is detected', outcome: 'passed', text: `in ${caught} of ${count(runs, 'run')}: ${caseFile}` }
+    : { name: 'is detected', outcome: 'error', title };
+  return { name: `canary ${nameSetting(setting)}`, cases: [reported] };
+}
+
+function formatSuite({ name, cases }: Suite): readonly string[] {
+  const skipped = cases.filter(({ outcome }) => outcome === 'skipped').length;
+  return [
+    `  <testsuite name="${escapeXmlAttribute(name)}" ${countsOf(cases)} skipped="${skipped}" time="0">`,
+    ...cases.flatMap((one) => formatCase(one, name)),
+    '  </testsuite>',
+  ];
+}
+
+function countsOf(cases: readonly Case[]): string {
+  const times = (kind: JunitResult): number => cases.filter(({ outcome }) => outcome === kind).length;
+  return `tests="${cases.length}" failures="${times('failure')}" errors="${times('error')}"`;
+}
+
+function formatCase({ name, outcome, title = '', text = '' }: Case, suite: string): readonly string[] {
+  const open = `    <testcase classname="${escapeXmlAttribute(suite)}" name="${escapeXmlAttribute(name)}" time="0"`;
+  if (outcome === 'passed' && text === '') return [`${open}/>`];
+  if (outcome === 'passed')
+    return [`${open}>`, `      <system-out>${escapeXmlText(text)}</system-out>`, '    </testcase>'];
+  const attributes = outcome === 'skipped' ? '' : ` type="${outcome === 'failure' ? 'violated' : 'error'}"`;
+  const detail = `      <${outcome} message="${escapeXmlAttribute(title)}"${attributes}`;
+  return [`${open}>`, text === '' ? `${detail}/>` : `${detail}>${escapeXmlText(text)}</${outcome}>`, '    </testcase>'];
+}

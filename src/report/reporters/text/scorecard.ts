@@ -1,0 +1,80 @@
+import {
+  type AvailabilityCost,
+  describeSkipped,
+  minorityText,
+  rateText,
+} from '../../../checkers/core/claims/claim-result.ts';
+import type { GuaranteeScore, Score } from '../../../checkers/core/claims/scorecard.ts';
+import type { VerdictKind } from '../../../checkers/core/verdict.ts';
+import { listText } from '../../../history/text/plain-text.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { describeClientView } from '../../html/faults.ts';
+import { formatTable } from './table.ts';
+import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
+
+/** The scorecard of a system: a line for each guarantee, the observed trade-offs, and the availability. */
+export function formatScore(heading: string, score: Score): string {
+  const rows = score.guarantees.map((guarantee) => [
+    guarantee.name,
+    paintVerdict(guarantee.verdict),
+    describeRuns(guarantee),
+    describeExercised(guarantee.exercised),
+  ]);
+  const tradeoffs = score.tradeoffs
+    .filter(({ rate }) => rate === undefined)
+    .map(({ name, observed, of }) => `  ${name}: ${observed} of ${of} (trade-off)`);
+  const availability = `  availability: ${describeCost(score.availabilityCost)}`;
+  return [
+    heading,
+    ...formatTable(rows, '  '),
+    ...tradeoffs,
+    ...statisticsOf(score),
+    availability,
+    ...notesOf(score),
+    '',
+  ].join('\n');
+}
+
+/** Lines for the measures that have a unit, such as messages per operation, unless nothing was measured. */
+export function statisticsOf({ tradeoffs }: Score): readonly string[] {
+  return tradeoffs
+    .filter(({ rate, of }) => rate !== undefined && of > 0)
+    .map((measure) => `  ${measure.name}: ${rateText(measure)!}`);
+}
+
+/** Lines about what the runs could not test or decide, and about processes that exited. */
+export function notesOf(score: Score): readonly string[] {
+  const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
+  const unknown = score.guarantees.filter(
+    ({ runs, reason }) => runs.unknown > 0 && reason !== undefined && score.caveats?.includes(reason) !== true,
+  );
+  const undecided = [...groupBy(unknown, ({ reason }) => reason)].map(
+    ([reason, own]) => `${listText(own.map(({ name }) => name))}: ${reason}`,
+  );
+  return noteLines([
+    ...new Set([...undecided, ...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])]),
+    ...describeClientView(score),
+  ]);
+}
+
+export function noteLines(notes: readonly string[] = []): readonly string[] {
+  return notes.map((note) => `  note: ${note}`);
+}
+
+function describeRuns({ runs }: GuaranteeScore): string {
+  const kinds: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
+  return kinds
+    .filter((kind) => runs[kind] > 0)
+    .map((kind) => `${runs[kind]} ${kind}`)
+    .join(', ');
+}
+
+function describeCost(availabilityCost: AvailabilityCost): string {
+  const { operations, answered, refused, unknown, minorityOperations, serveAgainMicros } = availabilityCost;
+  const parts = [
+    `${answered} of ${count(operations, 'operation')} answered, ${refused} refused, ${unknown} unknown`,
+    ...(minorityOperations === 0 ? [] : [`${minorityText(availabilityCost)} answered in a minority partition`]),
+    ...(serveAgainMicros === undefined ? [] : [`recovered within ${describeMicros(serveAgainMicros)}`]),
+  ];
+  return parts.join('; ');
+}

@@ -1,0 +1,67 @@
+import { describeVerdict } from '../../checkers/core/claims/assert-holds.ts';
+import { type CheckedClaim, checkGuarantees } from '../../checkers/core/claims/check-claim.ts';
+import type { Verdict } from '../../checkers/core/verdict.ts';
+import {
+  checkLinearizability,
+  type LinearizabilityOptions,
+} from '../../checkers/linearizability/check-linearizability.ts';
+import { History } from '../../history/history.ts';
+import { historyFrom, type OperationRecord } from '../../history/read.ts';
+
+type MatcherOptions = Omit<Parameters<typeof checkLinearizability>[1], 'spec'>;
+
+/** Matchers for histories and verdicts. */
+export interface CapcheckMatchers<R> {
+  /** The history is linearizable with respect to a specification. Only `holds` passes. */
+  toBeLinearizable(spec: LinearizabilityOptions['spec'], options?: MatcherOptions): R;
+  /** Every guarantee of the claim holds in the history. A vacuous verdict fails. */
+  toSatisfyClaim(claim: CheckedClaim): R;
+  /** The verdict has an anomaly of this kind. */
+  toHaveAnomaly(kind: string): R;
+}
+
+interface MatcherResult {
+  readonly pass: boolean;
+  readonly message: () => string;
+}
+
+/** The matchers, for `expect.extend`. */
+export const MATCHERS: {
+  readonly toBeLinearizable: (
+    received: unknown,
+    spec: LinearizabilityOptions['spec'],
+    options?: MatcherOptions,
+  ) => MatcherResult;
+  readonly toSatisfyClaim: (received: unknown, claim: CheckedClaim) => MatcherResult;
+  readonly toHaveAnomaly: (received: unknown, kind: string) => MatcherResult;
+} = {
+  toBeLinearizable(received, spec, options = {}) {
+    const verdict = checkLinearizability(historyOf(received), { ...options, spec });
+    return resultOf(verdict.verdict === 'holds', 'be linearizable', describeVerdict(verdict));
+  },
+  toSatisfyClaim(received, claim) {
+    const guarantees = checkGuarantees(historyOf(received), claim);
+    const names = guarantees.map(({ name }) => name);
+    const broken = guarantees.filter(({ verdict }) => verdict.verdict !== 'holds');
+    const found = broken.map(({ name, verdict }) => `${name} ${describeVerdict(verdict)}`).join('\n');
+    return resultOf(broken.length === 0, `satisfy ${names.join(', ')}`, found || 'every guarantee holds');
+  },
+  toHaveAnomaly(received, kind) {
+    const kinds = anomalyKindsOf(received as Verdict);
+    return resultOf(kinds.includes(kind), `have the anomaly ${kind}`, kinds.join(', ') || 'no anomaly');
+  },
+};
+
+function anomalyKindsOf(verdict: Verdict): readonly string[] {
+  return verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : [];
+}
+
+function historyOf(received: unknown): History {
+  if (received instanceof History) return received;
+  if (Array.isArray(received)) return historyFrom(received as readonly OperationRecord[]);
+  throw new TypeError('expected a History (from `await readHistory(path)`) or an array of operations');
+}
+
+function resultOf(pass: boolean, expectation: string, found: string): MatcherResult {
+  return { pass, message: () => `expected ${pass ? 'not ' : ''}to ${expectation}, found:\n${found}` };
+}

@@ -1,0 +1,26 @@
+import { test } from 'vitest';
+import { describeSkipped } from '../../checkers/core/claims/claim-result.ts';
+import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
+
+/**
+ * Declares a test without a timeout that runs a test file, as `capcheck run FILE` does or, with `live`, `capcheck live
+ * FILE`. It passes if the verdict is the file's `expect`, by default `holds`. A failure has the command's output, which
+ * names the page and the case. Skipped faults and other limits of the verdict are annotations.
+ *
+ * @param source a URL, a path from the working directory, or the name of a bundled store
+ */
+export function testFile(source: string | URL, options: Omit<TestOptions, 'signal'> = {}): void {
+  const { variant, live, seeds } = options;
+  const details = [variant, live && 'live', seeds && `seeds ${seeds.join('..')}`].filter(Boolean);
+  test(
+    `${pathOfTest(source)}${details.map((detail) => `, ${detail}`).join('')}`,
+    { timeout: 0 },
+    async ({ signal, annotate }) => {
+      const { verdict, expected, results, text } = await runTest(source, { ...options, signal });
+      for (const { skippedFaults, caveats = [] } of results)
+        for (const note of [...describeSkipped(skippedFaults), ...caveats]) await annotate(note, 'warning');
+      const wanted = expected ?? 'holds';
+      if (verdict !== wanted) throw new Error(`expected the verdict ${wanted}, but it is ${verdict}\n${text}`);
+    },
+  );
+}

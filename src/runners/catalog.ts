@@ -1,0 +1,141 @@
+import { resolve } from 'node:path';
+import type { RecordedOptions } from '../definition/plan.ts';
+import { systemNamed } from '../definition/systems/look-up.ts';
+import type { System } from '../definition/systems/system.ts';
+import { defineTest, isDefinedTest } from '../definition/tests/define-test.ts';
+import { hasPrograms, type TestDefinition, type TestOverrides } from '../definition/tests/test-definition.ts';
+import { variantName } from '../definition/tests/test-names.ts';
+import { fileNameOf, flagOf } from '../history/text/plain-text.ts';
+import { ModuleError, requireFields } from '../support/module-error.ts';
+import { importFile } from '../support/user-code.ts';
+
+/** A test file, with the changes that flags make to its tests. Plain data. */
+export interface TestModule {
+  /** The path of the file. With `definition`, a path in the folder to which the test's paths are relative. */
+  readonly file: string;
+  /** The test of a program that flags define, instead of the file's exports. */
+  readonly definition?: TestDefinition;
+  /** Replaces the `name` of its tests. */
+  readonly name?: string;
+  /** Whether its tests run with real processes. */
+  readonly isLive?: boolean;
+  readonly overrides?: TestOverrides;
+  /** The flags from which the other fields follow. Plans record them. */
+  readonly options?: RecordedOptions;
+}
+
+/** A `TestModule`, the path of a JavaScript or TypeScript file, or the `file:` URL of a module that exports `systems`. */
+export type Module = string | TestModule;
+
+/** Systems, with the modules from which other threads and processes can load them again. */
+export interface Catalog {
+  readonly systems: readonly System[];
+  /** The systems that a command runs if none is named. */
+  readonly defaults: readonly System[];
+  /** The tests and systems that the last module exports one by one, by the names of `--variant`. */
+  readonly variants: ReadonlyMap<string, System>;
+  /** The argument of `loadCatalog`. */
+  readonly modules: readonly Module[];
+}
+
+type Exports = Omit<Catalog, 'modules'>;
+
+const SYSTEM_FIELDS = {
+  name: 'string',
+  title: 'string',
+  claim: 'object',
+  variants: 'array',
+  phases: 'object',
+  drawTopology: 'function',
+  drawSettings: 'function',
+  drawOperations: 'function',
+  build: 'function',
+};
+
+/**
+ * Loads the tests and systems that each module exports, one by one or in a list named `systems`. A system replaces an
+ * earlier one with the same name. The defaults are those of the last module: its list, or else its default export, or
+ * else all its exports.
+ *
+ * @throws ModuleError for a file that cannot be loaded or has no valid systems
+ */
+export async function loadCatalog(modules: readonly Module[]): Promise<Catalog> {
+  const loaded: Exports[] = [];
+  for (const module of modules) loaded.push(await loadModule(module));
+  const byName = new Map(loaded.flatMap(({ systems }) => systems).map((system) => [system.name, system]));
+  const { defaults = [], variants = new Map<string, System>() } = loaded.at(-1) ?? {};
+  const running = defaults.filter(({ runsByDefault }) => runsByDefault !== false);
+  return { systems: [...byName.values()], defaults: running, variants, modules };
+}
+
+async function loadModule(given: Module): Promise<Exports> {
+  const module = typeof given === 'string' ? { file: given } : given;
+  const { file } = module;
+  const exports = await importModule(module);
+  const { systems: list = [] } = exports;
+  const variants = new Map<string, System>();
+  let main: System | undefined;
+  for (const [exportName, value] of Object.entries(exports)) {
+    if (!isDefinedTest(value) && !isDefinedSystem(value)) continue;
+    // An export that is also the default one is the same system under a second name.
+    const isMain = value === exports['default'];
+    const open = async (name: string) => (isDefinedTest(value) ? openTest(value.definition, name, module) : value);
+    variants.set(variantName(exportName), isMain ? (main ??= await open('default')) : await open(exportName));
+  }
+  // The list of bundled systems may be empty.
+  if (!Array.isArray(list) || (list.length + variants.size === 0 && !file.startsWith('file:')))
+    throw new ModuleError(
+      `${file} exports no test or system; expected: export default defineTest({ … }); or export const systems = [defineSystem({ … })];`,
+    );
+  for (const system of list) requireFields(file, 'system', system, SYSTEM_FIELDS);
+  const systems = [...new Set([...variants.values(), ...(list as readonly System[])])];
+  // The cases and pages of `shop/fixed` and `shop-fixed` would overwrite each other.
+  const fileNames = systems.map(({ name }) => fileNameOf(name));
+  const repeated = fileNames.find((name, i) => fileNames.indexOf(name) < i);
+  if (repeated !== undefined) throw new ModuleError(`${file} exports two systems named "${repeated}"; rename one.`);
+  return { systems, variants, defaults: list.length > 0 ? list : main === undefined ? systems : [main] };
+}
+
+async function importModule({ file, definition }: TestModule): Promise<Readonly<Record<string, unknown>>> {
+  if (definition === undefined) return file.startsWith('file:') ? import(file) : importFile(file);
+  try {
+    return { default: defineTest(definition) };
+  } catch (error) {
+    throw new ModuleError((error as Error).message);
+  }
+}
+
+function isDefinedSystem(value: unknown): value is System {
+  return typeof Reflect.get(Object(value), 'mechanismsOf') === 'function';
+}
+
+/** Chooses the runner of a test. Runners are loaded on demand, since most commands need none or one. */
+async function openTest(definition: TestDefinition, exportName: string, module: TestModule): Promise<System> {
+  const { asServiceTest, completeTest } = await import('../definition/tests/load-test.ts');
+  const { file, name, isLive = false, overrides = {}, options = {} } = module;
+  const test = completeTest({ ...definition, ...(name && { name }) }, { file: resolve(file), exportName, overrides });
+  if (!hasPrograms(test)) {
+    const describe = isLive
+      ? (await import('./live/live-system.ts')).liveSystem
+      : (await import('./service/service-system.ts')).serviceSystem;
+    return { ...describe(asServiceTest(test)), options };
+  }
+  const { programSystem } = await import('./maelstrom/maelstrom-system.ts');
+  const label = (setting: string): string => (module.definition ? flagOf(setting) : `"maelstrom.${setting}"`);
+  return { ...programSystem(test, label), options };
+}
+
+/**
+ * The named systems, each once, or the defaults if there are no names. The path of the last module stands for the
+ * defaults.
+ *
+ * @throws UnknownNameError for an unknown system; ModuleError if there are neither names nor defaults
+ */
+export function selectSystems({ systems, defaults, modules }: Catalog, names: readonly string[]): readonly System[] {
+  const last = modules.at(-1);
+  const file = typeof last === 'object' ? last.file : last;
+  const select = (name: string): readonly System[] => (name === file ? defaults : [systemNamed(systems, name)]);
+  if (names.length > 0) return [...new Set(names.flatMap(select))];
+  if (defaults.length === 0) throw new ModuleError('no system runs by default; name one, or pass --module FILE.');
+  return defaults;
+}

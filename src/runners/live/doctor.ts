@@ -1,0 +1,105 @@
+import { existsSync } from 'node:fs';
+import type { Requirement } from '../../definition/nodes/live-role.ts';
+import { describeMissing, missingRequirements } from '../../definition/nodes/requirements.ts';
+import type { Test } from '../../definition/tests/test-definition.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import { failureInNamespaces, rights, whyNoNamespaces } from '../../support/machine.ts';
+
+/** The kinds of faults in live runs. */
+export const LIVE_KINDS = [
+  'partition',
+  'reset',
+  'lost-reply',
+  'delay',
+  'pause',
+  'crash',
+  'power-loss',
+  'full-disk',
+  'slow-disk',
+  'sync-error',
+  'clock-offset',
+  'fail-over',
+  'broken-reply',
+  'shutdown',
+  'rolling-upgrade',
+  'terminated-session',
+  'read-only',
+] as const;
+export type LiveKind = (typeof LIVE_KINDS)[number];
+
+const OPENSSL: Requirement = { program: 'openssl', install: 'apt-get install openssl' };
+const STRACE: Requirement = { program: 'strace', install: 'apt-get install strace' };
+
+const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
+  'power-loss': { program: 'mkfs.ext4', install: 'apt-get install e2fsprogs' },
+  'slow-disk': STRACE,
+  'sync-error': STRACE,
+  'clock-offset': { program: 'cc', install: 'apt-get install gcc' },
+};
+
+/** The requirements of a test that are not installed, each with a command that installs it. */
+export function missingFor({ nodes, file }: Test): readonly string[] {
+  if (process.platform !== 'linux') return ['Linux'];
+  const requirements = Object.values(nodes).flatMap(({ live, aliases }) => [
+    ...(live?.requires ?? []),
+    ...(aliases ? [OPENSSL] : []),
+  ]);
+  return missingRequirements(requirements, file);
+}
+
+/** Whether links are cut with loopback proxies instead of network namespaces. */
+export function usesProxies({ live }: Pick<Test, 'live'>): boolean {
+  return live.proxies ?? whyNoNamespaces() !== undefined;
+}
+
+/** Why a kind of fault cannot be injected into this test on this machine; undefined if it can. */
+export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>): string | undefined {
+  if (!LIVE_KINDS.some((known) => known === kind)) return 'only the simulation has it';
+  const proxies = usesProxies(test);
+  const requirement = FAULT_REQUIREMENTS[kind];
+  const missing = requirement && describeMissing(requirement);
+  if (missing !== undefined) return `requires ${missing}`;
+  if ((kind === 'power-loss' || kind === 'full-disk') && proxies) return 'requires namespaces';
+  // A packet filter can drop a segment, but not shorten it.
+  if (kind === 'broken-reply' && !proxies) return 'requires --proxies';
+  const stores = Object.values(test.nodes).filter(({ hasSessions }) => hasSessions === true);
+  if (kind === 'read-only' && stores.some(({ live }) => live?.demote === undefined))
+    return 'requires stores without replicas; use fail-over or crash for those';
+  if (kind === 'power-loss' && (rights() !== 'root' || !existsSync('/dev/loop-control')))
+    return 'requires root and loop devices';
+  if (
+    kind === 'delay' &&
+    !proxies &&
+    failureInNamespaces('tc', 'qdisc', 'add', 'dev', 'lo', 'root', 'netem') !== undefined
+  )
+    return 'requires the kernel module sch_netem, or --proxies';
+  if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
+    return 'no role has "promote"';
+  return undefined;
+}
+
+/**
+ * Checks this machine: one line about network namespaces, one for each fault that it doesn't support, and one for each
+ * test file, with its missing requirements and its variants.
+ *
+ * @param files the tests of each file, by variant
+ */
+export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly string[] {
+  const reason = whyNoNamespaces();
+  const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead`}`;
+  const faults = LIVE_KINDS.filter((kind) => kind !== 'fail-over').flatMap((kind) => {
+    const why = whyNotLive(kind, { nodes: {}, live: {} });
+    return why === undefined ? [] : [`fault ${kind}: no, ${why}`];
+  });
+  const tests = files.flatMap((variants) => {
+    const all = [...variants.values()];
+    const missing = [...new Set(all.flatMap(missingFor))];
+    return [
+      `${all[0]!.name.split('/')[0]}: ${missing.length === 0 ? 'yes' : `no, missing ${missing.join(', ')}`}`,
+      ...[...variants].map(([variant, { description, expect }]) =>
+        [`  --variant ${variant}`, description && `: ${description}`, expect && ` (${expect})`].join(''),
+      ),
+    ];
+  });
+  return [networks, ...faults, ...tests];
+}

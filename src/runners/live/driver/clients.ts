@@ -1,0 +1,294 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { setImmediate as yieldTurn, setTimeout as sleep } from 'node:timers/promises';
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../../checkers/recovery/recovery.ts';
+import { describeError, isInvalidRequest, isRejection } from '../../../definition/clients/client-errors.ts';
+import {
+  ClientContract,
+  type Functions,
+  type Outcome,
+  SETUP_TIMEOUT_MILLIS,
+  setupFailureOf,
+} from '../../../definition/clients/client-functions.ts';
+import type { Plan } from '../../../definition/plan.ts';
+import type { ClientContext, ServiceTest } from '../../../definition/tests/test-definition.ts';
+import { within } from '../../../support/within.ts';
+import type { Completion, DrawnOperation, PlannedOperation } from '../../../workloads/planned-operation.ts';
+import { Random } from '../../../workloads/random.ts';
+import type { Inputs, OperationGenerator } from '../../../workloads/workload.ts';
+import type { Journal } from './journal.ts';
+import { countingSockets } from './socket-counts.ts';
+import { WarmUp } from './warm-up.ts';
+
+const DEFAULT_PACE_MILLIS = 20;
+/** Pause of a client after an error, so that a failed node doesn't fill the history with failed operations. */
+const AFTER_ERROR_MILLIS = 100;
+/** Attempts at a final operation may take this long in all, before the usual timeout applies. Final reads may be large. */
+const FINAL_MILLIS = 30_000;
+/** From this attempt on, a final operation that has never worked and looks invalid is blamed on the test. */
+const MAX_INVALID_ATTEMPTS = 3;
+
+/** The hosts that the current operation has named with `pick` or `home`. */
+const namedHosts = new AsyncLocalStorage<Set<string>>();
+
+/** The clients of a run. They share one generator, and draw each operation when they are about to perform it. */
+export class Clients {
+  readonly warmUp: WarmUp;
+  readonly #clients: readonly Client[];
+  readonly #generator: OperationGenerator;
+  readonly #inputs: Inputs | undefined;
+  readonly #setup: unknown;
+  readonly #random: Random;
+  readonly #paceMillis: number;
+  readonly #timeoutMillis: number;
+  #nextId = 0;
+  #isStopped = false;
+  #lull: Promise<unknown> = Promise.resolve();
+
+  constructor(test: ServiceTest, { seed, topology }: Plan, journal: Journal, setup: unknown) {
+    this.#random = new Random(`${test.name}/${seed}/live`);
+    this.#generator = test.workload.generator(this.#random.stream('operations'));
+    this.#paceMillis = test.live.paceMillis ?? DEFAULT_PACE_MILLIS;
+    this.#timeoutMillis = test.timeoutMillis;
+    this.warmUp = new WarmUp(test.timeoutMillis);
+    this.#inputs = test.workload.inputs?.();
+    this.#setup = setup;
+    const run = {
+      inputs: this.#inputs,
+      test,
+      journal,
+      setup,
+      warmUp: this.warmUp,
+      count: topology.clients.length,
+      pending: new Set<ReadonlySet<string>>(),
+    };
+    this.#clients = topology.clients.map(({ name }, i) => new Client(run, i, this.#random.stream(name)));
+  }
+
+  /** Performs operations until `stop`. */
+  async start(): Promise<void> {
+    await Promise.all(
+      this.#clients.map(async (client, i) => {
+        while (!this.#isStopped) {
+          const operation = this.#resolve(this.#generator.next(this.#nextId, i));
+          const attempt = operation && (await client.perform(operation, this.#timeoutMillis));
+          const millis =
+            attempt?.hasFailed === true ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
+          await (millis > 0 ? sleep(millis) : yieldTurn());
+          await this.#lull;
+        }
+      }),
+    );
+  }
+
+  /** Clients invoke no further operations until the promise has resolved. */
+  waitFor(promise: Promise<unknown>): void {
+    this.#lull = Promise.all([this.#lull, promise]);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Performs the final operations. */
+  async finish(): Promise<void> {
+    await Promise.all(this.#clients.map((client, i) => client.finish(this.#resolveAll(this.#generator.final(i)))));
+  }
+
+  /** Undefined if the operation must be skipped. */
+  #resolve([f, value]: DrawnOperation): Resolved | undefined {
+    const operation = { id: this.#nextId++, f, value };
+    const input = this.#inputs === undefined ? operation : this.#inputs.resolve(operation, this.#setup);
+    return input && { ...operation, ...input };
+  }
+
+  /** Lazy, since each input may depend on the result of the operation before it. */
+  *#resolveAll(drawn: readonly DrawnOperation[]): Iterable<Resolved> {
+    for (const one of drawn) {
+      const operation = this.#resolve(one);
+      if (operation !== undefined) yield operation;
+    }
+  }
+}
+
+/**
+ * Calls the test's `setup`, and returns its result.
+ *
+ * @throws ServiceError if it fails
+ */
+export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Promise<unknown> {
+  const random = new Random(`${test.name}/${seed}/setup`);
+  const contract = new ClientContract(test, { connects: 0, writes: 0 });
+  const { pick, hosts } = contract.context(0, undefined, (names) => random.pick(names));
+  const call = async (): Promise<unknown> => test.setup?.({ pick, hosts, clients: topology.clients.length });
+  return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, call()));
+}
+
+type Resolved = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
+
+interface Shared {
+  readonly inputs: Inputs | undefined;
+  readonly test: ServiceTest;
+  readonly journal: Journal;
+  /** The result of the test's `setup`. */
+  readonly setup: unknown;
+  readonly warmUp: WarmUp;
+  /** The number of clients. */
+  readonly count: number;
+  /** For each operation in progress, the hosts that it has named. */
+  readonly pending: Set<ReadonlySet<string>>;
+}
+
+interface Attempt {
+  readonly type: Completion['type'];
+  /** Whether it ended with an error other than a refusal, or with a timeout. */
+  readonly hasFailed: boolean;
+  /** The error that the client threw, if any. */
+  readonly reason: unknown;
+}
+
+/** The functions that `client` returned, and the hosts that it named as its home. */
+interface Session {
+  readonly functions: Functions;
+  readonly homes: ReadonlySet<string>;
+}
+
+class Client {
+  readonly #shared: Shared;
+  readonly #contract: ClientContract;
+  readonly #context: ClientContext;
+  readonly #random: Random;
+  readonly #sockets = { connects: 0, writes: 0 };
+  #process: number;
+  #session: Session | undefined;
+  /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  #picks: string[] = [];
+  #picked = 0;
+
+  constructor(shared: Shared, index: number, random: Random) {
+    this.#shared = shared;
+    this.#contract = new ClientContract(shared.test, this.#sockets);
+    this.#context = this.#contract.context(index, shared.setup, (hosts) => random.pick(hosts));
+    this.#random = random;
+    this.#process = index;
+  }
+
+  /** @throws ServiceError if the test's client is invalid */
+  async perform({ id, f, value }: Resolved, timeoutMillis: number, isFinal = false): Promise<Attempt> {
+    const { inputs, journal, warmUp, count, pending } = this.#shared;
+    const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
+    const complete = ({ type, value: result, error, extra }: Completion, outcome: Outcome, fields = {}): Attempt => {
+      journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...extra, ...fields });
+      if (type === 'ok') inputs?.succeeded({ id, f }, result);
+      if (type === 'info') this.#process += count;
+      const reason: unknown = outcome?.status === 'rejected' ? outcome.reason : undefined;
+      const hasFailed = type !== 'ok' && !isRejection(reason);
+      if (hasFailed) warmUp.failed(f, error!, reason);
+      else warmUp.answered(f);
+      return { type, hasFailed, reason };
+    };
+    if (!isFinal) this.#picks = [];
+    this.#picked = 0;
+    warmUp.invoked(f);
+    const setup = await this.#connect(timeoutMillis);
+    this.#contract.assertValid();
+    if (setup?.status !== 'fulfilled') {
+      invoke();
+      return complete(setupFailureOf(value, setup, isFinal), isRejection(setup?.reason) ? undefined : setup);
+    }
+    const { functions, homes } = setup.value;
+    const call = this.#contract.callOf(functions, f, value);
+    const named = new Set<string>();
+    invoke();
+    pending.add(named);
+    const outcome = await settle(
+      timeoutMillis,
+      namedHosts.run(named, async () => countingSockets(this.#sockets, call)),
+    );
+    pending.delete(named);
+    const [node, ...others] = new Set([...homes, ...named]);
+    const completion = this.#contract.completionOf(f, value, outcome, isFinal);
+    if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
+    const fields = node !== undefined && others.length === 0 ? { node } : {};
+    return complete(completion, outcome, fields);
+  }
+
+  /**
+   * Repeats each operation until it is answered, as in the simulation. Gives up after one that never is.
+   *
+   * @throws ServiceError for an invalid function that the warm-up did not call, since only final operations use it
+   */
+  async finish(operations: Iterable<Resolved>): Promise<void> {
+    const { test, warmUp } = this.#shared;
+    // Its connection may have been lost while it was idle.
+    this.#disconnect();
+    for (const operation of operations) {
+      const deadline = performance.now() + FINAL_MILLIS;
+      const { f } = operation;
+      this.#picks = [];
+      for (let attempt = 1; ; attempt++) {
+        const timeoutMillis = Math.max(test.timeoutMillis, deadline - performance.now());
+        const { type, reason } = await this.perform(operation, timeoutMillis, true);
+        if (isAnswer(type, test.workload.operations[f]!)) break;
+        if (attempt >= MAX_INVALID_ATTEMPTS && !warmUp.hasAnswered(f) && isInvalidRequest(reason))
+          throw this.#contract.invalid(`${f} never succeeded, and last threw ${describeError(reason)}`);
+        if (attempt === FINAL_ATTEMPTS) return;
+        // On a busy machine, a healthy cluster can be without a leader for several seconds.
+        await sleep((attempt * RETRY_MICROS) / 1000);
+      }
+    }
+  }
+
+  async #connect(timeoutMillis: number): Promise<Outcome<Session>> {
+    if (this.#session !== undefined) return { status: 'fulfilled', value: this.#session };
+    const creating = countingSockets(this.#sockets, () => this.#create());
+    const setup = await settle(timeoutMillis, creating);
+    if (setup?.status === 'fulfilled') this.#session = setup.value;
+    else creating.then((late) => this.#close(late)).catch(() => undefined);
+    return setup;
+  }
+
+  async #create(): Promise<Session> {
+    const homes = new Set<string>();
+    const note = (host: string, fallback?: Set<string>): string => {
+      (namedHosts.getStore() ?? fallback)?.add(host);
+      return host;
+    };
+    const { home } = this.#context;
+    const context: ClientContext = {
+      ...this.#context,
+      pick: (role) => note(this.#pick(role)),
+      home: (role) => note(home(role), homes),
+    };
+    return { functions: this.#contract.accept(await this.#shared.test.client(context)), homes };
+  }
+
+  /**
+   * Balances by the least outstanding requests. With random picks, a host that hangs would soon hold all clients, and
+   * the others would be idle just when they take over.
+   */
+  #pick(role: string): string {
+    const hosts = this.#context.hosts(role);
+    const loads = hosts.map((host) => [...this.#shared.pending].filter((named) => named.has(host)).length);
+    const idlest = hosts.filter((_, i) => loads[i] === Math.min(...loads));
+    const position = this.#picked++;
+    if (!hosts.includes(this.#picks[position] ?? '')) this.#picks[position] = this.#random.pick(idlest);
+    return this.#picks[position]!;
+  }
+
+  #disconnect(): void {
+    if (this.#session === undefined || !this.#contract.mustClose(this.#session.functions, undefined)) return;
+    // The connection may be lost already, so closing it may fail or hang.
+    this.#close(this.#session).catch(() => undefined);
+    this.#session = undefined;
+  }
+
+  async #close({ functions }: Session): Promise<void> {
+    if (this.#contract.mustClose(functions, undefined)) await functions['close']!();
+  }
+}
+
+/** The outcome of an action; undefined after the timeout. The action itself continues. */
+async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<Outcome<T>> {
+  const settled = await within(timeoutMillis, Promise.allSettled([promise])).catch(() => undefined);
+  return settled?.[0];
+}

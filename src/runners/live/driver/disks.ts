@@ -1,0 +1,151 @@
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { join } from 'node:path';
+import { NOBODY, rights } from '../../../support/machine.ts';
+import { execute } from '../../../support/processes.ts';
+import { makeTemporaryFolder } from '../../../support/temporary-folder.ts';
+
+/** Exists on every Linux, so that no folder must be created and removed. */
+const MEMORY = '/dev/shm';
+const MEBIBYTE = 2 ** 20;
+/** More than a host writes while its disk is being shrunk. */
+const MARGIN_BYTES = 16 * MEBIBYTE;
+
+/**
+ * `folder` has no limit. `tmpfs` and `ext4` are in memory, which is freed with the mount namespace. Only `ext4`, an image
+ * on a loop device, can lose unsynced data.
+ */
+export type DiskType = 'folder' | 'tmpfs' | 'ext4';
+
+/** A disk for each host. It has the host's data folder, and its changes to the folder of the test file. */
+export class Disks {
+  /** A folder that all hosts can read. */
+  readonly root: string;
+  readonly #type: DiskType;
+  readonly #testDirectory: string;
+  readonly #mebibytes = new Map<string, number>();
+  readonly #hasView = new Set<string>();
+  /** The last change of each disk. */
+  readonly #changes = new Map<string, Promise<unknown>>();
+
+  constructor(type: DiskType, testDirectory: string) {
+    this.#type = type;
+    this.#testDirectory = testDirectory;
+    this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-') : MEMORY;
+    if (type !== 'folder') execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', MEMORY]);
+    chmodSync(this.root, type === 'folder' ? 0o755 : 0o1777);
+  }
+
+  async add(host: string, mebibytes: number): Promise<void> {
+    const disk = this.#diskOf(host);
+    this.#mebibytes.set(host, mebibytes);
+    mkdirSync(disk);
+    if (this.#type === 'tmpfs') await execute(['mount', '-t', 'tmpfs', '-o', `size=${mebibytes}m`, 'tmpfs', disk]);
+    if (this.#type === 'ext4') {
+      await execute(['mkfs.ext4', '-q', '-m', '0', '-E', 'lazy_journal_init', `${disk}.ext4`, `${mebibytes}m`]);
+      await this.#mountImage(host);
+    }
+    for (const folder of ['data', 'changes', 'work']) mkdirSync(join(disk, folder));
+    await this.#mountView(host);
+  }
+
+  dataOf(host: string): string {
+    return join(this.#diskOf(host), 'data');
+  }
+
+  /** Whether a host's writes to the folder of the test file go to its own disk. */
+  isolates(host: string): boolean {
+    return this.#hasView.has(host);
+  }
+
+  /** Prefix of the command line for a process that works in its host's view of the folder of the test file. */
+  enterView(host: string): readonly string[] {
+    if (!this.isolates(host)) return [];
+    const script = 'mount --bind "$0" "$1" && cd "$1" && shift && exec "$@"';
+    return ['unshare', '--mount', 'sh', '-c', script, `${this.#diskOf(host)}.view`, this.#testDirectory];
+  }
+
+  /** Gives the disks to the user `nobody`, for servers that refuse to run as root. */
+  async handOver(): Promise<void> {
+    const folders = [...this.#mebibytes.keys()].map((host) => this.dataOf(host));
+    if (rights() === 'root') await execute(['chown', '--recursive', `${NOBODY}:${NOBODY}`, ...folders]);
+  }
+
+  /** Syncs all data, so that no later power loss drops it. */
+  async sync(): Promise<void> {
+    const disks = [...this.#mebibytes.keys()].map((host) => this.#diskOf(host));
+    if (this.#type === 'ext4') await execute(['sync', '--file-system', ...disks]);
+  }
+
+  /** Fills a host's disk. Returns a function that frees it. */
+  async fill(host: string): Promise<() => Promise<void>> {
+    const disk = this.#diskOf(host);
+    const ballast = join(disk, 'ballast');
+    const resize = async (bytes: number): Promise<unknown> =>
+      this.#type === 'tmpfs' && execute(['mount', '-o', `remount,size=${bytes}`, 'tmpfs', disk]);
+    await this.#change(host, async () => {
+      const { bsize, blocks, bfree, bavail } = statfsSync(disk);
+      // Writing all of the ballast would take that much time and memory.
+      await resize(Math.min(blocks * bsize, (blocks - bfree) * bsize + MARGIN_BYTES));
+      const reserved = this.#type === 'ext4' ? Math.max(1, bavail * bsize - MARGIN_BYTES) : 1;
+      // The writes end with an error. A sync may free some space, so they are repeated.
+      const script = 'fallocate -l "$1" "$0"; for _ in 1 2 3; do head -c "$2" /dev/zero >> "$0"; sync "$0"; done; true';
+      await execute(['sh', '-c', script, ballast, String(reserved), String(2 * MARGIN_BYTES)]);
+    });
+    return () =>
+      this.#change(host, async () => {
+        rmSync(ballast, { force: true });
+        await resize(this.#mebibytes.get(host)! * MEBIBYTE);
+        // Otherwise a power loss would bring the ballast back.
+        await execute(['sync', disk]);
+      });
+  }
+
+  /** Copies the image while it is mounted: the copy has only data that was written back or synced. */
+  loseUnsynced(host: string): Promise<void> {
+    const disk = this.#diskOf(host);
+    return this.#change(host, async () => {
+      await execute(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
+      // Killed processes may still hold the old file system.
+      await execute(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
+      await execute(['mv', `${disk}.copy`, `${disk}.ext4`]);
+      await this.#mountImage(host);
+      await this.#mountView(host);
+    });
+  }
+
+  /** Saves the disks in an archive, since servers allocate much more space than they use. */
+  async archive(path: string): Promise<void> {
+    const folders = [...this.#mebibytes.keys()].flatMap((host) => [`${host}/data`, `${host}/changes`]);
+    const flags = ['--create', '--use-compress-program=gzip -1', '--warning=no-file-ignored'];
+    await execute(['tar', ...flags, '--file', path, '--directory', this.root, ...folders]);
+  }
+
+  /** Faults may overlap, but their changes to a disk must not: during a power loss, it is not mounted. */
+  #change(host: string, change: () => Promise<void>): Promise<void> {
+    const changed = Promise.resolve(this.#changes.get(host)).then(change);
+    this.#changes.set(host, changed);
+    return changed;
+  }
+
+  #diskOf(host: string): string {
+    return join(this.root, host);
+  }
+
+  async #mountImage(host: string): Promise<void> {
+    await execute(['mount', '-o', 'loop,noinit_itable', `${this.#diskOf(host)}.ext4`, this.#diskOf(host)]);
+  }
+
+  /** Without support for overlays, the host works in the real folder. */
+  async #mountView(host: string): Promise<void> {
+    if (this.#type === 'folder') return;
+    const disk = this.#diskOf(host);
+    mkdirSync(`${disk}.view`, { recursive: true });
+    const lower = this.#testDirectory.replaceAll(/[\\:,]/g, '\\$&');
+    const options = `lowerdir=${lower},upperdir=${disk}/changes,workdir=${disk}/work`;
+    await execute(['mount', '-t', 'overlay', '-o', options, 'overlay', `${disk}.view`]).then(
+      () => this.#hasView.add(host),
+      () => undefined,
+    );
+  }
+}

@@ -1,0 +1,126 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Fault } from '../../../nemesis/faults/catalogue.ts';
+import { CUT_OFF_MICROS } from '../../../nemesis/faults/fail-over.ts';
+import { separate } from '../../../nemesis/faults/partition.ts';
+import type { Grudge, PartitionShape } from '../../../nemesis/partition-shapes.ts';
+import { endWithThisProcess } from '../../../support/processes.ts';
+import type { LiveKind } from '../doctor.ts';
+import type { Cluster } from './cluster.ts';
+import type { Host } from './host.ts';
+import type { Link } from './network.ts';
+import { demote, deploy, type Injection, shutDown, terminateSessions } from './service-faults.ts';
+
+/** The actual targets and amounts of a fault, as the history records them. */
+interface Resolved {
+  readonly targets?: readonly string[];
+  readonly shape?: PartitionShape;
+  readonly deaf?: Grudge;
+  readonly amount?: number;
+  readonly micros?: number;
+  readonly perMillion?: number;
+}
+
+type Heal = () => unknown;
+
+/** Finds the targets of a planned fault, at its start. */
+export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Resolved> {
+  if (fault.kind === 'partition') {
+    const { shape, deaf } = fault;
+    return { shape, deaf: shape === 'primaries' ? isolate(cluster, [await cluster.leader()]) : deaf };
+  }
+  const { id: _, kind: __, atMicros: ___, durationMicros: ____, targets: planned, ...amounts } = fault;
+  const targets = planned === 'primaries' ? [await cluster.leader()] : planned;
+  return { targets, ...amounts };
+}
+
+/** Begins a fault. Returns a function that ends it. */
+export async function beginFault(injection: Injection, kind: LiveKind, resolved: Resolved): Promise<Heal> {
+  const { cluster } = injection;
+  const { targets = [], deaf = {}, amount = 0, micros = 0, perMillion = 0 } = resolved;
+  const { network, disks, clocks } = cluster;
+  const onEach = async (begin: (host: Host) => Promise<Heal> | Heal): Promise<Heal> => {
+    const heals = await Promise.all(targets.map(async (name) => begin(cluster.host(name))));
+    return () => Promise.all(heals.map(async (heal) => heal()));
+  };
+  switch (kind) {
+    case 'partition':
+      return cluster.disturb({ cuts: linksOf(deaf) });
+    case 'lost-reply':
+      return cluster.disturb({ targets, lostRepliesPerMillion: perMillion });
+    case 'broken-reply':
+      return cluster.disturb({ targets, brokenRepliesPerMillion: perMillion });
+    case 'shutdown':
+      return onEach((host) => shutDown(injection, host));
+    case 'rolling-upgrade':
+      await deploy(
+        injection,
+        targets.map((name) => cluster.host(name)),
+        micros / 1000,
+      );
+      return () => undefined;
+    case 'terminated-session':
+      return onEach((host) => terminateSessions(cluster, host, perMillion));
+    case 'read-only':
+      return onEach((host) => demote(cluster, host));
+    case 'delay':
+      return cluster.disturb({ targets, delayMicros: micros });
+    case 'reset':
+      await Promise.all(targets.map((name) => network.reset(name)));
+      return () => undefined;
+    case 'pause':
+      return onEach((host) => {
+        host.pause();
+        return () => host.resume();
+      });
+    case 'crash':
+    case 'power-loss':
+      return onEach(async (host) => {
+        await host.kill();
+        if (kind === 'power-loss') await disks.loseUnsynced(host.name);
+        return () => host.start();
+      });
+    case 'full-disk':
+      return onEach(({ name }) => disks.fill(name));
+    case 'slow-disk':
+      return onEach((host) => interceptSyncs(host, `delay_enter=${micros}us`));
+    case 'sync-error':
+      return onEach((host) => interceptSyncs(host, 'error=EIO'));
+    case 'clock-offset':
+      return onEach(({ name }) => {
+        clocks!.set(name, amount);
+        return () => clocks!.set(name, 0);
+      });
+    case 'fail-over':
+      return onEach(async (host) => {
+        const reconnect = await cluster.disturb({ cuts: linksOf(isolate(cluster, [host.name])) });
+        await sleep(CUT_OFF_MICROS / 1000);
+        await host.kill();
+        await reconnect();
+        await cluster.replace(host);
+        return () => undefined;
+      });
+  }
+}
+
+function isolate({ hosts }: Cluster, targets: readonly string[]): Grudge {
+  return separate([targets, hosts.map(({ name }) => name).filter((name) => !targets.includes(name))]);
+}
+
+function linksOf(deaf: Grudge): readonly Link[] {
+  return Object.entries(deaf).flatMap(([to, unheard]) => unheard.map((from): Link => [from, to]));
+}
+
+/** Intercepts each sync on a host, using the syntax of `strace --inject`. */
+function interceptSyncs({ pids }: Host, how: string): Heal {
+  const calls = 'fsync,fdatasync';
+  const flags = ['-e', `trace=${calls}`, '-e', `inject=${calls}:${how}`, ...pids.map((pid) => `--attach=${pid}`)];
+  const [program = '', ...args] = [...endWithThisProcess(), 'strace', '--follow-forks', ...flags];
+  const tracer = spawn(program, args, { stdio: 'ignore' });
+  const exited = once(tracer, 'exit');
+  return () => {
+    tracer.kill();
+    return exited;
+  };
+}

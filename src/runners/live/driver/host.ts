@@ -1,0 +1,150 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { stripVTControlCharacters } from 'node:util';
+import { errorLineOf } from '../../../history/text/exit.ts';
+import { forEachLine, treeOf, unlessExited } from '../../../support/processes.ts';
+import { within } from '../../../support/within.ts';
+import type { Journal } from './journal.ts';
+
+/** As in the simulation. */
+const RESTART_MILLIS = 500;
+
+/** A process as it is spawned. */
+export interface Launch {
+  readonly argv: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly cwd: string;
+}
+
+/** Supervises the processes of one host: one that exits by itself is restarted. Overlapping faults are counted. */
+export class Host {
+  readonly name: string;
+  readonly role: string;
+  /** The number of times that a process has exited by itself, and the last exit code. */
+  exits = { count: 0, code: 0 };
+  /** The version that its next start runs. */
+  version = 1;
+  readonly #launches: (isFirstStart: boolean) => readonly Launch[];
+  readonly #journal: Journal;
+  /** The running processes, by their position in the list of launches. */
+  readonly #children = new Map<number, ChildProcess>();
+  readonly #terminated = new WeakSet<ChildProcess>();
+  /** The host is down until its first `start`. */
+  #outages = 1;
+  #pauses = 0;
+  /** The number of its processes, once it has started. */
+  #launchCount = 0;
+
+  constructor(name: string, role: string, launches: (isFirstStart: boolean) => readonly Launch[], journal: Journal) {
+    this.name = name;
+    this.role = role;
+    this.#launches = launches;
+    this.#journal = journal;
+  }
+
+  get isRunning(): boolean {
+    return this.#outages === 0 && this.#children.size === this.#launchCount;
+  }
+
+  /** Whether all its processes wait for something. */
+  get isIdle(): boolean {
+    const stateOf = (pid: number): string | undefined => unlessExited(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    return this.pids.every((pid) => stateOf(pid)?.includes(') S ') === true);
+  }
+
+  /** Its processes and their descendants. */
+  get pids(): readonly number[] {
+    return [...this.#children.values()].flatMap(({ pid }) => (pid === undefined ? [] : treeOf(pid)));
+  }
+
+  /** Ends an outage. */
+  start(): void {
+    this.#outages--;
+    this.#spawnMissing();
+  }
+
+  /** Begins an outage. */
+  async kill(): Promise<void> {
+    this.#outages++;
+    const children = [...this.#children.values()];
+    const exits = children.map((child) => new Promise((resolve) => child.once('exit', resolve)));
+    // Stopped first, so that no process can react to the death of another.
+    this.#signal('SIGSTOP');
+    this.#signal('SIGKILL');
+    this.#children.clear();
+    await Promise.all(exits);
+  }
+
+  /** Begins an outage with SIGTERM. Returns whether the processes had to be killed after the grace period. */
+  async shutDown(graceMillis: number): Promise<boolean> {
+    this.#outages++;
+    const children = [...this.#children.values()];
+    const exits = children.map((child) => new Promise((resolve) => child.once('exit', resolve)));
+    for (const child of children.filter((one) => !this.#terminated.has(one))) {
+      this.#terminated.add(child);
+      // As in a container, only the first process gets it.
+      child.kill('SIGTERM');
+    }
+    const isKilled = await within(graceMillis, Promise.all(exits)).then(
+      () => false,
+      () => true,
+    );
+    if (!isKilled) return false;
+    this.#journal.observe(this.name, 'shutdown', { killed: true });
+    await this.kill();
+    this.#outages--;
+    return true;
+  }
+
+  pause(): void {
+    this.#pauses++;
+    this.#signal('SIGSTOP');
+  }
+
+  resume(): void {
+    if (--this.#pauses > 0) return;
+    this.#signal('SIGCONT');
+    this.#spawnMissing();
+  }
+
+  #signal(signal: NodeJS.Signals): void {
+    // A descendant may have left the process group, or lost its parent.
+    const groups = [...this.#children.values()].flatMap(({ pid }) => (pid === undefined ? [] : [-pid]));
+    for (const pid of [...this.pids, ...groups]) unlessExited(() => process.kill(pid, signal));
+  }
+
+  #spawnMissing(): void {
+    if (this.#outages > 0 || this.#pauses > 0) return;
+    const launches = this.#launches(this.#launchCount === 0);
+    this.#launchCount = launches.length;
+    for (const [i, launch] of launches.entries()) if (!this.#children.has(i)) this.#spawn(i, launch);
+  }
+
+  #spawn(position: number, { argv: [program = '', ...args], env, cwd }: Launch): void {
+    const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+    this.#children.set(position, child);
+    child.stdout.setEncoding('utf8').on('data', this.#journal.effectsOf(this.name));
+    let stderr: string | undefined;
+    for (const stream of ['stdout', 'stderr'] as const)
+      forEachLine(child[stream], (line) => {
+        const text = stripVTControlCharacters(line);
+        if (stream === 'stderr') stderr = errorLineOf(text) ?? stderr;
+        this.#journal.output(this.name, stream, text);
+      });
+    const onExit = (code: number): void => {
+      if (this.#children.get(position) !== child) return;
+      this.#children.delete(position);
+      if (child.pid !== undefined) unlessExited(() => process.kill(-child.pid!, 'SIGKILL'));
+      if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
+      this.exits = { count: this.exits.count + 1, code };
+      this.#journal.observe(this.name, 'exit', { code, ...(code !== 0 && stderr !== undefined && { stderr }) });
+      setTimeout(() => this.#spawnMissing(), RESTART_MILLIS);
+    };
+    child.on('exit', (code, signal) => onExit(code ?? 128 + constants.signals[signal!]));
+    child.on('error', ({ message }) => {
+      this.#journal.output(this.name, 'stderr', message);
+      onExit(1);
+    });
+  }
+}

@@ -1,0 +1,68 @@
+import type { Declarations } from '../../../history/declarations.ts';
+import { effectReader } from '../../../history/effects.ts';
+import type { Operation, Process } from '../../../history/operation.generated.ts';
+import { LastOutput } from '../../../history/text/last-output.ts';
+import type { OutputLine } from '../../../history/text/output-lines.ts';
+import { monotonicNanos, type Report } from './messages.ts';
+
+/** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
+export class Journal {
+  readonly #send: (report: Report) => void;
+  readonly #lastOutput = new LastOutput();
+  /** Set while the history is open. */
+  #originNanos: number | undefined;
+  #index = 0;
+  readonly #early: (() => void)[] = [];
+
+  constructor(send: (report: Report) => void) {
+    this.#send = send;
+  }
+
+  /** Starts the history and its clock. */
+  open(topology: unknown, declarations: Declarations): void {
+    this.#originNanos = monotonicNanos();
+    this.#send({ type: 'origin', nanos: this.#originNanos });
+    this.record('nemesis', 'info', 'topology', topology, { declarations });
+    for (const record of this.#early.splice(0)) record();
+  }
+
+  /** Ends the history. Pending operations stay open, since shutting down is not among the recorded faults. */
+  close(): void {
+    this.#originNanos = undefined;
+  }
+
+  record(process: Process, type: Operation['type'], f: string, value: unknown, fields?: object): void {
+    if (this.#originNanos === undefined) return;
+    const time = monotonicNanos() - this.#originNanos;
+    const operation = { index: this.#index++, time, process, type, f, value: value ?? null, ...fields };
+    this.#send({ type: 'operation', operation });
+  }
+
+  observe(who: string, f: string, value: unknown): void {
+    this.record(who, 'info', f, value);
+  }
+
+  /** Like `observe`, but an observation from before the history is recorded at its start. */
+  keep(who: string, f: string, value: unknown): void {
+    if (this.#index === 0) this.#early.push(() => this.observe(who, f, value));
+    else this.observe(who, f, value);
+  }
+
+  /** Returns a function that takes the standard output of one process, and records its effects. */
+  effectsOf(host: string): (text: string) => void {
+    return effectReader((f, value) => this.keep(host, f, value));
+  }
+
+  progress(message: string): void {
+    this.#send({ type: 'progress', message });
+  }
+
+  output(node: string, stream: OutputLine['stream'], text: string): void {
+    this.#lastOutput.add(node, text);
+    this.#send({ type: 'output', line: { nanos: monotonicNanos(), node, stream, text } });
+  }
+
+  lastOutputOf(...nodes: readonly string[]): string {
+    return this.#lastOutput.of(...nodes);
+  }
+}

@@ -1,0 +1,174 @@
+import { spawn } from 'node:child_process';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
+import { execute } from '../../../support/processes.ts';
+import { startNameServer } from './name-server.ts';
+import { amountFor, type Disturbance, type Network } from './network.ts';
+import { socketsOf } from './sockets.ts';
+
+const SUBNET = '10.77.0';
+const CLIENTS_ADDRESS = `${SUBNET}.254`;
+/** No fault cuts the links to this address. */
+const NAME_SERVER = `${SUBNET}.253`;
+const RESOLVER = '/etc/resolv.conf';
+/** Aborts the connections that match a filter. Their peers receive a reset. */
+const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
+
+interface NameOptions {
+  /** Hosts by their further names. */
+  readonly aliases: ReadonlyMap<string, string>;
+  /** Called once for each name that a process fails to resolve. */
+  readonly onUnknown?: (name: string) => void;
+}
+
+/**
+ * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
+ * and queueing disciplines, so servers need no configuration, and each direction can be cut separately.
+ */
+export class NamespaceNetwork implements Network {
+  readonly #hosts: readonly string[];
+  readonly #folder: string;
+  readonly #names: NameOptions;
+  /** For each host, a sleeping process that keeps its namespace alive. */
+  readonly #holders = new Map<string, number>();
+  readonly #rules = new Map<string, string>();
+  readonly #losingReplies = new Set<string>();
+  readonly #delays = new Map<string, number>();
+
+  constructor(hosts: readonly string[], folder: string, names: NameOptions) {
+    this.#names = names;
+    this.#hosts = hosts;
+    this.#folder = folder;
+  }
+
+  async open(): Promise<void> {
+    const names = join(this.#folder, 'hosts.txt');
+    const { aliases, onUnknown } = this.#names;
+    const entries = [...this.#hosts, ...aliases.keys()].map(
+      (name) => `${this.#addressOf(aliases.get(name) ?? name)} ${name}\n`,
+    );
+    writeFileSync(names, entries.join('') + readFileSync('/etc/hosts', 'utf8'));
+    await execute(['mount', '--bind', names, '/etc/hosts']);
+    await this.#ip(CLIENTS, [
+      'link set lo up',
+      'link add br0 up type bridge',
+      `addr add ${CLIENTS_ADDRESS}/24 dev br0`,
+    ]);
+    if (onUnknown !== undefined && existsSync(RESOLVER)) await this.#serveNames(onUnknown);
+    await Promise.all(this.#hosts.map((host) => this.#join(host)));
+  }
+
+  async #serveNames(onUnknown: (name: string) => void): Promise<void> {
+    const settings = join(this.#folder, 'resolv.conf');
+    writeFileSync(settings, `nameserver ${NAME_SERVER}\nsearch .\n`);
+    await execute(['mount', '--bind', settings, RESOLVER]);
+    await this.#ip(CLIENTS, [`addr add ${NAME_SERVER}/24 dev br0`]);
+    await startNameServer(NAME_SERVER, onUnknown);
+  }
+
+  addressesOf(host: string): ReturnType<Network['addressesOf']> {
+    return { address: this.#addressOf(host), bind: this.#addressOf(host) };
+  }
+
+  launcherOf(host: string): ReturnType<Network['launcherOf']> {
+    const prefix = host === CLIENTS ? [] : ['nsenter', `--target=${this.#holders.get(host)}`, '--net', '--uts', '--'];
+    return { prefix, env: {} };
+  }
+
+  portsOf(host: string): readonly number[] {
+    const reachable = ['0.0.0.0', this.#addressOf(host)];
+    return socketsOf(this.#holders.get(host)!)
+      .filter(({ state, address }) => state === 'listening' && reachable.includes(address))
+      .map(({ port }) => port);
+  }
+
+  async disturb(disturbances: readonly Disturbance[]): Promise<void> {
+    await Promise.all([
+      ...[...this.#hosts, CLIENTS].map((host) => this.#filter(host, disturbances)),
+      ...this.#hosts.map((host) => this.#delay(host, amountFor(host, disturbances, 'delayMicros'))),
+    ]);
+  }
+
+  async reset(host: string): Promise<void> {
+    await this.#on(host, [...ABORT, `dst ${SUBNET}.0/24 and not dst ${this.#addressOf(host)}`]);
+  }
+
+  async #filter(host: string, disturbances: readonly Disturbance[]): Promise<void> {
+    const senders = disturbances.flatMap(({ cuts = [] }) => cuts.filter(([, to]) => to === host));
+    const input = senders.map(([from]) => `ip saddr ${this.#addressOf(from)} drop`);
+    const perMillion = amountFor(host, disturbances, 'lostRepliesPerMillion');
+    const output = (perMillion === 0 ? [] : this.portsOf(host)).flatMap((port) => [
+      // The server's end is reset in place of sending the reply.
+      `oifname eth0 tcp sport ${port} tcp flags & psh == psh numgen random mod 1000000 <= ${perMillion - 1} reject with tcp reset`,
+      // Without separate acknowledgements, the caller repeats its last segment, and the answer resets its end too.
+      `oifname eth0 tcp sport ${port} tcp flags == ack ip length <= 80 drop`,
+    ]);
+    const rules = Object.entries({ input, output })
+      .map(([hook, lines]) => `chain ${hook} {\ntype filter hook ${hook} priority 0;\n${lines.join('\n')}\n}\n`)
+      .join('');
+    if (rules === this.#rules.get(host) || (!this.#rules.has(host) && input.length + output.length === 0)) return;
+    this.#rules.set(host, rules);
+    // One transaction replaces the old rules by the new ones.
+    await this.#on(host, ['nft', '-f', '-'], `flush ruleset\ntable inet faults {\n${rules}}\n`);
+    if (output.length > 0) this.#losingReplies.add(host);
+    else if (this.#losingReplies.delete(host)) await this.#abortHalfOpen(host);
+  }
+
+  /** A caller that had received a part of a lost reply has nothing to repeat, and would wait forever. */
+  async #abortHalfOpen(server: string): Promise<void> {
+    const address = this.#addressOf(server);
+    for (const caller of [...this.#hosts, CLIENTS].filter((name) => name !== server)) {
+      const open = socketsOf(this.#holders.get(caller) ?? 'self').filter(
+        ({ state, peer }) => state === 'established' && peer.address === address,
+      );
+      const peers = socketsOf(this.#holders.get(server)!).map(({ peer }) => `${peer.address}:${peer.port}`);
+      const lost = open.map((socket) => `${socket.address}:${socket.port}`).filter((end) => !peers.includes(end));
+      if (lost.length > 0)
+        await this.#on(caller, [...ABORT, `dst ${address} and ( ${lost.map((end) => `src ${end}`).join(' or ')} )`]);
+    }
+  }
+
+  async #delay(host: string, micros: number): Promise<void> {
+    if (micros === (this.#delays.get(host) ?? 0)) return;
+    this.#delays.set(host, micros);
+    const netem = ['root', 'netem', 'delay', `${micros}us`];
+    await this.#on(host, ['tc', 'qdisc', 'replace', 'dev', 'eth0', ...netem]);
+    await this.#on(CLIENTS, ['tc', 'qdisc', 'replace', 'dev', this.#portOf(host), ...netem]);
+  }
+
+  async #join(host: string): Promise<void> {
+    const script = 'hostname "$0"; echo; exec sleep infinity';
+    const holder = spawn('unshare', ['--net', '--uts', 'sh', '-c', script, host], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    await new Promise((resolve, reject) => {
+      holder.stdout.once('data', resolve);
+      holder.once('exit', () => reject(new Error(`cannot create the network namespace of ${host}`)));
+    });
+    this.#holders.set(host, holder.pid!);
+    const port = this.#portOf(host);
+    await this.#ip(CLIENTS, [
+      `link add ${port} type veth peer name eth0 netns ${holder.pid}`,
+      `link set ${port} master br0 up`,
+    ]);
+    await this.#ip(host, ['link set lo up', `addr add ${this.#addressOf(host)}/24 dev eth0`, 'link set eth0 up']);
+  }
+
+  #addressOf(host: string): string {
+    return host === CLIENTS ? CLIENTS_ADDRESS : `${SUBNET}.${this.#hosts.indexOf(host) + 1}`;
+  }
+
+  /** The bridge's end of a host's link. Host names may be too long for an interface. */
+  #portOf(host: string): string {
+    return `port${this.#hosts.indexOf(host) + 1}`;
+  }
+
+  #ip(host: string, commands: readonly string[]): Promise<string> {
+    return this.#on(host, ['ip', '-batch', '-'], `${commands.join('\n')}\n`);
+  }
+
+  #on(host: string, argv: readonly string[], input?: string): Promise<string> {
+    return execute([...this.launcherOf(host).prefix, ...argv], input);
+  }
+}

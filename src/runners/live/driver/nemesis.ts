@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Plan } from '../../../definition/plan.ts';
+import type { Fault } from '../../../nemesis/faults/catalogue.ts';
+import { whyClockIsFixed } from '../clocks.ts';
+import type { LiveKind } from '../doctor.ts';
+import type { Clients } from './clients.ts';
+import type { Cluster } from './cluster.ts';
+import { beginFault, resolveFault } from './faults.ts';
+import type { Journal } from './journal.ts';
+
+/**
+ * Clients invoke nothing around the end of a pause. A process that resumes finishes its outdated work at once, and under
+ * load, another operation would usually overwrite the damage before any could observe it.
+ */
+const LULL_BEFORE_MILLIS = 400;
+const LULL_AFTER_MILLIS = 100;
+
+/** Begins and ends the faults of a plan, and records both in the history. Returns at the heal, when all have ended. */
+export async function injectFaults(plan: Plan, cluster: Cluster, clients: Clients, journal: Journal): Promise<void> {
+  const healMicros = plan.durationMicros!;
+  const inject = async (fault: Fault): Promise<void> => {
+    await sleep(fault.atMicros / 1000);
+    const resolved = await resolveFault(cluster, fault);
+    journal.observe('nemesis', `start-${fault.kind}`, { fault: fault.id, ...resolved });
+    const heal = await beginFault({ cluster, journal, id: fault.id }, fault.kind as LiveKind, resolved);
+    const millis = Math.min(fault.durationMicros, healMicros - fault.atMicros) / 1000;
+    const lullMillis = fault.kind === 'pause' ? Math.min(LULL_BEFORE_MILLIS, millis / 4) : 0;
+    await sleep(millis - lullMillis);
+    if (lullMillis > 0) clients.waitFor(sleep(lullMillis + LULL_AFTER_MILLIS));
+    await sleep(lullMillis);
+    await heal();
+    journal.observe('nemesis', `stop-${fault.kind}`, { fault: fault.id, ...resolved });
+  };
+  const due = plan.faults.filter(({ atMicros }) => atMicros < healMicros);
+  await Promise.all([sleep(healMicros / 1000), ...due.map(inject)]);
+}
+
+/** Removes the clock faults if a process ignores the shifted clock, which shows only once it runs. */
+export function withoutFixedClocks(plan: Plan, { hosts }: Cluster): { plan: Plan; caveats: readonly string[] } {
+  const faults = plan.faults.filter(({ kind }) => kind !== 'clock-offset');
+  const reason = faults.length < plan.faults.length ? whyClockIsFixed(hosts.flatMap(({ pids }) => pids)) : undefined;
+  if (reason === undefined) return { plan, caveats: [] };
+  return { plan: { ...plan, faults }, caveats: [`The fault clock-offset was skipped: ${reason}.`] };
+}

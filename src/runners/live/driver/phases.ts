@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { declarationsFor } from '../../../checkers/core/claims/declare.ts';
+import type { Plan } from '../../../definition/plan.ts';
+import type { Ending } from '../../../definition/run.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import type { ServiceTest } from '../../../definition/tests/test-definition.ts';
+import { MICROS_PER_SECOND } from '../../../support/units.ts';
+import { Clients, runSetup } from './clients.ts';
+import { type Cluster, NotReadyError } from './cluster.ts';
+import { performQueries } from './final-queries.ts';
+import type { Journal } from './journal.ts';
+import { injectFaults, withoutFixedClocks } from './nemesis.ts';
+
+/** Clients continue for this long after the heal, as in the simulation. */
+const LOAD_AFTER_HEAL_MILLIS = 500;
+
+/**
+ * Runs a plan on a started cluster: setup, warm-up, faults, heal, recovery, final operations.
+ *
+ * @returns undefined if the run reached its end
+ * @throws ServiceError for an invalid client; Error if a fault cannot be injected
+ */
+export async function runPhases(
+  test: ServiceTest,
+  planned: Plan,
+  cluster: Cluster,
+  journal: Journal,
+): Promise<Ending | undefined> {
+  const { plan, caveats: skipped } = withoutFixedClocks(planned, cluster);
+  const caveats = [...skipped, ...Object.values(test.nodes).flatMap(({ live }) => live?.caveats ?? [])];
+  const lastOutput = (): string => journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
+  journal.open(plan.topology, declarationsFor(test.workload));
+  let setup: unknown;
+  if (test.setup !== undefined) {
+    journal.progress('setup');
+    setup = await runSetup(test, plan).catch((error: Error) => {
+      throw new ServiceError(error.message + lastOutput());
+    });
+    journal.observe('nemesis', 'setup', setup);
+  }
+  const clients = new Clients(test, plan, journal, setup);
+  if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
+  const load = clients.start();
+  // The load ends early only with an error, which must end the run at once.
+  const underLoad = <T>(phase: Promise<T>): Promise<T> => Promise.race([phase, load.then(() => phase)]);
+
+  const problems = await underLoad(clients.warmUp.problems());
+  if (problems.length > 0) {
+    const message = `test ${test.name} does not work even without faults: ${problems.join('; ')}.${lastOutput()}`;
+    return { type: 'failed', message };
+  }
+  const seconds = plan.durationMicros! / MICROS_PER_SECOND;
+  journal.progress(`${plan.topology.clients.length} clients run ${test.workload.name} for ${seconds} s`);
+  await underLoad(injectFaults(plan, cluster, clients, journal));
+  journal.observe('nemesis', 'heal', null);
+  await underLoad(sleep(LOAD_AFTER_HEAL_MILLIS));
+  clients.stop();
+  await load;
+
+  journal.progress(`waiting until all hosts are ready, and then ${test.recoveryMillis / 1000} s for recovery`);
+  try {
+    await cluster.awaitReady();
+    await sleep(test.recoveryMillis);
+    // A server may listen for a while before it gives up.
+    await cluster.awaitReady();
+  } catch (error) {
+    if (!(error instanceof NotReadyError)) throw error;
+    return { type: 'not-recovered', host: error.host, message: error.message };
+  }
+  journal.progress('final operations');
+  journal.observe('nemesis', 'final', null);
+  await clients.finish();
+  await performQueries(test, journal);
+  return undefined;
+}

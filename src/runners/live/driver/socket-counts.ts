@@ -1,0 +1,48 @@
+// All clients of a live run share one process, so their use of sockets is told apart by the asynchronous context.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { Socket } from 'node:net';
+import type { SocketCounts } from '../../../definition/nodes/node-definition.ts';
+
+const current = new AsyncLocalStorage<SocketCounts>();
+/** The client that connected each socket. */
+const owners = new WeakMap<Socket, SocketCounts>();
+let isInstalled = false;
+
+/** Calls `action`, and adds to `counts` what it does with sockets, now or later. */
+export function countingSockets<T>(counts: SocketCounts, action: () => T): T {
+  if (!isInstalled) install();
+  return current.run(counts, action);
+}
+
+function install(): void {
+  isInstalled = true;
+  callBefore('connect', (socket) => {
+    const counts = current.getStore();
+    if (counts === undefined) return;
+    counts.connects++;
+    owners.set(socket, counts);
+  });
+  callBefore('_write', countWrite);
+  callBefore('_writev', countWrite);
+}
+
+/**
+ * Clients may share a pool of connections, so a write counts both for the writer and for the socket's owner. Standard
+ * output can be a socket too, but has neither a port nor an owner.
+ */
+function countWrite(socket: Socket): void {
+  const writer = current.getStore();
+  const count = (): void => {
+    for (const counts of new Set([writer, owners.get(socket)])) if (counts !== undefined) counts.writes++;
+  };
+  if (socket.connecting) socket.once('connect', count);
+  else if (socket.remotePort !== undefined || owners.has(socket)) count();
+}
+
+function callBefore(method: 'connect' | '_write' | '_writev', observe: (socket: Socket) => void): void {
+  const original = Reflect.get(Socket.prototype, method) as (this: Socket, ...args: unknown[]) => unknown;
+  Reflect.set(Socket.prototype, method, function observed(this: Socket, ...args: unknown[]) {
+    observe(this);
+    return original.apply(this, args);
+  });
+}

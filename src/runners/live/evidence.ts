@@ -1,0 +1,74 @@
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Ending, RunOutput } from '../../definition/run.ts';
+import { History } from '../../history/history.ts';
+import { formatOperation } from '../../history/json/exact-json.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { formatLastOutput } from '../../history/text/last-output.ts';
+import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
+import { monotonicNanos, type StampedLine } from './driver/messages.ts';
+
+/** The history and the logs of a run, in memory and in files that grow with it. After a failed write, only in memory. */
+export class Evidence {
+  readonly #directory: string;
+  readonly #operations: Operation[] = [];
+  readonly #lines: StampedLine[] = [];
+  /** Time 0 of the history. Until it is known, lines cannot be written with their times. */
+  #originNanos: number | undefined;
+  #canWrite = true;
+
+  /** @throws WriteError if the disk is full */
+  constructor(directory: string) {
+    this.#directory = directory;
+    writingTo(directory, () => mkdirSync(join(directory, 'logs'), { recursive: true }));
+    writeAtomically(join(directory, 'history.jsonl'), '');
+  }
+
+  /** @throws WriteError at the first write that fails, as do `addOperation` and `addLine` */
+  setOrigin(nanos: number): void {
+    this.#originNanos = nanos;
+    for (const line of this.#lines) this.#writeLine(line);
+  }
+
+  addOperation(operation: Operation): void {
+    this.#operations.push(operation);
+    this.#append('history.jsonl', formatOperation(operation));
+  }
+
+  addLine(line: StampedLine): void {
+    this.#lines.push(line);
+    if (this.#originNanos !== undefined) this.#writeLine(line);
+  }
+
+  lastOutputOf(node: string): string {
+    return formatLastOutput(this.#lines.flatMap((line) => (line.node === node ? [line.text] : [])));
+  }
+
+  run(ending: Ending | undefined): RunOutput {
+    try {
+      if (this.#originNanos === undefined) this.setOrigin(monotonicNanos());
+    } catch {
+      // The clients never started, and the reason matters more than the missing files.
+    }
+    const output = this.#lines.map((line) => this.#timed(line)).sort((a, b) => a.micros - b.micros);
+    return { history: new History([...this.#operations]), output, ...(ending && { ending }) };
+  }
+
+  #timed({ nanos, ...line }: StampedLine): OutputLine {
+    return { micros: Math.round((nanos - this.#originNanos!) / NANOS_PER_MICRO), ...line, operation: -1 };
+  }
+
+  #writeLine(line: StampedLine): void {
+    this.#append(join('logs', `${line.node}.log`), formatLogLine(this.#timed(line)));
+  }
+
+  #append(name: string, line: string): void {
+    if (!this.#canWrite) return;
+    const path = join(this.#directory, name);
+    this.#canWrite = false;
+    writingTo(path, () => appendFileSync(path, `${line}\n`));
+    this.#canWrite = true;
+  }
+}

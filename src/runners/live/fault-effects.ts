@@ -1,0 +1,137 @@
+// Whether clients noticed the faults of a real run. A busy machine causes timeouts and slow responses too, so one error
+// during a fault proves nothing: the time during faults is compared with the time between them.
+//
+// The samples are slices of time, not operations, since one stall of the machine hits all clients at once.
+import type { FaultEffect } from '../../checkers/core/claims/claim-result.ts';
+import { finalPhaseStart } from '../../checkers/core/cluster/final-phase.ts';
+import type { RunOutput } from '../../definition/run.ts';
+import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { findFault } from '../../nemesis/faults/catalogue.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { NANOS_PER_MILLI } from '../../support/units.ts';
+import { countErrors, groupErrors } from './client-error-counts.ts';
+
+const SLICE_NANOS = 100 * NANOS_PER_MILLI;
+/** The probability of a difference by chance must be below this. It is low, since a run makes dozens of comparisons. */
+const SIGNIFICANCE = 0.001;
+/** A symptom must be this many times as frequent during faults as between them. */
+const MIN_RATIO = 2;
+/** A slice is slow if an operation took this many times as long as usual in it, and at least `MIN_SLOW_NANOS`. */
+const SLOW_FACTOR = 4;
+const MIN_SLOW_NANOS = 50 * NANOS_PER_MILLI;
+/** Kinds of errors that are compared separately, so that a constant one, such as a conflict, does not hide the others. */
+const MAX_ERROR_GROUPS = 8;
+
+type Span = Pick<FaultInterval, 'fromNanos' | 'toNanos'>;
+
+const MAX_ERRORS = 5;
+
+/** Adds what clients saw of a run: their most frequent errors, and the effect of each kind of fault. */
+export function withClientView(output: RunOutput): RunOutput {
+  const { history } = output;
+  const faultEffects = measureFaultEffects(history);
+  // A correct system gives clients no sign of a wrong clock. That does not excuse other faults without an effect.
+  const isNoticed =
+    faultEffects.some(({ effect }) => effect !== 'none') ||
+    faultEffects.every(({ kind }) => findFault(kind)?.group === 'clock');
+  return {
+    ...output,
+    faultEffects,
+    clientErrors: countErrors(history).slice(0, MAX_ERRORS),
+    ...(!isNoticed && {
+      whyUntested: 'clients noticed no fault: errors and latency were the same during faults as between them',
+    }),
+  };
+}
+
+/** The effect of each kind of fault, in the order of their first occurrence. */
+export function measureFaultEffects(history: History): readonly FaultEffect[] {
+  const faults = faultIntervals(history);
+  const final = finalPhaseStart(history) ?? Infinity;
+  const load = history.invocations.filter(({ invoke, completion }) => invoke.index < final && completion !== undefined);
+  const slices = new Slices(load.map(spanOf));
+  const errors = groupErrors(history, load);
+  const symptoms = {
+    errors: [errors.flat(), ...errors.slice(0, MAX_ERROR_GROUPS)].map((group) => slices.touchedBy(group.map(spanOf))),
+    latency: [slowSlices(slices, load.map(spanOf), faults)],
+  };
+  return [...groupBy(faults, ({ kind }) => kind)].map(([kind, own]) => {
+    const isCaused = (symptom: readonly boolean[]): boolean => {
+      const [during, faulty] = [slices.during(own, symptom), slices.during(faults, symptom)];
+      return isMoreFrequent(
+        symptom.filter((_, i) => slices.isActive[i] && during[i]),
+        symptom.filter((_, i) => slices.isActive[i] && !faulty[i]),
+      );
+    };
+    const effect = (['errors', 'latency'] as const).find((name) => symptoms[name].some(isCaused)) ?? 'none';
+    return { kind, count: own.length, effect };
+  });
+}
+
+function spanOf({ invoke, completion }: Invocation): Span {
+  return { fromNanos: invoke.time, toNanos: completion!.time };
+}
+
+function slowSlices(slices: Slices, operations: readonly Span[], faults: readonly Span[]): readonly boolean[] {
+  const longest = slices.longestOf(operations);
+  const faulty = slices.touchedBy(faults);
+  const quiet = longest.filter((_, i) => slices.isActive[i] && !faulty[i]).sort((a, b) => a - b);
+  // The lower quartile, since recovery can take most of the time between two faults.
+  const usual = quiet[quiet.length >> 2] ?? Infinity;
+  return longest.map((nanos) => nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * usual));
+}
+
+/** The time from the first operation to the last, in equal slices. */
+class Slices {
+  /** Whether an operation was in progress. Other slices are no evidence, since the driver makes clients wait. */
+  readonly isActive: readonly boolean[];
+  readonly #fromNanos: number;
+  readonly #count: number;
+
+  constructor(operations: readonly Span[]) {
+    this.#fromNanos = operations[0]?.fromNanos ?? 0;
+    this.#count = operations.reduce((count, { toNanos }) => Math.max(count, this.#indexOf(toNanos) + 1), 0);
+    this.isActive = this.touchedBy(operations);
+  }
+
+  /** For each slice, the length of the longest span that overlaps it; -1 if there is none. */
+  longestOf(spans: readonly Span[]): readonly number[] {
+    const longest = Array.from({ length: this.#count }, () => -1);
+    for (const { fromNanos, toNanos } of spans) {
+      const last = Math.min(this.#indexOf(toNanos), this.#count - 1);
+      for (let i = Math.max(0, this.#indexOf(fromNanos)); i <= last; i++)
+        longest[i] = Math.max(longest[i]!, toNanos - fromNanos);
+    }
+    return longest;
+  }
+
+  touchedBy(spans: readonly Span[]): readonly boolean[] {
+    return this.longestOf(spans).map((nanos) => nanos >= 0);
+  }
+
+  /** The slices of these faults, and of the recovery from them: it lasts while the symptom continues. */
+  during(faults: readonly Span[], symptom: readonly boolean[]): readonly boolean[] {
+    const during = [...this.touchedBy(faults)];
+    for (let i = 1; i < during.length; i++) during[i] ||= during[i - 1]! && (symptom[i]! || !this.isActive[i]);
+    return during;
+  }
+
+  #indexOf(nanos: number): number {
+    return Math.floor((nanos - this.#fromNanos) / SLICE_NANOS);
+  }
+}
+
+/** Whether a symptom is clearly more frequent in a sample than in its control, by Fisher's exact test, one-sided. */
+function isMoreFrequent(sample: readonly boolean[], control: readonly boolean[]): boolean {
+  const [hits, controlHits] = [sample.filter(Boolean).length, control.filter(Boolean).length];
+  if (hits * control.length < MIN_RATIO * controlHits * sample.length) return false;
+  const logFactorials = [0];
+  const [size, allHits] = [sample.length + control.length, hits + controlHits];
+  for (let n = 1; n <= size; n++) logFactorials.push(logFactorials[n - 1]! + Math.log(n));
+  const logChoose = (n: number, k: number): number => logFactorials[n]! - logFactorials[k]! - logFactorials[n - k]!;
+  let chance = 0;
+  for (let k = hits; k <= Math.min(sample.length, allHits); k++)
+    chance += Math.exp(logChoose(sample.length, k) + logChoose(control.length, allHits - k) - logChoose(size, allHits));
+  return chance < SIGNIFICANCE;
+}

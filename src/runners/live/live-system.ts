@@ -1,0 +1,75 @@
+import { defineSystem } from '../../definition/systems/define-system.ts';
+import type { Runner, System } from '../../definition/systems/system.ts';
+import { describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
+import { hostsOf, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import { rolesHitBy } from '../../definition/tests/test-faults.ts';
+import { choosePartitions } from '../../definition/tests/test-partitions.ts';
+import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
+import { phasesOf } from '../../workloads/client-program.ts';
+import { checkAliases } from './aliases.ts';
+import { missingFor, whyNotLive } from './doctor.ts';
+import { runLive } from './run-live.ts';
+
+const DEFAULTS = { timeLimitMillis: 45_000, faultMillis: 2_000 };
+
+/**
+ * The system that runs a test with real processes. Its plans have no operations: clients draw them from the seed as they
+ * go. The times of its faults count from the end of the warm-up.
+ *
+ * @param run executes one plan
+ */
+export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): System {
+  const {
+    links,
+    faultMillis = test.faultMillis ?? DEFAULTS.faultMillis,
+    timeLimitMillis = test.timeLimitMillis,
+  } = test.live;
+  const hostsOfAll = (roles: readonly string[]): readonly string[] => roles.flatMap((role) => hostsOf(test, role));
+  const roles = Object.keys(test.nodes);
+  // Replies come from the second role of a link.
+  const callees = links?.map(([, to]) => to);
+  const targets = test.targets.length > 0 ? test.targets : roles;
+  const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
+  const faultsMicros = (timeLimitMillis ?? DEFAULTS.timeLimitMillis) * MICROS_PER_MILLI;
+  const basics = describeTest(test);
+  const system = defineSystem({
+    ...basics,
+    defaults: { ...basics.defaults, operations: 0 },
+    workload: withAllGuarantees(test),
+    claim: { recoveryMicros, contract: { clockOffsetMicros: 60 * MICROS_PER_SECOND } },
+    phases: phasesOf({ faultsMicros, loadAfterHealMicros: 0, recoveryMicros }),
+    roles: { ...basics.roles, [CLIENTS]: [] },
+    faultTargets: (kind) =>
+      hostsOfAll(callees !== undefined && isNetworkFault(kind) ? callees : rolesHitBy(kind, { ...test, targets })),
+    faultStyle: { scopes: ['node'], isSwarm: false, gapMicros: 0, ...choosePartitions(test, links) },
+    turns: {
+      faultMicros: faultMillis * MICROS_PER_MILLI,
+      mayExtendRun: timeLimitMillis === undefined,
+      leaders: hostsOfAll(roles.filter((role) => test.nodes[role]!.live?.leader !== undefined)),
+    },
+    runner: liveRunner(test, run),
+  });
+  return { ...system, drawOperations: () => [] };
+}
+
+function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
+  // Each answer may take a few processes.
+  const support = new Map<FaultKind, true | string>();
+  return {
+    name: 'live',
+    replay: 'repeat',
+    supports(kind) {
+      if (!support.has(kind)) support.set(kind, whyNotLive(kind, test) ?? true);
+      return support.get(kind)!;
+    },
+    run: (plan, context) => run(test, plan, context),
+    tryOut() {
+      checkAliases(test);
+      const missing = missingFor(test);
+      if (missing.length > 0) throw new ModuleError(`${test.name} requires ${missing.join(', ')}.`);
+    },
+  };
+}

@@ -1,0 +1,112 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Plan } from '../../definition/plan.ts';
+import type { Ending, RunOptions, RunOutput } from '../../definition/run.ts';
+import type { ServiceTest } from '../../definition/tests/test-definition.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
+import { inNamespaces, SEARCH_PATH } from '../../support/machine.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { endWithThisProcess, forEachLine, nodeArgv } from '../../support/processes.ts';
+import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
+import { certifyAliases } from './aliases.ts';
+import { usesProxies } from './doctor.ts';
+import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
+import { Evidence } from './evidence.ts';
+import { withClientView } from './fault-effects.ts';
+
+/** Time that the driver has to obey a request to stop or exit. A client function may be blocking it. */
+const GRACE_MILLIS = 5_000;
+
+/**
+ * Runs a plan against real processes, and leaves none of them behind, even if this process is killed. Hosts and clients
+ * belong to a separate process, the driver, which loads the test file again. So the evidence survives whatever they do.
+ * Every failure is reported in `ending`. The folder of the run receives `history.jsonl` and `logs/HOST.log` as they grow,
+ * and after a violation the disks as `data.tar.gz`.
+ */
+export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions): Promise<RunOutput> {
+  const { signal, onOperation, onProgress, isViolated } = options;
+  const { file, exportName, overrides } = test;
+  const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
+  const evidence = new Evidence(directory);
+  const finish = (ending: Ending | undefined): RunOutput => withClientView(evidence.run(ending));
+  const trust = await certifyAliases(test);
+  if (signal?.aborted === true) return finish({ type: 'stopped' });
+
+  const proxies = usesProxies(test);
+  const driver = startDriver(proxies, trust);
+  const closed = new Promise<string>((done) => {
+    driver.on('error', ({ message }) => done(message));
+    driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
+  });
+  const send = (request: Request): void => void driver.send(request, () => undefined);
+  let killer: NodeJS.Timeout | undefined;
+  const demand = (request: Request): void => {
+    send(request);
+    killer ??= setTimeout(() => driver.kill('SIGKILL'), GRACE_MILLIS);
+  };
+  let interruption: Ending | undefined;
+  const interrupt = (ending: Ending): void => {
+    interruption ??= ending;
+    demand({ type: 'stop' });
+  };
+  const stop = (): void => interrupt({ type: 'stopped' });
+  const receive = (report: Report): void => {
+    try {
+      if (report.type === 'progress') onProgress?.(report.message);
+      else if (report.type === 'origin') evidence.setOrigin(report.nanos);
+      else if (report.type === 'output') evidence.addLine(report.line);
+      else if (report.type === 'operation') {
+        evidence.addOperation(report.operation);
+        onOperation?.(report.operation);
+      } else driver.emit(report.type, report);
+    } catch (error) {
+      interrupt({ type: 'failed', message: (error as Error).message });
+    }
+  };
+  driver.on('message', receive);
+  for (const stream of ['stdout', 'stderr'] as const)
+    forEachLine(driver[stream]!, (text) =>
+      receive({ type: 'output', line: { nanos: monotonicNanos(), node: CLIENTS, stream, text } }),
+    );
+  signal?.addEventListener('abort', stop);
+  try {
+    send({ type: 'run', origin: { file, exportName, overrides }, plan, proxies });
+    const reported = await Promise.race([
+      new Promise<Ending | undefined>((done) =>
+        driver.once('ended', ({ ending }: { ending?: Ending }) => done(ending)),
+      ),
+      closed.then((how): Ending => {
+        const message = `the process of the clients ended unexpectedly (${how}).${evidence.lastOutputOf(CLIENTS)}`;
+        return { type: 'failed', message };
+      }),
+    ]);
+    signal?.removeEventListener('abort', stop);
+    clearTimeout(killer);
+    killer = undefined;
+    const run = finish(interruption ?? reported);
+    if (driver.connected && isViolated?.(run) === true) {
+      send({ type: 'archive', path: join(directory, 'data.tar.gz') });
+      await Promise.race([once(driver, 'archived'), closed]);
+    }
+    return run;
+  } finally {
+    demand({ type: 'exit' });
+    await closed;
+    clearTimeout(killer);
+  }
+}
+
+function startDriver(proxies: boolean, env: NodeJS.ProcessEnv): ChildProcess {
+  const node = nodeArgv(fileURLToPath(entryFile(PROGRAMS.liveDriver)));
+  // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
+  const prefix = proxies ? endWithThisProcess('SIGTERM') : [...endWithThisProcess(), ...inNamespaces()];
+  const [program = '', ...args] = [...prefix, ...node];
+  return spawn(program, args, {
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    env: { ...process.env, ...env, PATH: SEARCH_PATH },
+    // Ctrl-C must reach only this process.
+    detached: true,
+  });
+}

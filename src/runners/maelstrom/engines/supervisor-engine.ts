@@ -1,0 +1,91 @@
+import { constants } from 'node:os';
+import {
+  type ClockReadings,
+  type Engine,
+  ProgramFailure,
+  type ProgramProcess,
+  type ProgramSpec,
+  type Step,
+} from '../../../hosts/engine.ts';
+import type { Report } from '../../../hosts/linux/messages.ts';
+import { type Launch, Session, type SessionOptions } from '../../../hosts/linux/session.ts';
+import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';
+
+/**
+ * Variables that describe the terminal or the launcher. The environment shifts a program's addresses, and thereby the
+ * order of its hash tables, so a replay from another shell must not see other values.
+ */
+const VOLATILE_VARIABLES =
+  /^(_|PWD|OLDPWD|INIT_CWD|SHLVL|COLUMNS|LINES|COLOR|EDITOR|NODE|DISPLAY|WINDOWID|STY|(npm_|SSH_|TERM|TMUX|VSCODE_|XDG_SESSION_|DBUS_|GITHUB_|RUNNER_|VITEST|CAPCHECK_).*)$/;
+
+function programEnvironment(folder: string): Launch['env'] {
+  // Files that one run leaves behind would change the next. Java names one in /tmp after its process id.
+  const isolation = {
+    TMPDIR: folder,
+    PYTHONDONTWRITEBYTECODE: '1',
+    JAVA_TOOL_OPTIONS: `-XX:-UsePerfData ${process.env['JAVA_TOOL_OPTIONS'] ?? ''}`.trim(),
+  };
+  return Object.fromEntries(
+    Object.entries({ ...process.env, ...isolation }).filter(([name]) => !VOLATILE_VARIABLES.test(name)),
+  );
+}
+
+function signalName(number: number): string {
+  return Object.entries(constants.signals).find(([, value]) => value === number)?.[0] ?? `signal ${number}`;
+}
+
+class SupervisedProcess implements ProgramProcess {
+  readonly #session: Session;
+  readonly #unavailable = new Set<string>();
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  step({ monotonicMicros, wallMicros }: ClockReadings, input: string): Step {
+    const step: { stdout: string; stderr: string; exit?: number | string } = { stdout: '', stderr: '' };
+    const onReport = ({ type, values: [code, signal], bytes }: Report): void => {
+      if (type === 'exit') step.exit = signal === 0 ? code : signalName(signal);
+      if (type === 'unavailable') step.stderr += this.#warn(bytes.toString());
+    };
+    this.#session.send({ type: 'input', bytes: Buffer.from(input) });
+    try {
+      const wakeMicros = this.#session.step(monotonicMicros, wallMicros, {
+        onOutput: (stream, text) => (step[stream] += text),
+        onReport,
+      });
+      return { ...step, wakeMicros };
+    } catch (error) {
+      if (!(error instanceof SupervisorError)) throw error;
+      throw new ProgramFailure(
+        `${error.message}. To run it without the supervisor, use --engine real-time`,
+        step.stderr,
+      );
+    }
+  }
+
+  kill(): void {
+    this.#session.close();
+  }
+
+  /** A line for the program's error output, where the user looks if the program then fails. Empty after the first time. */
+  #warn(feature: string): string {
+    if (this.#unavailable.has(feature)) return '';
+    this.#unavailable.add(feature);
+    return `capcheck: ${feature} is not available under the supervisor; if the program needs it, use --engine real-time\n`;
+  }
+}
+
+/** Runs an executable and its child processes under the supervisor. Call `whyNoSupervisor` first. */
+export function openSupervisorEngine({ path, args }: ProgramSpec, options: SessionOptions = {}): Engine {
+  return {
+    name: 'supervisor',
+    isExact: true,
+    start({ seed, folder }) {
+      const session = new Session(options);
+      session.send({ type: 'seed', values: [seed] });
+      session.spawn(0, { argv: [path, ...args], cwd: folder(), env: programEnvironment(folder()) });
+      return new SupervisedProcess(session);
+    },
+  };
+}

@@ -1,0 +1,65 @@
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { unlessUntested } from '../../checkers/core/untested.ts';
+import { type Anomaly, verdictOf } from '../../checkers/core/verdict.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import type { ObservationDeclaration } from '../../history/text/vocabulary.ts';
+import { stderrText } from './stderr-log.ts';
+
+/** The `f` of the observation with which a run ends if a node breaks the protocol. */
+export const MISBEHAVIOR = 'misbehavior';
+
+const ANOMALIES = {
+  'invalid-output': 'A node printed a line that is not a valid message.',
+  'unfinished-line': 'A node did not finish a line of output.',
+  'line-too-long': 'A node printed a line that is too long.',
+  'node-exited': 'A node exited or crashed by itself.',
+  'failed-init': 'A node did not complete its initialization.',
+} as const;
+
+/** The value of that observation. */
+export interface Misbehavior {
+  readonly kind: keyof typeof ANOMALIES;
+  /** A predicate for the node's name, such as `exited with code 1.` Further lines give advice. */
+  readonly problem: string;
+  /** The node's last lines. */
+  readonly stderr: readonly string[];
+}
+
+/** For the claim's `observations`. */
+export const MISBEHAVIOR_DECLARATION: ObservationDeclaration = {
+  describe: (value) => (value as Misbehavior).problem.split('\n')[0]!.replace(/\.$/, ''),
+};
+
+const PROTOCOL: Guarantee = {
+  name: 'protocol',
+  promise: "Each node keeps running, and prints only messages of Maelstrom's protocol.",
+  evidence: 'white-box',
+  anomalies: ANOMALIES,
+  check: (history) =>
+    verdictOf(history.observations(MISBEHAVIOR).map(anomalyOf), { operations: history.invocations.length }),
+};
+
+/**
+ * The guarantees of a workload and of the user, and the guarantee `protocol`. A run ends when a node breaks the protocol,
+ * so the others are not checked then: they would only report the consequences.
+ */
+export function withProtocol(ofWorkload: readonly Guarantee[], ofUser: readonly Guarantee[]): readonly Guarantee[] {
+  const unlessEndedEarly = (guarantee: Guarantee): Guarantee => ({
+    ...guarantee,
+    check: (history) =>
+      history.observations(MISBEHAVIOR).length > 0
+        ? verdictOf([], {}, 'a node broke the protocol')
+        : history.view(guarantee.check),
+  });
+  return unlessUntested([...ofWorkload, ...ofUser].map(unlessEndedEarly), [PROTOCOL]);
+}
+
+function anomalyOf(entry: Operation): Anomaly {
+  const { kind, problem, stderr } = entry.value as Misbehavior;
+  const details = (problem + stderrText(String(entry.process), stderr)).replaceAll('\n', '\n    ');
+  return {
+    kind,
+    ...sentence`At ${cite.time(entry.time)}${cite.entries(entry)}, ${cite.node(entry.process)} ${details}`,
+  };
+}

@@ -1,0 +1,84 @@
+import { isPlainObject } from '../../../history/canonical.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { abbreviate, type Body } from './envelope.ts';
+import { ERROR_CODES } from './error-codes.ts';
+
+/** The `code` of a reply that does not have the form that the workload specifies. */
+export const MALFORMED_REPLY = 'malformed reply';
+
+/** A request ended with an error, a malformed reply or a timeout. */
+export class RequestFailure extends Error {
+  override readonly name = 'RequestFailure';
+  /** The name of the error code, such as `txn-conflict`; `error 1000` for a program's own; or `malformed reply`. */
+  readonly code: string;
+  readonly isDefinite: boolean;
+
+  constructor(code: string, isDefinite: boolean, details = '') {
+    super(details === '' ? code : `${code}: ${details}`);
+    this.code = code;
+    this.isDefinite = isDefinite;
+  }
+}
+
+/** @param expected a noun phrase */
+export function malformed(reply: Body, expected: string): RequestFailure {
+  return new RequestFailure(
+    MALFORMED_REPLY,
+    false,
+    `expected ${expected}, but got ${abbreviate(stringifyJson(reply))}`,
+  );
+}
+
+/** The failure that a body of type `error` reports. */
+export function failureOf(reply: Body): RequestFailure {
+  // Go's `omitempty` drops the code 0.
+  const code = reply['code'] ?? ERROR_CODES.timeout.code;
+  if (typeof code !== 'number' || !Number.isInteger(code)) return malformed(reply, 'an integer in "code"');
+  const details = typeof reply['text'] === 'string' ? abbreviate(reply['text']) : '';
+  const known = Object.entries(ERROR_CODES).find(([, entry]) => entry.code === code);
+  return new RequestFailure(known?.[0] ?? `error ${code}`, known?.[1].isDefinite ?? false, details);
+}
+
+/**
+ * A field that may have any value, including `null`.
+ *
+ * @throws RequestFailure if it is missing
+ */
+export function fieldOf(reply: Body, name: string): unknown {
+  if (!Object.hasOwn(reply, name)) throw malformed(reply, `the field "${name}"`);
+  return reply[name];
+}
+
+/**
+ * A list. `null` is an empty one, since Go writes a nil slice that way.
+ *
+ * @throws RequestFailure for any other value
+ */
+export function listIn(reply: Body, name: string): readonly unknown[] {
+  const list = fieldOf(reply, name) ?? [];
+  if (!Array.isArray(list)) throw malformed(reply, `a list in "${name}"`);
+  return list;
+}
+
+/**
+ * The entries of an object. `null` is an empty one.
+ *
+ * @throws RequestFailure for any other value
+ */
+export function entriesIn(reply: Body, name: string): readonly (readonly [string, unknown])[] {
+  const object = fieldOf(reply, name) ?? {};
+  if (!isPlainObject(object)) throw malformed(reply, `an object in "${name}"`);
+  return Object.entries(object);
+}
+
+/**
+ * An integer that is the field `name`, or `value` inside it.
+ *
+ * @throws RequestFailure for any other value; RangeError beyond 2^53, which the protocol allows but checkers do not
+ */
+export function integerIn(reply: Body, name: string, value: unknown = fieldOf(reply, name)): number {
+  if (typeof value === 'bigint')
+    throw new RangeError(`cannot check ${value} in "${name}": integers must be below 2^53`);
+  if (typeof value !== 'number' || !Number.isInteger(value)) throw malformed(reply, `an integer in "${name}"`);
+  return value;
+}

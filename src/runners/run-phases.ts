@@ -1,0 +1,187 @@
+import { declarationsFor } from '../checkers/core/claims/declare.ts';
+import { setBreakpoint } from '../definition/breakpoint.ts';
+import type { Plan } from '../definition/plan.ts';
+import type { Ending, RunOutput } from '../definition/run.ts';
+import { withOverrides } from '../definition/systems/overrides.ts';
+import type { RunContext, Runner } from '../definition/systems/system.ts';
+import { withDeclarations } from '../history/declarations.ts';
+import { History } from '../history/history.ts';
+import { supportsInSimulation } from '../nemesis/faults/catalogue.ts';
+import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
+import { Deviations } from '../simulation/deviations.ts';
+import { withGuards } from '../simulation/guards.ts';
+import { LinkPriorities } from '../simulation/link-priorities.ts';
+import { Simulation } from '../simulation/simulation.ts';
+import { waitGraph } from '../simulation/wait-graph.ts';
+import { placeInModel } from '../support/stack-frames.ts';
+import { UnknownNameError } from '../support/unknown-name-error.ts';
+
+/** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
+export class SimulationError extends Error {
+  constructor(plan: Plan, simulation: Simulation, cause: unknown) {
+    const { kernel, nodes } = simulation;
+    const names = nodes.map((node) => node.name);
+    const what = cause instanceof Error ? cause.message + placeInModel(cause) : String(cause);
+    const where = `${plan.system} seed ${plan.seed}, event ${kernel.digest.events}, ${kernel.nowMicros} µs`;
+    super(`${what}\n  in ${where}; last events:\n    ${kernel.describeRecentEvents(names, 8).join('\n    ')}`, {
+      cause,
+    });
+    this.name = 'SimulationError';
+  }
+}
+
+/** Time that a run continues after its last operation, so that messages in flight arrive. */
+const SETTLE_MICROS = 1_000_000;
+/** The same for real servers, whose idle time is costly. */
+const REAL_SETTLE_MICROS = 250_000;
+
+/**
+ * Simulates the quiet phase of servers whose recovery takes an unknown time, at least until the planned final phase.
+ * Returns an ending if they do not recover.
+ */
+type Recovery = () => Ending | undefined;
+
+/** @throws UnknownNameError for an operation that no client would perform */
+function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
+  const clients = topology.clients.map(({ name }) => name);
+  // A model may add clients of its own, and a service adds those of the topology only after its setup.
+  const known = new Set([...clients, ...nodes.map(({ name }) => name)]);
+  const stray = operations.find(({ client }) => !known.has(client));
+  if (stray !== undefined) throw new UnknownNameError('client', stray.client, clients);
+}
+
+/** The runner of systems whose nodes are handlers and tasks on the kernel. */
+export const MODEL_RUNNER: Runner = {
+  replay: 'exact',
+  supports: supportsInSimulation,
+  run: (plan, context) =>
+    runPhases(plan, context, (simulation, phases) => {
+      const run = (): void => {
+        simulation.swapsCode = context.system.upgrade?.by === 'hot-swap';
+        context.system.build(simulation, plan);
+        checkClients(plan, simulation);
+        phases();
+      };
+      const overrides = context.system.overridesOf?.(plan.variant) ?? [];
+      withOverrides(overrides, () => withGuards(run, () => simulation.kernel.digest.events));
+    }),
+};
+
+/**
+ * Simulates a plan: faults, heal, quiet phase, reports of all servers, final operations.
+ *
+ * @param enclose adds the nodes to the simulation, runs a setup phase if there is one, and calls `phases` once
+ * @throws SimulationError when the code under test failed. A NondeterminismError is its cause.
+ */
+export function runPhases(
+  plan: Plan,
+  { system, ...options }: RunContext,
+  enclose: (simulation: Simulation, phases: (recover?: Recovery) => void) => void,
+): RunOutput {
+  const simulation = new Simulation(plan.seed, options);
+  const { kernel, recorder } = simulation;
+  // If a run changed its plan, the next run of this plan would differ.
+  kernel.share(plan);
+  kernel.network.hasSteadyLatency = plan.steadyLatency === true;
+  kernel.network.releaseMicros = system.phases.quietMicros;
+  let { reseed } = plan;
+  const applyReseed = (): void => {
+    kernel.random.reseed(reseed!.salt);
+    kernel.network.hasSteadyLatency = false;
+    reseed = undefined;
+  };
+  const runUntil = (micros: number): void => {
+    if (reseed !== undefined && reseed.atMicros < micros) {
+      kernel.runUntil(reseed.atMicros);
+      applyReseed();
+    }
+    kernel.runUntil(micros);
+  };
+  const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
+  kernel.hooks = deviations;
+  let closeInspector: (() => void) | undefined;
+  let misses: readonly Miss[] = [];
+  let ending: Ending | undefined;
+  try {
+    enclose(simulation, (recover) => {
+      const { topology, settings, priorities } = plan;
+      kernel.network.isOrdered = plan.links === 'ordered';
+      kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
+      closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
+      const hasSettings = Object.keys(settings).length > 0;
+      recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
+      const nemesis = new Nemesis(simulation, plan.faults, system.faults);
+      simulation.start();
+      runUntil(system.phases.healMicros);
+      nemesis.heal(plan.core);
+      deviations?.end();
+      runUntil(recover === undefined ? system.phases.finalMicros : system.phases.quietMicros);
+      if (recover && reseed) kernel.scheduleAction(reseed.atMicros - kernel.nowMicros, 0, applyReseed);
+      ending = recover?.();
+      if (ending !== undefined) return void (misses = nemesis.misses());
+      const endMicros = system.phases.endMicros + kernel.nowMicros - system.phases.finalMicros;
+      if (plan.core !== undefined) {
+        recordLastCopies(simulation, plan.core);
+        recordWaits(simulation);
+      }
+      recorder.observe('nemesis', 'final', null);
+      simulation.report(plan.core);
+      const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
+      if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
+      else if (hasFinalOperations && system.phases.isEndFixed !== true)
+        runUntilDone(simulation, endMicros, SETTLE_MICROS);
+      else runUntil(endMicros);
+      recordWaits(simulation);
+      misses = nemesis.misses();
+    });
+  } catch (cause) {
+    throw new SimulationError(plan, simulation, cause);
+  } finally {
+    closeInspector?.();
+  }
+  return {
+    isSimulated: true,
+    history: new History(withDeclarations(recorder.operations, declarationsFor(system.claim))),
+    digest: kernel.digest.text(),
+    checkpoints: kernel.digest.checkpoints,
+    events: kernel.digest.events,
+    coverage: kernel.coverage.counts(),
+    maxima: kernel.coverage.maxima(),
+    ...(misses.length > 0 && { misses }),
+    ...(ending && { ending }),
+    trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
+    invokedAt: recorder.invokedAt,
+    ...(recorder.stacks.size > 0 && { stacks: recorder.stacks }),
+    choices: deviations?.choices ?? [],
+  };
+}
+
+/**
+ * Runs until the clients are done and their effects have settled, or until the given time. Only for plans with final
+ * operations: without them (`shrink` may remove them), the violation may come from later background work of the
+ * servers.
+ */
+function runUntilDone({ kernel, nodes }: Simulation, endMicros: number, settleMicros: number): void {
+  const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
+  while (kernel.nowMicros < endMicros && isBusy()) {
+    // Clients may sleep for days, and nothing changes between events.
+    const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / settleMicros));
+    kernel.runUntil(Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
+  }
+  kernel.runUntil(Math.min(kernel.nowMicros + settleMicros, endMicros));
+}
+
+/**
+ * Records which tasks are still blocked, and on whom, so that the liveness checker can decide whether each wait is
+ * justified.
+ */
+function recordWaits(simulation: Simulation): void {
+  const tasks = waitGraph(simulation);
+  if (tasks.length > 0) simulation.recorder.observe('nemesis', 'wait-for', { tasks });
+}
+
+/** Records which servers the core names as possible holders of a last copy. */
+function recordLastCopies({ nodes, recorder }: Simulation, core: readonly string[]): void {
+  const copies = nodes.flatMap(({ name, program }) => (core.includes(name) ? (program?.lastCopies?.() ?? []) : []));
+  if (copies.length > 0) recorder.observe('nemesis', 'last-copies', { servers: [...new Set(copies)].sort() });
+}

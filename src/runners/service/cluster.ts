@@ -1,0 +1,175 @@
+import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-definition.ts';
+import { installPlatform } from '../../hosts/node/platform/install.ts';
+import { saveCompiledModules } from '../../hosts/node/process/compile.ts';
+import { assertCanDrain } from '../../hosts/node/process/drain.ts';
+import { BootedMachine, type Chassis } from '../../hosts/node/process/machine.ts';
+import { ProcessManager } from '../../hosts/node/process/process-manager.ts';
+import { TcpStack } from '../../hosts/tcp/stack.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Node, Place } from '../../simulation/node.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { describeWaits } from './describe-waits.ts';
+
+export interface ClusterOptions {
+  /** Whether a program that never starts is a possible result of faults, and so no error of the test. */
+  readonly mayNeverStart?: boolean;
+  /** See `SimulateOptions.interrupt`. */
+  readonly isInterrupted?: boolean;
+  /** Receives the output of all hosts as it is written. */
+  readonly onOutput?: Chassis['onOutput'];
+  /** The hosts that fake outside services, by their further names in lower case. */
+  readonly aliases?: ReadonlyMap<string, string>;
+}
+
+/** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
+export class Cluster {
+  /** The server that the hook `leader` has named last. */
+  leader: string | undefined = undefined;
+  readonly #simulation: Simulation;
+  readonly #options: ClusterOptions;
+  readonly #stacks = new Map<string, TcpStack>();
+  readonly #chassis = new Map<Node, Chassis>();
+  /** The latest boot of each host. */
+  readonly #machines = new Map<Node, BootedMachine>();
+  /** The latest boot of each store. */
+  readonly #stores = new Map<Node, BootedStore>();
+  readonly #decoders = new Map<string, PreparedNode['decoder']>();
+  readonly #usedKeys = new Set<number>();
+
+  constructor(simulation: Simulation, options: ClusterOptions = {}) {
+    this.#simulation = simulation;
+    this.#options = options;
+    simulation.kernel.network.onReset = (isOnLink) =>
+      [...this.#stacks]
+        .map(([name, stack]) => stack.reset((peer) => isOnLink(name, peer) || isOnLink(peer, name)))
+        .includes(true);
+  }
+
+  /** Adds a server, which boots the prepared node at the start of the run and after each crash. */
+  addServer(name: string, place: Place, prepared: Pick<PreparedNode, 'boot' | 'graceMicros' | 'decoder'>): Node {
+    this.#decoders.set(name, prepared.decoder);
+    const node = this.#simulation.addNode(name, place, 'server', (host) => {
+      const machine = this.#boot(host);
+      const boot = (): void => {
+        const store = prepared.boot(machine);
+        if (store !== undefined) this.#stores.set(node, store);
+      };
+      return { start: () => machine.runEvent(boot), receive: () => undefined, isPrimary: () => this.leader === name };
+    });
+    // The host refuses connections even if a fault keeps it from booting.
+    this.#chassisOf(node, prepared.graceMicros);
+    return node;
+  }
+
+  /** Gives a machine to a node with a program of its own, such as a client. Call it once, in the program's factory. */
+  machineOf(host: Host): Machine {
+    return this.#boot(host);
+  }
+
+  /** Whether the server has accepted a connection so far. */
+  hasAccepted(server: string): boolean {
+    return this.#stacks.get(server)!.hasAccepted;
+  }
+
+  /** The hosts that listen on some port now. */
+  listeners(): readonly string[] {
+    return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
+  }
+
+  /** The ports on which a host has listened only for itself. */
+  loopbackPortsOf(name: string): readonly number[] {
+    return [...this.#stacks.get(name)!.loopbackPorts];
+  }
+
+  /** The number of segments that some hosts have sent; by default, all. */
+  traffic(hosts: readonly string[] = [...this.#stacks.keys()]): number {
+    return hosts.reduce((sum, name) => sum + this.#stacks.get(name)!.sent, 0);
+  }
+
+  /** Sentences about connections to ports on which nothing has listened so far. */
+  describeWrongPorts(): readonly string[] {
+    return [...this.#stacks.values()].flatMap((stack) => stack.describeWrongPorts());
+  }
+
+  /** The names that some host has failed to resolve so far. */
+  unresolvedNames(): readonly string[] {
+    return [...new Set([...this.#stacks.values()].flatMap(({ unresolved }) => [...unresolved]))];
+  }
+
+  /**
+   * Sentences about what each process waits for: its unanswered requests, and the locks that block them. Call it within
+   * `run`, after the last event: it may ask a real server, which would change later events.
+   */
+  describeWaits(): readonly string[] {
+    const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
+      ...{ name: node.name, isClient: node.role === 'client', tcp, decoder: this.#decoders.get(node.name) },
+      store: node.isRunning ? this.#stores.get(node) : undefined,
+    }));
+    return describeWaits(hosts);
+  }
+
+  /**
+   * Calls `simulate` with the platform installed. Afterwards it stops all machines and restores the real globals.
+   *
+   * @throws ServiceError if a program cannot start, never ends an event, or uses something that is not simulated
+   * @throws Error inside a promise job, such as directly after an `await`
+   */
+  run<T>(simulate: () => T): T {
+    assertCanDrain();
+    const uninstall = installPlatform();
+    try {
+      const result = simulate();
+      if (this.#options.mayNeverStart !== true)
+        for (const { processes } of this.#chassis.values()) processes.assertStarted();
+      return result;
+    } finally {
+      try {
+        for (const machine of this.#machines.values()) machine.stop('end-of-run');
+      } finally {
+        uninstall();
+        saveCompiledModules();
+      }
+    }
+  }
+
+  #boot(host: Host): BootedMachine {
+    const node = this.#simulation.nodeNamed(host.name);
+    const machine = new BootedMachine(host, this.#chassisOf(node));
+    this.#machines.set(node, machine);
+    return machine;
+  }
+
+  #chassisOf(node: Node, graceMicros?: number): Chassis {
+    const known = this.#chassis.get(node);
+    if (known !== undefined) return known;
+    const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
+    const { kernel } = this.#simulation;
+    const { onOutput, isInterrupted = false } = this.#options;
+    const chassis = {
+      kernel,
+      node,
+      tcp,
+      processes: new ProcessManager(),
+      isInterrupted,
+      usedKeys: this.#usedKeys,
+      onOutput,
+    };
+    this.#stacks.set(node.name, tcp);
+    this.#chassis.set(node, chassis);
+    node.os = {
+      graceMicros,
+      terminate: (onEnded) => chassis.processes.terminate(onEnded),
+      sessions: () => (node.isRunning ? this.#stores.get(node)?.sessions : undefined),
+      receive: (from, segment) => tcp.receive(from, segment),
+      kill: () => {
+        tcp.kill();
+        this.#machines.get(node)?.stop('crash');
+      },
+      losePower: () => {
+        tcp.losePower();
+        this.#machines.get(node)?.stop('power-loss');
+      },
+    };
+    return chassis;
+  }
+}

@@ -1,0 +1,127 @@
+import CRC32 from 'crc-32';
+import type { OutputStream, ProcessExit, StopReason } from '../../../definition/nodes/node-definition.ts';
+import type { Message, Report } from '../../../hosts/linux/messages.ts';
+import type { Launch, Session, StepListener } from '../../../hosts/linux/session.ts';
+import type { Cancellable } from '../../../hosts/node/process/context.ts';
+import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
+import type { ManagedProcess } from '../../../hosts/node/process/process-manager.ts';
+import { withAdvice } from './open-host.ts';
+import { SocketBridge } from './socket-bridge.ts';
+
+/** Timers fire at the next tick, as on an older kernel. Runtimes sleep for microseconds in loops. */
+const TICK_MICROS = 1_000;
+/** A shell reports the death by a signal as this plus the signal's number. */
+const SIGNALED = 128;
+
+interface Command extends ManagedProcess {
+  end(code?: number): void;
+}
+
+/** One boot of a supervised host. It steps the session whenever something arrives or a thread wakes. */
+export class BootedHost implements StepListener {
+  readonly #machine: BootedMachine;
+  readonly #session: Session;
+  readonly #onUnavailable: (feature: string) => void;
+  readonly #sockets: SocketBridge;
+  readonly #commands = new Map<number, Command>();
+  readonly #output = { stdout: '', stderr: '' };
+  /** Hosts that start together must read different times, from which programs derive ids and seeds. */
+  readonly #tickOffsetMicros: number;
+  #nextStep: { readonly micros: number; readonly timer: Cancellable } | undefined = undefined;
+
+  /** @param onUnavailable gets each feature whose call has failed because it is not simulated */
+  constructor(machine: BootedMachine, session: Session, onUnavailable: (feature: string) => void) {
+    this.#machine = machine;
+    this.#session = session;
+    this.#onUnavailable = onUnavailable;
+    this.#sockets = new SocketBridge(machine, (message) => this.#deliver(message));
+    this.#tickOffsetMicros = (machine.randomBits() >>> 0) % TICK_MICROS;
+    session.send({ type: 'seed', values: [machine.randomBits()] });
+    machine.onStop((reason) => this.#stop(reason));
+  }
+
+  /** @param onExit called if it ends by itself */
+  start(id: number, launch: Launch, onExit: (exit: ProcessExit) => void): ManagedProcess {
+    const machine = this.#machine;
+    const startMicros = machine.monotonicMicros();
+    const listeners: (() => void)[] = [];
+    let isTerminated = false;
+    const command = {
+      isAlive: true,
+      uptimeMicros: () => machine.monotonicMicros() - startMicros,
+      onEnd: (listener: () => void) => listeners.push(listener),
+      terminate: () => {
+        isTerminated = true;
+        this.#deliver({ type: 'terminate', id });
+      },
+      end: (code?: number) => {
+        command.isAlive = false;
+        this.#commands.delete(id);
+        if (code !== undefined && isTerminated) machine.host.observe('shutdown', { code });
+        else if (code !== undefined) onExit({ code });
+        for (const listener of listeners) listener();
+      },
+    };
+    this.#commands.set(id, command);
+    this.#session.spawn(id, launch);
+    this.#stepAt(this.#nextTick(startMicros));
+    return command;
+  }
+
+  /** Programs write a line in several parts. */
+  onOutput(stream: OutputStream, text: string): void {
+    this.#machine.logEvent(() => `${stream} ${JSON.stringify(text)}`);
+    const end = text.lastIndexOf('\n') + 1;
+    if (end > 0) this.#machine.log(stream, this.#output[stream] + text.slice(0, end));
+    this.#output[stream] = end > 0 ? text.slice(end) : this.#output[stream] + text;
+  }
+
+  onReport(report: Report): void {
+    const { type, id, values, bytes } = report;
+    if (type === 'stop') return this.#machine.logEvent(() => bytes.toString());
+    this.#machine.logEvent(
+      () => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${CRC32.buf(bytes) >>> 0}`,
+    );
+    if (type === 'unavailable') return this.#onUnavailable(bytes.toString());
+    if (type !== 'exit') return this.#sockets.handle(report);
+    for (const stream of ['stdout', 'stderr'] as const) if (this.#output[stream] !== '') this.onOutput(stream, '\n');
+    const [code, signal] = values;
+    this.#commands.get(id)!.end(signal === 0 ? code : SIGNALED + signal);
+  }
+
+  #deliver(message: Message): void {
+    this.#session.send(message);
+    this.#stepAt(this.#machine.monotonicMicros());
+  }
+
+  #nextTick(micros: number): number {
+    return Math.ceil((micros - this.#tickOffsetMicros) / TICK_MICROS) * TICK_MICROS + this.#tickOffsetMicros;
+  }
+
+  #stepAt(micros: number): void {
+    if (micros >= (this.#nextStep?.micros ?? Infinity)) return;
+    this.#nextStep?.timer.cancel();
+    this.#nextStep = {
+      micros,
+      timer: this.#machine.after(micros - this.#machine.monotonicMicros(), () => this.#step()),
+    };
+  }
+
+  #step(): void {
+    const machine = this.#machine;
+    this.#nextStep = undefined;
+    const wakeMicros = withAdvice(machine.host.name, () =>
+      this.#session.step(machine.monotonicMicros(), machine.wallClockMicros(), this),
+    );
+    this.#stepAt(this.#nextTick(wakeMicros));
+  }
+
+  #stop(reason: StopReason): void {
+    for (const command of this.#commands.values()) command.end();
+    if (reason === 'end-of-run') return this.#session.close();
+    this.#session.send({ type: 'kill' });
+    if (reason === 'power-loss') this.#session.send({ type: 'lose-power' });
+    // The TCP stack closes the connections by itself, so the reports are not needed.
+    withAdvice(this.#machine.host.name, () => this.#session.flush());
+  }
+}

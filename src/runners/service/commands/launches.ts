@@ -1,0 +1,44 @@
+import { existsSync } from 'node:fs';
+import { delimiter } from 'node:path';
+import type { LiveRole, StartContext } from '../../../definition/nodes/live-role.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import type { Launch } from '../../../hosts/linux/session.ts';
+import { findProgram, SEARCH_PATH } from '../../../support/machine.ts';
+
+/** The variables that locate a runtime and its libraries. */
+const INHERITED =
+  /^(HOME|LD_LIBRARY_PATH|PYTHON(PATH|HOME)|PYENV_(ROOT|VERSION)|VIRTUAL_ENV|CONDA_PREFIX|JAVA_HOME|CLASSPATH|GEM_(HOME|PATH)|DOTNET_ROOT)$/;
+
+/** The PATH without the folders that `npx` and `npm run` add. */
+function stablePath(): string {
+  const folders = SEARCH_PATH.split(delimiter).filter((one) => !one.includes('node_modules') && existsSync(one));
+  return [...new Set(folders)].join(delimiter);
+}
+
+/** The environment changes a program's addresses and calls, so a replay from another shell must not see much of it. */
+export function inheritedEnvironment(): Launch['env'] {
+  const inherited = Object.entries(process.env)
+    .filter(([name]) => INHERITED.test(name))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  return { ...Object.fromEntries(inherited), PATH: stablePath(), LANG: 'C.UTF-8', TZ: 'UTC' };
+}
+
+/** The processes of one start of a host. @throws ServiceError if a program is not installed */
+export function launchesOf(role: LiveRole, context: StartContext): readonly Launch[] {
+  const { host, directory } = context;
+  return role.processes(context).map(({ argv, env, cwd, inheritsEnv }) => {
+    const [name = '', ...args] = argv.map(String);
+    const program = name.includes('/')
+      ? name
+      : findProgram(name, [env['PATH'] ?? [], SEARCH_PATH].flat().join(delimiter));
+    if (program === undefined) {
+      const advice = name.includes(' ') ? ' Give each argument as its own string.' : '';
+      throw new ServiceError(`${host.name}: cannot start ${name}: it is not on the PATH.${advice}`);
+    }
+    return {
+      argv: [program, ...args],
+      cwd: cwd === 'test' ? directory : host.data,
+      env: { ...(inheritsEnv ? inheritedEnvironment() : { PATH: stablePath() }), ...env, CAPCHECK_BIND: host.bind },
+    };
+  });
+}

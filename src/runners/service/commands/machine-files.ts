@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import { totalmem } from 'node:os';
+import { EPOCH_MICROS } from '../../../simulation/clock.ts';
+import { MICROS_PER_SECOND } from '../../../support/units.ts';
+
+/** As `c/machine.c` of the supervisor reports them. */
+const PROCESSORS = [0, 1];
+
+const lines = (...texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
+
+function describeProcessors(): string {
+  const [first = ''] = readFileSync('/proc/cpuinfo', 'utf8').split('\n\n');
+  const constant = first.match(/^(vendor_id|cpu family|model|stepping|cache size|flags).*/gm) ?? [];
+  const describe = (id: number): string =>
+    lines(`processor\t: ${id}`, ...constant, 'cpu MHz\t\t: 1000.000', 'physical id\t: 0', `core id\t\t: ${id}`, '');
+  return PROCESSORS.map(describe).join('');
+}
+
+/**
+ * The files that describe a host's machine, by their paths in the supervisor's host folder. Those of /proc and /sys show
+ * an idle machine, and are all of these folders that programs see, apart from the list in `c/paths.c`.
+ *
+ * @param addresses the address of each host name
+ */
+export function machineFiles(name: string, addresses: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
+  const processors = lines(PROCESSORS.join('-'));
+  const memory = ['MemTotal', 'MemFree', 'MemAvailable'].map((field) => `${field}: ${totalmem() / 1024} kB`);
+  const unused = ['Buffers', 'Cached', 'SwapTotal', 'SwapFree'].map((field) => `${field}: 0 kB`);
+  const load = ['', ...PROCESSORS].map((id) => `cpu${id} 0 0 0 100 0 0 0 0 0 0`);
+  return {
+    hostname: lines(name),
+    hosts: lines('127.0.0.1 localhost', ...[...addresses].map(([host, address]) => `${address} ${host}`)),
+    'nsswitch.conf': lines(...['passwd', 'group', 'hosts', 'protocols', 'services'].map((kind) => `${kind}: files`)),
+    'proc/cpuinfo': describeProcessors(),
+    'proc/meminfo': lines(...memory, ...unused),
+    'proc/mounts': lines('root / rootfs ro 0 0', 'disk /run tmpfs rw 0 0', 'disk /tmp tmpfs rw 0 0'),
+    'proc/loadavg': lines('0.00 0.00 0.00 1/1 1'),
+    'proc/uptime': lines('1000.00 1000.00'),
+    'proc/stat': lines(...load, `btime ${EPOCH_MICROS / MICROS_PER_SECOND}`),
+    // Each process has 64 MiB of memory, and has used no CPU time.
+    'proc/self/stat': lines(`2 (program) S 1 2 1${' 0'.repeat(11)} 20 0 1 0 0 67108864 16384${' 0'.repeat(28)}`),
+    'proc/self/statm': lines('16384 16384 0 0 0 0 0'),
+    'proc/self/status': lines(
+      'Name:\tprogram',
+      'TracerPid:\t0',
+      'VmSize:\t65536 kB',
+      'VmRSS:\t65536 kB',
+      'Threads:\t1',
+    ),
+    'sys/devices/system/cpu/online': processors,
+    'sys/devices/system/cpu/possible': processors,
+    'sys/devices/system/cpu/present': processors,
+  };
+}

@@ -1,0 +1,49 @@
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { aliasesOf, allHosts, type Test } from '../../../definition/tests/test-definition.ts';
+import { entriesOfTmp } from '../../../hosts/linux/entries-of-tmp.ts';
+import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../../hosts/linux/session.ts';
+import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';
+import { parseAddress } from '../../../hosts/tcp/addresses.ts';
+import { writeFiles } from '../../../support/write-files.ts';
+import { machineFiles } from './machine-files.ts';
+import { describeHost } from './role-context.ts';
+
+export const USE_LIVE = 'To test without the simulation, use "capcheck live".';
+
+interface HostOptions extends SessionOptions {
+  readonly diskMebibytes: number;
+  /** All that the host may run. */
+  readonly launches: readonly Launch[];
+}
+
+/** Starts the session of a host. `root` is the path at which this process finds the host's files. */
+export function openHost(test: Test, name: string, options: HostOptions): { session: Session; root: string } {
+  const addressOf = (host: string): string => describeHost(test, host).address;
+  const mentioned = options.launches.flatMap(({ argv, env }) => [...argv, ...Object.values(env).map(String)]);
+  const session = new Session(options);
+  const root = session.isolate({
+    name,
+    address: parseAddress(addressOf(name)),
+    diskMebibytes: options.diskMebibytes,
+    folder: realpathSync(dirname(test.file)),
+    visibleInTmp: entriesOfTmp([dirname(test.file), ...mentioned]),
+  });
+  const names = [...allHosts(test).map((host) => [host, host] as const), ...aliasesOf(test)];
+  const files = machineFiles(name, new Map(names.map(([alias, host]) => [alias, addressOf(host)])));
+  writeFiles(join(root, HOST_FOLDER), files);
+  return { session, root };
+}
+
+/** Turns a failure of the supervisor into an error of the test. `who` names the host. */
+export function withAdvice<T>(who: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    if (!(error instanceof SupervisorError)) throw error;
+    // A missing program would be missing in a live run too.
+    const advice = error.message.startsWith('cannot start') ? '' : ` ${USE_LIVE}`;
+    throw new ServiceError(`${who}: ${error.message}.${advice}`);
+  }
+}

@@ -1,0 +1,67 @@
+import { relative } from 'node:path';
+import type { Decoder } from '../../definition/nodes/node-definition.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import type { TracedMessage } from '../../simulation/trace.ts';
+
+const MAX_CHARACTERS = 300;
+
+const CONTROL_SEGMENTS = { syn: 'connect', 'syn-ack': 'accept', fin: 'close' } as const;
+
+/** One direction of a connection. */
+interface Stream {
+  readonly decode: ReturnType<Decoder>;
+  /** The description of each segment so far, by its sequence number. */
+  readonly texts: Map<number, string>;
+}
+
+/**
+ * Replaces the bytes in the TCP segments of a trace by readable text. Segments without data get kinds of their own.
+ *
+ * @param decoderOf the decoder for connections to a host
+ * @param directory the folder to which source locations are made relative
+ */
+export function describeTraffic(
+  messages: readonly TracedMessage[],
+  decoderOf: (server: string) => Decoder,
+  directory: string,
+): readonly TracedMessage[] {
+  const streams = new Map<string, Stream>();
+  return joinSplitWrites(messages).map(({ segment, ...message }) => {
+    if (segment === undefined) return message;
+    if (segment.kind === 'rst') return { ...message, kind: 'reset' };
+    // Pools share their connections, so opening and closing one is background traffic.
+    if (segment.kind !== 'data') return { ...message, kind: CONTROL_SEGMENTS[segment.kind], operation: -1 };
+    const { connection, isFromServer, sequence, data, source, lostBytes } = segment;
+    const key = `${connection} ${isFromServer}`;
+    const server = isFromServer ? message.from : message.to;
+    if (!streams.has(key)) streams.set(key, { decode: decoderOf(server)(isFromServer), texts: new Map() });
+    const { decode, texts } = streams.get(key)!;
+    const earlier = texts.get(sequence);
+    const text = earlier ?? clipped(decode(Buffer.from(data, 'latin1')).join('; '), MAX_CHARACTERS);
+    texts.set(sequence, text);
+    const remark = lostBytes && `(broken off after ${data.length} of ${data.length + lostBytes} bytes)`;
+    return {
+      ...message,
+      kind: earlier !== undefined ? 'retransmission' : isFromServer ? 'response' : 'request',
+      text: remark ? `${text} ${remark}`.trim() : text || `(${data.length} bytes)`,
+      ...(source !== undefined && { source: lineOf(source, directory) }),
+    };
+  });
+}
+
+/** Shows writes that were split as one message, which arrives with the later of its two segments. */
+function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMessage[] {
+  const arrivalOf = ({ arrivals }: TracedMessage): number => arrivals.find(({ isLost }) => !isLost)?.micros ?? Infinity;
+  return messages.flatMap((message, i) => {
+    const [{ segment }, first] = [message, messages[i - 1]];
+    if (segment?.isContinued === true) return [];
+    if (segment === undefined || first?.segment?.isContinued !== true) return [message];
+    const later = arrivalOf(first) > arrivalOf(message) ? first : message;
+    return [{ ...later, segment: { ...segment, data: first.segment.data + segment.data } }];
+  });
+}
+
+/** Drops the column: transpiling keeps only lines. */
+function lineOf(source: string, directory: string): string {
+  return relative(directory, source.replace(/:\d+$/, '')).replaceAll('\\', '/');
+}

@@ -1,0 +1,56 @@
+import type { HostContext, LiveHost } from '../../definition/nodes/live-role.ts';
+import type { Machine } from '../../definition/nodes/node-definition.ts';
+import { PROBE_MILLIS, READY_MILLIS } from '../../definition/nodes/role-life.ts';
+import type { ServiceTest } from '../../definition/tests/test-definition.ts';
+import { runningProcess } from '../../hosts/node/process/context.ts';
+import type { Task } from '../../simulation/task.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import { describeHost, roleContext } from './commands/role-context.ts';
+import { spawnTestProcess, type TestProcess } from './test-process.ts';
+
+type Hook = 'ready' | 'leader' | 'setUp' | 'promote';
+
+const TIMEOUT_MILLIS = { ready: PROBE_MILLIS, leader: PROBE_MILLIS, setUp: READY_MILLIS, promote: READY_MILLIS };
+
+/** Calls the hooks of supervised roles, in a simulated process that loads the test file. */
+export class HookProcess {
+  /** The hosts that a `fail-over` has removed. */
+  readonly lost: string[] = [];
+  readonly #machine: Machine;
+  readonly #test: ServiceTest;
+  readonly #caller: TestProcess;
+
+  constructor(machine: Machine, test: ServiceTest, sharedModules: Readonly<Record<string, unknown>>) {
+    this.#machine = machine;
+    this.#test = test;
+    this.#caller = spawnTestProcess(machine, test, sharedModules, 'the process of the hooks');
+  }
+
+  /** A timeout is a rejection, and a hook that the role lacks returns nothing. @param host for `ready` */
+  *call(role: string, hook: Hook, host?: string): Task<PromiseSettledResult<unknown>> {
+    if (this.#test.nodes[role]!.live?.[hook] === undefined) return { status: 'fulfilled', value: undefined };
+    const { hosts, hostsOf, directory } = roleContext(this.#test, role, this.lost);
+    const guard = (described: LiveHost): LiveHost => withoutData(described, `"${hook}" of ${role}`);
+    const context = {
+      directory,
+      hosts: hosts.map(guard),
+      hostsOf: (other: string): readonly LiveHost[] => hostsOf(other).map(guard),
+      ...(host !== undefined && { host: guard(describeHost(this.#test, host)) }),
+    };
+    const { process, load } = this.#caller;
+    const call = process.call(async () => (await load()).nodes[role]!.live![hook]!(context as HostContext));
+    const millis = TIMEOUT_MILLIS[hook];
+    const outcome = yield* this.#machine.host.wait(call, millis * MICROS_PER_MILLI, `${hook} to return`);
+    return outcome ?? { status: 'rejected', reason: new Error(`no response within ${millis} ms`) };
+  }
+}
+
+/** A hook would find no file in the data folder, and the host would never see one that it writes. */
+function withoutData(host: LiveHost, caller: string): LiveHost {
+  const get = (): never =>
+    runningProcess().abort(
+      `${caller} uses the data folder of ${host.name}, which it cannot reach in the simulation. ` +
+        'Write files in "prepare", ask the host over TCP, or run the test with capcheck live',
+    );
+  return Object.defineProperty({ ...host }, 'data', { get, enumerable: false });
+}

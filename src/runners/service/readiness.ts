@@ -1,0 +1,54 @@
+import type { Host } from '../../simulation/host.ts';
+import type { Task } from '../../simulation/task.ts';
+import type { Cluster } from './cluster.ts';
+
+const POLL_MICROS = 5_000;
+/** A start is a chain of requests without pauses, while a service that polls is silent for longer than this. */
+const SILENCE_MICROS = 25_000;
+/** A host that is silent and does not listen after this time is a worker. */
+const MAX_SILENT_START_MICROS = 10_000_000;
+/** A service that listens but is never silent counts as ready after this time. */
+const MAX_BUSY_MICROS = 10_000_000;
+const MAX_START_MICROS = 60_000_000;
+
+/** How the services of a run started. */
+export interface Start {
+  /** The hosts that listen. */
+  readonly listeners: readonly string[];
+  /** The time until the last of them listened and the traffic of the start had ended. */
+  readonly micros: number;
+}
+
+/**
+ * Waits until the hosts listen and the network has fallen silent, but at most for a minute. This needs no knowledge of a
+ * service, and also covers migrations that run after it listens.
+ *
+ * @param mayBeWorkers whether some of the hosts may never listen
+ * @param watched the only hosts whose traffic counts, since a cluster of real servers never falls silent
+ */
+export function* awaitStart(
+  host: Host,
+  cluster: Cluster,
+  hosts: readonly string[],
+  mayBeWorkers: boolean,
+  watched?: readonly string[],
+): Task<Start> {
+  let [traffic, listening] = [0, 0];
+  let [trafficMicros, listenedMicros] = [0, 0];
+  let readyMicros: number | undefined;
+  for (let micros = POLL_MICROS; ; micros += POLL_MICROS) {
+    yield* host.sleep(POLL_MICROS);
+    const listeners = cluster.listeners();
+    const sent = cluster.traffic(watched);
+    if (sent > traffic) [traffic, trafficMicros] = [sent, micros];
+    if (listeners.length > listening) [listenedMicros, readyMicros] = [micros, undefined];
+    listening = listeners.length;
+    const activeMicros = Math.max(trafficMicros, listenedMicros);
+    if (micros - activeMicros >= SILENCE_MICROS) readyMicros ??= activeMicros;
+    const doAllListen = hosts.every((name) => listeners.includes(name));
+    if (doAllListen && micros - listenedMicros >= MAX_BUSY_MICROS) readyMicros ??= listenedMicros;
+    const isComplete = doAllListen || (mayBeWorkers && micros >= MAX_SILENT_START_MICROS);
+    if ((isComplete && readyMicros !== undefined) || micros >= MAX_START_MICROS)
+      return { listeners, micros: readyMicros ?? listenedMicros };
+  }
+}

@@ -1,0 +1,231 @@
+import {
+  describeExits,
+  describeReadyError,
+  hookFailure,
+  leadingRoleOf,
+  MAX_EXITS,
+  POLL_MILLIS,
+  READY_MILLIS,
+  startOrderOf,
+} from '../../definition/nodes/role-life.ts';
+import type { Ending } from '../../definition/run.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { Exit } from '../../history/text/exit.ts';
+import type { LastOutput } from '../../history/text/last-output.ts';
+import { Future } from '../../simulation/future.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Operator } from '../../simulation/operating-system.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Task } from '../../simulation/task.ts';
+import { zonePlace } from '../../simulation/topology.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import type { Cluster } from './cluster.ts';
+import { HookProcess } from './hook-process.ts';
+import { awaitStart, type Start } from './readiness.ts';
+
+/** The host on which hooks run. No role can have this name. */
+export const HOOK_HOST = 'role_hooks';
+
+const POLL_MICROS = POLL_MILLIS * MICROS_PER_MILLI;
+
+interface OperatorOptions {
+  readonly test: ServiceTest;
+  readonly sharedModules: Readonly<Record<string, unknown>>;
+  readonly output: LastOutput;
+}
+
+/** A host that has not become ready. */
+interface Failure {
+  readonly host: string;
+  readonly message: string;
+  readonly isTimeout: boolean;
+}
+
+/** Runs the life of the roles of a test with supervised nodes: their start in order, failovers, and their recovery. */
+export class RoleOperator implements Operator {
+  /** Resolves when the final operations may begin. */
+  readonly finalPhase: Future<true>;
+  readonly #simulation: Simulation;
+  readonly #cluster: Cluster;
+  readonly #test: ServiceTest;
+  readonly #output: LastOutput;
+  #host!: Host;
+  #hooks!: HookProcess;
+  #pendingFailovers = 0;
+
+  /** Keeps all servers of the simulation from starting, until `start` reaches their role. */
+  constructor(simulation: Simulation, cluster: Cluster, { test, sharedModules, output }: OperatorOptions) {
+    this.#simulation = simulation;
+    this.#cluster = cluster;
+    this.#test = test;
+    this.#output = output;
+    this.finalPhase = new Future(simulation.kernel);
+    simulation.operator = this;
+    simulation.kernel.network.spared = HOOK_HOST;
+    for (const name of allHosts(test)) simulation.crash(simulation.nodeNamed(name));
+    simulation.addNode(HOOK_HOST, zonePlace(0), 'client', (host) => {
+      this.#host = host;
+      this.#hooks = new HookProcess(cluster.machineOf(host), test, sharedModules);
+      return { receive: () => undefined };
+    });
+  }
+
+  get standIn(): string {
+    return this.#remaining(leadingRoleOf(this.#test))[0]!;
+  }
+
+  /**
+   * Simulates the start of one role after the other. The measured time is that of the slowest role, without `setUp`.
+   *
+   * @param listeners the hosts that listen once they are ready, if that is known
+   * @throws ServiceError if a host does not become ready, or a hook fails
+   */
+  start(listeners?: readonly string[]): Start {
+    const simulation = this.#simulation;
+    simulation.start();
+    let micros = 0;
+    for (const role of startOrderOf(this.#test)) {
+      for (const name of hostsOf(this.#test, role)) simulation.restart(simulation.nodeNamed(name));
+      micros = Math.max(micros, this.#run(this.#startRole(role, listeners)));
+    }
+    return { listeners: this.#cluster.listeners(), micros };
+  }
+
+  /**
+   * Simulates the time until all supervised hosts are ready, and then the test's time for recovery.
+   *
+   * @param isHealed false if some faults never end, so that hosts need not become ready
+   */
+  recover(isHealed: boolean): Ending | undefined {
+    const failure = this.#run(this.#recover(isHealed));
+    this.#simulation.crash(this.#simulation.nodeNamed(HOOK_HOST));
+    if (failure !== undefined) return { type: 'not-recovered', host: failure.host, message: failure.message };
+    this.finalPhase.resolve(true);
+    return undefined;
+  }
+
+  findLeader(done: () => void): void {
+    if (!this.finalPhase.isDone) this.#host.spawn('leader', this.#askForLeader()).onResolved(done);
+  }
+
+  retire(server: string): (() => void) | undefined {
+    const role = Object.keys(this.#test.nodes).find((one) => this.#remaining(one).includes(server));
+    if (role === undefined || this.#remaining(role).length === 1) return undefined;
+    this.#hooks.lost.push(server);
+    this.#pendingFailovers++;
+    return () =>
+      this.#host.spawn('promote', this.#call(role, 'promote')).onResolved(() => void this.#pendingFailovers--);
+  }
+
+  #run<T>(task: Task<T>): T {
+    const { kernel } = this.#simulation;
+    const result = this.#host.spawn('roles', task);
+    while (!result.isDone) kernel.runUntil(kernel.nextEventMicros);
+    return result.value as T;
+  }
+
+  /** Returns the time until the role was ready. */
+  *#startRole(role: string, listeners: readonly string[] | undefined): Task<number> {
+    const hosts = hostsOf(this.#test, role);
+    if (!isSupervised(this.#test.nodes[role]!)) {
+      const awaited = hosts.filter((name) => listeners?.includes(name) ?? true);
+      return (yield* awaitStart(this.#host, this.#cluster, awaited, listeners === undefined, hosts)).micros;
+    }
+    const startedAt = this.#host.now();
+    const failure = yield* this.#awaitRole(role);
+    if (failure !== undefined) throw new ServiceError(failure.message);
+    const micros = this.#host.now() - startedAt;
+    yield* this.#call(role, 'setUp');
+    return micros;
+  }
+
+  *#recover(isHealed: boolean): Task<Failure | undefined> {
+    while (this.#pendingFailovers > 0) yield* this.#host.sleep(POLL_MICROS);
+    const roles = startOrderOf(this.#test).filter((role) => isHealed && isSupervised(this.#test.nodes[role]!));
+    for (const role of roles) {
+      const failure = yield* this.#awaitRole(role);
+      // A host may keep exiting within the time for recovery, for example until a lease expires.
+      if (failure?.isTimeout === true) return failure;
+    }
+    yield* this.#host.sleep(this.#test.recoveryMillis * MICROS_PER_MILLI);
+    // A server may listen for a while before it gives up.
+    for (const role of roles) {
+      const failure = yield* this.#awaitRole(role);
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
+  }
+
+  *#awaitRole(role: string): Task<Failure | undefined> {
+    const { operations } = this.#simulation.recorder;
+    const since = operations.length;
+    const deadline = this.#host.now() + READY_MILLIS * MICROS_PER_MILLI;
+    const failure = (host: string, problem: string, isTimeout: boolean): Failure => ({
+      ...{ host, isTimeout },
+      message: `${host} ${problem}.${this.#output.of(host)}`,
+    });
+    for (const waiting = [...this.#remaining(role)]; waiting.length > 0;) {
+      const reason = yield* this.#whyNotReady(role, waiting[0]!);
+      if (reason === undefined) {
+        waiting.shift();
+        continue;
+      }
+      // The first host may only be waiting for a later one that exits.
+      for (const name of waiting) {
+        const exits = operations.slice(since).filter(({ process, f }) => process === name && f === 'exit');
+        if (exits.length < MAX_EXITS || (yield* this.#whyNotReady(role, name)) === undefined) continue;
+        const { code } = exits.at(-1)!.value as Exit;
+        return failure(name, describeExits(exits.length, code), false);
+      }
+      if (this.#host.now() >= deadline)
+        return failure(waiting[0]!, `is not ready after ${READY_MILLIS / 1000} s: ${reason}`, true);
+      yield* this.#host.sleep(POLL_MICROS);
+    }
+    return undefined;
+  }
+
+  *#whyNotReady(role: string, name: string): Task<string | undefined> {
+    if (this.#simulation.nodeNamed(name).activeCrashes > 0) return 'it is shutting down';
+    if (this.#test.nodes[role]!.live!.ready === undefined) return this.#whyNotListening(name);
+    const outcome = yield* this.#hooks.call(role, 'ready', name);
+    if (outcome.status === 'rejected') return describeReadyError(role, outcome.reason);
+    return outcome.value === false ? '"ready" returns false' : undefined;
+  }
+
+  #whyNotListening(name: string): string | undefined {
+    if (this.#cluster.listeners().includes(name)) return undefined;
+    const [port] = this.#cluster.loopbackPortsOf(name);
+    return port === undefined
+      ? 'it listens on no TCP port; for a program that never does, set "ready"'
+      : `it listens on 127.0.0.1:${port}, which other hosts cannot reach; make it listen on 0.0.0.0`;
+  }
+
+  *#askForLeader(): Task<void> {
+    const role = leadingRoleOf(this.#test);
+    const outcome = yield* this.#hooks.call(role, 'leader');
+    // Other errors are to be expected while there is no leader.
+    if (outcome.status === 'rejected' && outcome.reason instanceof ReferenceError)
+      throw hookFailure(role, 'leader', outcome.reason, '');
+    const name = outcome.status === 'fulfilled' ? (outcome.value as string | null | undefined)?.toString() : undefined;
+    const hosts = hostsOf(this.#test, role);
+    if (name !== undefined && !hosts.includes(name))
+      throw hookFailure(role, 'leader', new UnknownNameError('host', name, hosts), '');
+    this.#cluster.leader = name;
+    if (name !== undefined || this.#test.nodes[role]!.live?.leader === undefined) return;
+    const problem = outcome.status === 'rejected' ? `threw ${String(outcome.reason)}` : 'named no host';
+    const caveat = `A fault could not aim at the leader, since "leader" of ${role} ${problem}.`;
+    this.#simulation.recorder.observe('nemesis', 'caveats', [caveat]);
+  }
+
+  *#call(role: string, hook: 'setUp' | 'promote'): Task<void> {
+    const outcome = yield* this.#hooks.call(role, hook);
+    if (outcome.status === 'rejected')
+      throw hookFailure(role, hook, outcome.reason, this.#output.of(...this.#remaining(role)));
+  }
+
+  #remaining(role: string): readonly string[] {
+    return hostsOf(this.#test, role).filter((name) => !this.#hooks.lost.includes(name));
+  }
+}

@@ -1,0 +1,80 @@
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import type { Plan } from '../../definition/plan.ts';
+import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
+import type { TestOrigin } from '../../definition/tests/test-definition.ts';
+import { History } from '../../history/history.ts';
+import type { EventLog } from '../../simulation/digest.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { type PlainRun, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import type { Survey } from './timing.ts';
+import { waitForReply } from './watchdog.ts';
+
+/** Large enough that most objects of a run die young. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
+
+/**
+ * A thread that runs the plans of one test file, while the caller blocks. Services need a thread of their own: their
+ * promises cannot be drained from inside one of the caller's, and the platform replaces globals. The thread does not
+ * keep the process alive.
+ */
+export class RunThread {
+  readonly #worker: Worker;
+  readonly #port: MessagePort;
+  readonly #counters = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  #isAlive = true;
+
+  constructor(origin: TestOrigin) {
+    const { port1, port2 } = new MessageChannel();
+    const workerData: ThreadData = { origin, port: port2, counters: this.#counters };
+    this.#port = port1;
+    const options = { workerData, transferList: [port2], execArgv: [], resourceLimits: RESOURCE_LIMITS };
+    this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), options);
+    // `simulate` reports the end of the thread, since this event cannot arrive while it blocks.
+    this.#worker.on('error', () => (this.#isAlive = false));
+    this.#worker.unref();
+  }
+
+  get isAlive(): boolean {
+    return this.#isAlive;
+  }
+
+  /** @throws ModuleError for an invalid test; Error if the run failed or made no progress */
+  simulate(plan: Plan, { log, trace, deviable, breakpoint, interrupt }: SimulateOptions): RunOutput {
+    const options = {
+      ...(trace && { trace }),
+      ...(deviable && { deviable }),
+      ...(breakpoint && { breakpoint }),
+      ...(interrupt && { interrupt }),
+    };
+    const { operations, ...run } = this.#ask({ plan, options, isLogged: log !== undefined }, log) as PlainRun;
+    return { ...run, history: new History(operations) };
+  }
+
+  /** Measures how the services start. @throws as `simulate` */
+  survey(): Survey {
+    return this.#ask({ options: {}, isLogged: false }) as Survey;
+  }
+
+  #ask(request: RunRequest, log?: EventLog): PlainRun | Survey {
+    const reply = this.#exchange(request);
+    for (const entry of reply.log) log?.entries.push(entry);
+    if ('error' in reply) throw reply.isInvalidTest ? new ModuleError(reply.error) : new Error(reply.error);
+    return reply.result;
+  }
+
+  #exchange(request: RunRequest): RunReply {
+    const replies = Atomics.load(this.#counters, REPLIES);
+    this.#port.postMessage(request, []);
+    // A debugger may stop the thread for any time.
+    if (request.options.breakpoint !== undefined) Atomics.wait(this.#counters, REPLIES, replies);
+    else if (!waitForReply(this.#counters, replies)) this.#abandon();
+    return receiveMessageOnPort(this.#port)!.message as RunReply;
+  }
+
+  #abandon(): never {
+    this.#isAlive = false;
+    void this.#worker.terminate();
+    throw new Error('the run makes no progress: it is in an endless loop, is blocked, or has run out of memory.');
+  }
+}

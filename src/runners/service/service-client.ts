@@ -1,0 +1,99 @@
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
+import { type ClientContract, type Functions, setupFailureOf } from '../../definition/clients/client-functions.ts';
+import type { Machine, SimulatedProcess } from '../../definition/nodes/node-definition.ts';
+import { functionNameOf, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { Future } from '../../simulation/future.ts';
+import type { Task } from '../../simulation/task.ts';
+import type { Client } from '../../workloads/client-program.ts';
+import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import { BackOff } from './back-off.ts';
+import { spawnTestProcess, type TestProcess } from './test-process.ts';
+
+/** Performs operations with the functions of a test's `client`, in a simulated process that loads the test file. */
+export class ServiceClient implements Client {
+  readonly #machine: Machine;
+  readonly #test: ServiceTest;
+  readonly #contract: ClientContract;
+  readonly #process: SimulatedProcess;
+  readonly #loadTest: TestProcess['load'];
+  readonly #setupResult: () => unknown;
+  readonly #backOff = new BackOff();
+  #setup: Future<PromiseSettledResult<Functions>> | undefined;
+  /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  #picks: string[] = [];
+  #picked = 0;
+
+  /** @param setupResult returns the result of the test's `setup`, or throws if there is none yet */
+  constructor(
+    machine: Machine,
+    test: ServiceTest,
+    sharedModules: Readonly<Record<string, unknown>>,
+    setupResult: () => unknown,
+  ) {
+    this.#machine = machine;
+    this.#test = test;
+    this.#setupResult = setupResult;
+    ({
+      process: this.#process,
+      contract: this.#contract,
+      load: this.#loadTest,
+    } = spawnTestProcess(machine, test, sharedModules));
+  }
+
+  get backOffMicros(): number {
+    return this.#backOff.pauseMicros;
+  }
+
+  *perform({ f, value, phase }: PlannedOperation): Task<Completion> {
+    const { host } = this.#machine;
+    const timeoutMicros = this.#test.timeoutMillis * 1000;
+    const setup = yield* host.wait(
+      (this.#setup ??= this.#process.call(() => this.#load())),
+      timeoutMicros,
+      'its setup',
+    );
+    this.#contract.assertValid();
+    if (setup?.status !== 'fulfilled') {
+      // A fault may have kept the client from connecting, so the next operation tries again.
+      this.#setup = undefined;
+      return setupFailureOf(value, setup, phase === 'final');
+    }
+    const functions = setup.value;
+    const call = this.#process.call(this.#contract.callOf(functions, f, value));
+    const outcome = yield* host.wait(call, timeoutMicros, `${functionNameOf(f)} to return`);
+    if (this.#contract.mustClose(functions, outcome)) {
+      this.#setup = undefined;
+      this.#process.call(() => functions['close']!());
+    }
+    return this.#contract.completionOf(f, value, outcome, phase === 'final');
+  }
+
+  retryAfter({ f, phase }: PlannedOperation, { type, extra }: Completion, attempt: number): number | undefined {
+    this.#picked = 0;
+    if (phase === 'final' && attempt < FINAL_ATTEMPTS && !isAnswer(type, this.#test.workload.operations[f]!))
+      return RETRY_MICROS;
+    const hasFailed = type === 'info' || extra?.['sent'] === false;
+    if (hasFailed && phase === 'chaos') this.#backOff.failed(this.#picks, this.#machine.monotonicMicros());
+    else this.#backOff.answered();
+    this.#picks = [];
+    return undefined;
+  }
+
+  async #load(): Promise<Functions> {
+    const setup = this.#setupResult();
+    const definition = await this.#loadTest();
+    // Clients are named c1, c2 and so on.
+    const index = Number(this.#machine.host.name.slice(1)) - 1;
+    const context = this.#contract.context(index, setup, (hosts) => this.#pick(hosts));
+    return this.#contract.accept(await (definition.client ?? this.#test.client)(context));
+  }
+
+  #pick(hosts: readonly string[]): string {
+    const position = this.#picked++;
+    if (!hosts.includes(this.#picks[position] ?? '')) {
+      const preferred = this.#backOff.preferred(hosts, this.#machine.monotonicMicros());
+      this.#picks[position] = preferred[this.#machine.host.randomBelow(preferred.length)]!;
+    }
+    return this.#picks[position]!;
+  }
+}

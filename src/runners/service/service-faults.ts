@@ -1,0 +1,71 @@
+// Which faults a simulated test of services can have, and on which hosts.
+import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { leadingRoleOf } from '../../definition/nodes/role-life.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { describeTest } from '../../definition/tests/describe-test.ts';
+import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test-definition.ts';
+import { rolesHitBy } from '../../definition/tests/test-faults.ts';
+import { choosePartitions } from '../../definition/tests/test-partitions.ts';
+import type { FaultStyle } from '../../nemesis/fault-names.ts';
+import { definitionOf, type FaultKind, isDiskDamage, supportsForServices } from '../../nemesis/faults/catalogue.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
+import { turnsOf } from './timing.ts';
+
+const FAULT_STYLE: FaultStyle = {
+  scopes: ['node'],
+  shapes: ['random-node', 'random-node', 'halves', 'one-way'],
+  isSwarm: true,
+  hasEpisodes: true,
+  gapMicros: 600_000,
+};
+
+/** The fields of a test's system that concern faults. */
+export function describeFaults(
+  test: ServiceTest,
+): Pick<System, 'faultStyle' | 'faultTargets' | 'primaries' | 'whyImmune' | 'roles'> {
+  const { nodes } = test;
+  const turns = turnsOf(test);
+  return {
+    faultStyle: turns === undefined ? FAULT_STYLE : styleInTurns(test, turns.leaders.length > 0),
+    ...(turns && { roles: { ...describeTest(test).roles, [CLIENTS]: [] } }),
+    ...(supervisedRolesOf(test).length > 0 && { primaries: hostsOf(test, leadingRoleOf(test)) }),
+    faultTargets: (kind) =>
+      rolesAimedAt(kind, test).flatMap((role) => (whyImmune(kind, nodes[role]!) ? [] : hostsOf(test, role))),
+    whyImmune(kind, server) {
+      const role = Object.keys(nodes).find((one) => hostsOf(test, one).includes(server));
+      return role && whyImmune(kind, nodes[role]!);
+    },
+  };
+}
+
+/** `Runner.supports` for a test. */
+export function supportsFault(test: ServiceTest, kind: FaultKind): true | string {
+  const reasons = rolesAimedAt(kind, test).map((role) => whyImmune(kind, test.nodes[role]!));
+  return (reasons.includes(undefined) ? undefined : reasons[0]) ?? supportsForServices(kind);
+}
+
+function styleInTurns(test: ServiceTest, hasLeader: boolean): FaultStyle {
+  const partitions = choosePartitions(test);
+  // This is the shape that the isolation of the leader replaces.
+  const shapes = hasLeader ? [...new Set(['random-node', ...partitions.shapes] as const)] : partitions.shapes;
+  return { scopes: ['node'], isSwarm: false, gapMicros: 0, ...partitions, shapes };
+}
+
+function rolesAimedAt(kind: FaultKind, test: ServiceTest): readonly string[] {
+  if (kind === 'fail-over') return [leadingRoleOf(test)];
+  // As in a live run, a test that has only stores is a test of these stores.
+  return rolesHitBy(kind, { ...test, targets: test.targets.length > 0 ? test.targets : supervisedRolesOf(test) });
+}
+
+function whyImmune(kind: FaultKind, node: NodeDefinition): string | undefined {
+  if (kind === 'fail-over')
+    return node.live?.promote === undefined || node.count === 1
+      ? 'it requires a role with "promote" and several hosts'
+      : undefined;
+  if (!isSupervised(node)) return undefined;
+  if (kind === 'terminated-session' || kind === 'read-only')
+    return 'in the simulation, it requires a single redis() or postgres() without settings';
+  const needsDisk =
+    kind === 'mid-write-power-loss' || kind === 'hung-disk' || definitionOf(kind).family === 'disk-delay';
+  return needsDisk || isDiskDamage(kind) ? 'the only disk fault of simulated commands is power-loss' : undefined;
+}

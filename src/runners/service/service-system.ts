@@ -1,0 +1,49 @@
+import { defineSystem } from '../../definition/systems/define-system.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { buildTestTopology, describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
+import { isSupervised, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import { STARTUP } from '../../nemesis/preset.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import type { Random } from '../../workloads/random.ts';
+import { RunThread } from './run-thread.ts';
+import { describeFaults, supportsFault } from './service-faults.ts';
+import { fitTiming, servicePhases, type Survey } from './timing.ts';
+import { Trial } from './trial-run.ts';
+
+/** The largest number fills the usual pools of ten connections on two hosts. */
+const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
+const MIN_OPERATIONS_PER_CLIENT = 4;
+
+/** The system that simulates a test of services. Its runs happen in a thread that starts with the first plan. */
+export function serviceSystem(test: ServiceTest): System {
+  const { file, exportName, overrides } = test;
+  const basics = describeTest(test);
+  let current: RunThread | undefined;
+  let survey: Survey | undefined;
+  const thread = (): RunThread =>
+    current?.isAlive === true ? current : (current = new RunThread({ file, exportName, overrides }));
+  const trial = new Trial(test, (plan, options) => thread().simulate(plan, options));
+  const drawClients = (random: Random): number => {
+    const max = Math.max(test.clients, Math.floor(basics.defaults.operations / MIN_OPERATIONS_PER_CLIENT));
+    return test.hasFixedClients ? test.clients : Math.min(max, random.pick(CLIENT_COUNTS));
+  };
+  return defineSystem({
+    ...basics,
+    workload: withAllGuarantees(test),
+    claim: { recoveryMicros: test.recoveryMillis * MICROS_PER_MILLI },
+    phases: servicePhases(test),
+    presets: [STARTUP],
+    ...describeFaults(test),
+    usesKernelNetwork: true,
+    drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
+    measure: (isColdStart) => fitTiming(test, () => (survey ??= thread().survey()), isColdStart),
+    runner: {
+      name: 'service',
+      replay: 'exact',
+      supports: (kind) => supportsFault(test, kind),
+      isSupervised: Object.values(test.nodes).some(isSupervised),
+      run: (plan, options) => trial.run(plan, options),
+      tryOut: (plan, _, drawFirst) => trial.check(plan, drawFirst?.()),
+    },
+  });
+}

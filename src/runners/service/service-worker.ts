@@ -1,0 +1,40 @@
+// Entry point of the thread that runs a test. See `RunThread`.
+import { workerData } from 'node:worker_threads';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import { installPlatform } from '../../hosts/node/platform/install.ts';
+import { EventLog } from '../../simulation/digest.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { prepareTest } from './prepared-test.ts';
+import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+
+const { origin, port, counters } = workerData as ThreadData;
+const [prepared] = await Promise.allSettled([prepareTest(origin)]);
+// For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
+installPlatform();
+
+const isOfTest = (error: unknown): boolean => error instanceof ServiceError || error instanceof InvalidTestError;
+
+function run({ plan, options, isLogged }: RunRequest): RunReply {
+  const log = new EventLog();
+  try {
+    if (prepared.status === 'rejected') throw prepared.reason;
+    const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
+    const test = prepared.value;
+    const result = plan ? test.run(plan, { ...options, ...(isLogged && { log }), onEvent }) : test.survey(onEvent);
+    return { result, log: log.entries };
+  } catch (thrown) {
+    const cause = thrown instanceof Error ? thrown.cause : undefined;
+    const error = isOfTest(cause) ? cause : thrown;
+    const isInvalidTest = isOfTest(error) || prepared.status === 'rejected';
+    return { error: error instanceof Error ? error.message : String(error), isInvalidTest, log: log.entries };
+  }
+}
+
+port.on('message', (request: RunRequest) => {
+  // Promises can be drained only in a callback of the event loop itself.
+  setImmediate(() => {
+    port.postMessage(run(request), []);
+    Atomics.add(counters, REPLIES, 1);
+    Atomics.notify(counters, REPLIES);
+  });
+});

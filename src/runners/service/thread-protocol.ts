@@ -1,0 +1,41 @@
+import type { MessagePort } from 'node:worker_threads';
+import type { Plan } from '../../definition/plan.ts';
+import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
+import type { TestOrigin } from '../../definition/tests/test-definition.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { LoggedEvent } from '../../simulation/digest.ts';
+import type { Survey } from './timing.ts';
+
+/** The `workerData` of a thread that runs a test. */
+export interface ThreadData {
+  readonly origin: TestOrigin;
+  readonly port: MessagePort;
+  /** Two counters in shared memory, at `REPLIES` and `PROGRESS`. */
+  readonly counters: Int32Array;
+}
+
+/** Index of the number of replies that the thread has posted. */
+export const REPLIES = 0;
+/** Index of a number that changes whenever the thread makes progress. */
+export const PROGRESS = 1;
+
+/** Asks for a run or, without a plan, for the survey. */
+export interface RunRequest {
+  readonly plan?: Plan;
+  readonly options: Omit<SimulateOptions, 'log'>;
+  readonly isLogged: boolean;
+}
+
+/** A run as plain data. */
+export interface PlainRun extends Omit<RunOutput, 'history'> {
+  readonly operations: readonly Operation[];
+}
+
+export type RunReply = { readonly log: readonly LoggedEvent[] } & (
+  | { readonly result: PlainRun | Survey }
+  | {
+      readonly error: string;
+      /** Whether the test file or a service is at fault, as opposed to this package. */
+      readonly isInvalidTest: boolean;
+    }
+);

@@ -1,0 +1,108 @@
+import { RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
+import { SETUP_TIMEOUT_MILLIS } from '../../definition/clients/client-functions.ts';
+import { leadingRoleOf } from '../../definition/nodes/role-life.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { Timing } from '../../definition/systems/system.ts';
+import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test-definition.ts';
+import { maxStartupMicros } from '../../nemesis/draw-episodes.ts';
+import type { Turns } from '../../nemesis/draw-fault.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
+import { type Phases, phasesOf } from '../../workloads/client-program.ts';
+import type { Start } from './readiness.ts';
+
+const DEFAULT_DURATION_MICROS = 15_000_000;
+/** A run of the default duration is longer by the time of this many starts, so that it has several episodes of faults. */
+const STARTS_PER_RUN = 10;
+/** The number of final operations for which each client has time, if all of them take until their timeout. */
+const MAX_FINAL_OPERATIONS = 50;
+/** Clients that timeouts have delayed use this time for their remaining operations. */
+const LOAD_AFTER_HEAL_MICROS = 5_000_000;
+/** The same if faults occur in turns. Real clusters are costly to simulate even while they are idle. */
+const LOAD_AFTER_TURNS_MICROS = 1_000_000;
+/** Longer than an election with the timeouts of most stores. */
+const CLUSTER_FAULT_MILLIS = 5_000;
+const FIRST_TURN_MICROS = 1_000_000;
+const MIN_TURNS = 2;
+/** A run has time for one fault of each of the test's kinds, up to this many. */
+const KINDS_PER_RUN = 3;
+
+/** How the services of a test start without faults. Plain data. */
+export interface Survey {
+  /** On the database that the schema creates. */
+  readonly first: Start;
+  /** On the database with which runs begin. */
+  readonly restart: Start;
+  /** Whether that is the one that the first start has left. */
+  readonly isMigrated: boolean;
+}
+
+/** Set if the faults of a test occur one at a time: on request, or since it has a cluster of real servers. */
+export function turnsOf(test: ServiceTest): Turns | undefined {
+  const hasCluster = supervisedRolesOf(test).some((role) => {
+    const { count, isStore, live } = test.nodes[role]!;
+    return count > 1 && (isStore ?? live!.leader ?? live!.promote) !== undefined;
+  });
+  const { faultMillis = hasCluster ? (test.live.faultMillis ?? CLUSTER_FAULT_MILLIS) : undefined } = test;
+  if (faultMillis === undefined) return undefined;
+  const role = leadingRoleOf(test);
+  const leaders = test.nodes[role]!.live?.leader === undefined ? [] : hostsOf(test, role);
+  return { faultMicros: faultMillis * MICROS_PER_MILLI, firstMicros: FIRST_TURN_MICROS, mayExtendRun: false, leaders };
+}
+
+/** @throws ModuleError if the test cannot have faults during its first start */
+export function checkColdStart(test: ServiceTest): void {
+  const [role] = supervisedRolesOf(test);
+  if (role !== undefined)
+    throw new ModuleError(
+      `the preset "startup" cannot be used, since ${role} runs as a command, which starts before any fault. ` +
+        'To interrupt later starts, use the fault restart-loop.',
+    );
+}
+
+/** The phases of a run with the given time until the heal, in microseconds. */
+export function servicePhases(test: ServiceTest, faultsMicros: number = requestedMicros(test)): Phases {
+  // The recovery of supervised hosts begins only when they are ready.
+  const graces = Object.values(test.nodes).map((node) =>
+    isSupervised(node) ? 0 : (node.graceMillis ?? 0) * MICROS_PER_MILLI,
+  );
+  return phasesOf({
+    faultsMicros,
+    // A shutdown that begins at the heal must not use up the time for recovery.
+    loadAfterHealMicros: Math.max(turnsOf(test) ? LOAD_AFTER_TURNS_MICROS : LOAD_AFTER_HEAL_MICROS, ...graces),
+    recoveryMicros: test.recoveryMillis * MICROS_PER_MILLI,
+    finalOperationsMicros: MAX_FINAL_OPERATIONS * (test.timeoutMillis * MICROS_PER_MILLI + RETRY_MICROS),
+  });
+}
+
+/** Fits the duration of a run to the measured starts. After a cold start, it includes the recovery and `setup`. */
+export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: boolean): Timing {
+  const turns = turnsOf(test);
+  if (isColdStart) checkColdStart(test);
+  else if (turns !== undefined) return { healMicros: requestedMicros(test), startMicros: 0, turns };
+  const { first, restart } = survey();
+  if (isColdStart) {
+    const afterFaultsMillis = test.recoveryMillis + (test.setup === undefined ? 0 : SETUP_TIMEOUT_MILLIS);
+    const healMicros = maxStartupMicros(first.micros) + first.micros + afterFaultsMillis * MICROS_PER_MILLI;
+    return { healMicros, startMicros: first.micros };
+  }
+  const seconds = test.timeLimitMillis === undefined ? (STARTS_PER_RUN * restart.micros) / MICROS_PER_SECOND : 0;
+  return { healMicros: requestedMicros(test) + Math.floor(seconds) * MICROS_PER_SECOND, startMicros: restart.micros };
+}
+
+/** The time at which `setup` is called after a cold start. */
+export function coldSetupMicros({ recoveryMillis }: ServiceTest, { faults }: Plan): number {
+  const ends = faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros);
+  return Math.max(0, ...ends) + recoveryMillis * MICROS_PER_MILLI;
+}
+
+function requestedMicros(test: ServiceTest): number {
+  if (test.timeLimitMillis !== undefined) return test.timeLimitMillis * MICROS_PER_MILLI;
+  const faultMicros = turnsOf(test)?.faultMicros;
+  if (faultMicros === undefined) return DEFAULT_DURATION_MICROS;
+  // A turn is a fault and its pause. The run heals a second after the last fault.
+  const turnMicros = 1.5 * faultMicros;
+  const kinds = Math.min(KINDS_PER_RUN, test.faults.length);
+  const turns = Math.max(MIN_TURNS, kinds, Math.round(DEFAULT_DURATION_MICROS / turnMicros));
+  return FIRST_TURN_MICROS + (turns - 1) * turnMicros + faultMicros + MICROS_PER_SECOND;
+}

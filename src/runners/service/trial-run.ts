@@ -1,0 +1,118 @@
+import { isDeepStrictEqual } from 'node:util';
+import { caveatsOf } from '../../checkers/core/claims/check-claim.ts';
+import { describeCommonError, describeKindsWithout } from '../../checkers/core/untested.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
+import { functionNameOf, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import { outputOf } from '../../history/text/output-lines.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { InvalidTestError, ModuleError } from '../../support/module-error.ts';
+
+const LOG_LINES_SHOWN = 20;
+
+/** A plan whose operations before the final ones are spread over a number of clients, so that it overloads nothing. */
+function withClients(plan: Plan, count: number): Plan {
+  const names = plan.topology.clients.map(({ name }) => name);
+  const operations = plan.operations.map((operation) =>
+    operation.phase === 'final' ? operation : { ...operation, client: names[names.indexOf(operation.client) % count]! },
+  );
+  return { ...plan, operations };
+}
+
+/** Spares most commands the run without faults: a test that works under the faults of its first seed works without them. */
+export class Trial {
+  readonly #test: ServiceTest;
+  readonly #run: (plan: Plan, options: SimulateOptions) => RunOutput;
+  #first: { readonly plan: Plan; readonly output: RunOutput } | undefined = undefined;
+
+  constructor(test: ServiceTest, run: (plan: Plan, options: SimulateOptions) => RunOutput) {
+    this.#test = test;
+    this.#run = run;
+  }
+
+  /** @throws as `checkTrialRun` */
+  check(faultless: Plan, first: Plan | undefined): void {
+    try {
+      this.#first = first && { plan: first, output: this.#run(first, {}) };
+      const history = this.#first?.output.history;
+      // The workload defines the shape of results. The test's own guarantees check this history with its seed.
+      if (history !== undefined && performsAll(history, faultless) && problemsOf(history).length === 0)
+        return checkResults({ ...this.#test, guarantees: [] }, history);
+    } catch {
+      // The error occurs again: below if it needs no faults, and otherwise with its seed.
+    }
+    checkTrialRun(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options));
+  }
+
+  /** Runs a plan, unless `check` has just done so. */
+  run(plan: Plan, options: SimulateOptions): RunOutput {
+    const { trace, log, deviable, breakpoint, interrupt } = options;
+    const first = this.#first;
+    this.#first = undefined;
+    const isKnown =
+      ![trace, log, deviable, breakpoint, interrupt].some(Boolean) && isDeepStrictEqual(first?.plan, plan);
+    return isKnown ? first!.output : this.#run(plan, options);
+  }
+}
+
+/** Whether the history has every kind of operation of the plan. */
+function performsAll({ invocations }: History, { operations }: Plan): boolean {
+  const performed = new Set(invocations.map(({ invoke }) => invoke.f));
+  return operations.every(({ f }) => performed.has(f));
+}
+
+function problemsOf(history: History): readonly string[] {
+  const never = describeKindsWithout(history, isAnswered);
+  return never.length > 0 ? never : describeMajority(history);
+}
+
+/**
+ * Checks that the test works without faults.
+ *
+ * @throws ModuleError if most operations, or all of some kind, ended in an error or a timeout, with the nodes' last
+ *   output; or if a client function returned a value that the guarantees cannot read
+ */
+export function checkTrialRun(test: ServiceTest, run: (options: SimulateOptions) => RunOutput): void {
+  const { history, waits = [] } = run({});
+  const problems = problemsOf(history);
+  if (problems.length === 0) return checkResults(test, history);
+  // A trace doubles the time of a run, so only a broken test pays for it.
+  const { trace } = run({ trace: true });
+  const output = (trace === undefined ? [] : outputOf(trace)).map(({ node, text }) => `  ${node} | ${text}`);
+  const distinct = [...new Set(output)].slice(0, LOG_LINES_SHOWN);
+  const lines = [
+    ...problems.map((problem) => `  ${problem}`),
+    ...[...caveatsOf(history), ...waits].map((note) => `  note: ${note}`),
+    ...(distinct.length > 0 ? ['Output:', ...distinct] : []),
+  ];
+  throw new ModuleError([`test ${test.name} does not work even without faults:`, ...lines].join('\n'));
+}
+
+function isAnswered({ outcome, completion }: Invocation): boolean {
+  return outcome !== 'info' && completion?.['sent'] !== false;
+}
+
+/** Describes the failed operations by kind, if they are the majority. */
+function describeMajority({ invocations }: History): readonly string[] {
+  const failed = invocations.filter((invocation) => !isAnswered(invocation));
+  if (2 * failed.length <= invocations.length) return [];
+  const kinds = [...groupBy(failed, ({ invoke }) => invoke.f)].map(([f, all]) => `${f}: ${describeCommonError(all)}`);
+  return [`${failed.length} of ${invocations.length} operations failed. If that is expected, throw Refused.`, ...kinds];
+}
+
+/** Verdicts and other errors of checkers are left to the seeds, which print a command that reproduces them. */
+function checkResults({ file, workload, guarantees }: ServiceTest, history: History): void {
+  try {
+    for (const guarantee of [...workload.guarantees, ...guarantees]) guarantee.check(history);
+  } catch (error) {
+    if (error instanceof InvalidTestError) throw error;
+    if (!(error instanceof HistoryError)) return;
+    const operation = history.operations[error.place.operation ?? -1];
+    if (operation?.type === 'ok')
+      throw new ModuleError(
+        `${file}: client function ${functionNameOf(operation.f)} returned an invalid result: ${error.problem}`,
+      );
+  }
+}

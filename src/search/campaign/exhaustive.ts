@@ -1,0 +1,149 @@
+import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
+import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import { type Exercised, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { Run, SimulateOptions } from '../../definition/run.ts';
+import type { SmallWorkload, System } from '../../definition/systems/system.ts';
+import type { TimeWindow } from '../../simulation/deviations.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import { simulate } from '../plans/run-plan.ts';
+
+/** Bounds of an exhaustive search. */
+export interface SmallScope {
+  readonly servers: number;
+  readonly operations: number;
+  /** Maximum number of deviations in a schedule. */
+  readonly deviations: number;
+}
+
+/** A schedule with its verdict. */
+export interface Schedule {
+  readonly plan: Plan;
+  readonly claimResult: ClaimResult;
+  /** Index of its workload, from 0, and the number of workloads; number of its deviations. */
+  readonly workload: number;
+  readonly workloads: number;
+  readonly deviations: number;
+  /** The time window of possible deviations; undefined for all times before the heal. */
+  readonly deviable: TimeWindow | undefined;
+}
+
+/** One seed for all schedules: the search enumerates deviations from the undisturbed run, not delays. */
+const SEED = 1;
+
+/** Thrown for a system that has no small workloads. The message estimates the number of schedules. */
+export class NotSmallError extends Error {
+  constructor(system: System, scope: SmallScope) {
+    const { choices, schedules } = estimate(system, scope);
+    super(
+      `${system.name} is too large for an exhaustive search: one run of ${scope.operations} operations has ` +
+        `${choices} choice points, which gives about ${Number(schedules.toPrecision(2))} schedules with at most ` +
+        `${scope.deviations} faults per workload.`,
+    );
+    this.name = 'NotSmallError';
+  }
+}
+
+/**
+ * Runs every schedule of every small workload of a system: without deviation, then with each single one, each pair, and
+ * so on. So the first failure has the fewest deviations. This is deviation-bounded enumeration, after delay bounding
+ * (Emmi, Qadeer, Rakamarić, "Delay-bounded scheduling", POPL 2011). Each prefix runs again from the start.
+ *
+ * @throws NotSmallError for a system without small workloads; SimulationError when the code under test failed
+ */
+export function* runEverySchedule(system: System, variant: string | null, scope: SmallScope): Generator<Schedule> {
+  const workloads = system.smallWorkloads?.(scope.servers, scope.operations);
+  if (workloads === undefined) throw new NotSmallError(system, scope);
+  for (let depth = 0; depth <= scope.deviations; depth++)
+    for (const [i, workload] of workloads.entries())
+      for (const { plan, history } of schedules(system, planOf(system, variant, workload), depth, optionsOf(workload)))
+        yield {
+          plan,
+          claimResult: checkClaim(history, system.claim),
+          deviations: depth,
+          deviable: workload.deviable,
+          workload: i,
+          workloads: workloads.length,
+        };
+}
+
+/** All schedules that extend a plan by exactly `more` deviations. */
+function* schedules(system: System, plan: Plan, more: number, options: SimulateOptions): Generator<Run> {
+  const run = simulate(system, plan, options);
+  if (more === 0) {
+    yield run;
+    return;
+  }
+  for (const choice of run.choices)
+    yield* schedules(system, { ...plan, deviations: [...(plan.deviations ?? []), choice] }, more - 1, options);
+}
+
+function optionsOf({ deviable }: SmallWorkload): SimulateOptions {
+  return deviable === undefined ? {} : { deviable };
+}
+
+function planOf(system: System, variant: string | null, { topology, settings, operations }: SmallWorkload): Plan {
+  const drawn = { system: system.name, variant, seed: SEED, preset: 'none', pastContract: null } as const;
+  return { format: 'capcheck-plan/1', ...drawn, topology, settings, operations, faults: [], deviations: [] };
+}
+
+/** Estimates the number of schedules from the possible deviations in an undisturbed run of a usual plan. */
+function estimate(system: System, { operations, deviations }: SmallScope): { choices: number; schedules: number } {
+  const plan = drawPlan(system, { seed: SEED, preset: 'none', operations });
+  const choices = simulate(system, { ...plan, deviations: [] }).choices.length;
+  let schedules = 1;
+  let ofThisSize = 1;
+  for (let size = 1; size <= deviations; size++) {
+    ofThisSize *= (choices - size + 1) / size;
+    schedules += ofThisSize;
+  }
+  return { choices, schedules };
+}
+
+/** Aggregated verdicts on one guarantee. */
+export interface GuaranteeTally {
+  readonly runs: Record<VerdictKind, number>;
+  readonly exercised: Record<string, number>;
+}
+
+/** Aggregates schedules without keeping them, since there can be hundreds of thousands. */
+export class ExhaustiveTally {
+  schedules = 0;
+  workloads = 0;
+  /** Number of schedules by their number of deviations. */
+  readonly byDeviations: number[] = [];
+  /** See `Schedule.deviable`. */
+  deviable: TimeWindow | undefined = undefined;
+  readonly guarantees: Map<string, GuaranteeTally> = new Map();
+  /** The first schedule that violated a guarantee. None with fewer deviations does. */
+  violation: Schedule | undefined = undefined;
+  isInterrupted = false;
+
+  add(schedule: Schedule): void {
+    const { deviations, claimResult, workloads, deviable } = schedule;
+    this.schedules++;
+    this.workloads = workloads;
+    this.deviable = deviable;
+    this.byDeviations[deviations] = (this.byDeviations[deviations] ?? 0) + 1;
+    for (const { name, verdict } of claimResult.guarantees) this.#count(name, verdict.verdict, verdict.exercised);
+    if (claimResult.verdict === 'violated') this.violation ??= schedule;
+  }
+
+  get verdict(): VerdictKind {
+    return overallVerdict([...this.guarantees.values()].map(({ runs }) => this.verdictOf(runs)));
+  }
+
+  /** The worst verdict of the schedules. After an interruption, the others may have violated what held so far. */
+  verdictOf(runs: Readonly<Record<VerdictKind, number>>): VerdictKind {
+    const seen = (['holds', 'violated', 'unknown', 'vacuous'] as const).filter((kind) => runs[kind] > 0);
+    return overallVerdict(this.isInterrupted ? [...seen, 'unknown'] : seen);
+  }
+
+  #count(name: string, kind: VerdictKind, exercised: Exercised): void {
+    const known = this.guarantees.get(name);
+    const tally = known ?? { runs: { holds: 0, violated: 0, unknown: 0, vacuous: 0 }, exercised: {} };
+    if (known === undefined) this.guarantees.set(name, tally);
+    tally.runs[kind]++;
+    for (const [what, times] of Object.entries(exercised)) tally.exercised[what] = (tally.exercised[what] ?? 0) + times;
+  }
+}

@@ -1,0 +1,66 @@
+import { groupBy } from '../../support/group-by.ts';
+import type { RunResult } from '../plans/run-result.ts';
+import { median } from '../recall/recall.ts';
+
+/** Hits of one coverage mark in a campaign. */
+export interface MarkCount {
+  readonly name: string;
+  /** Number of runs with a hit, and number of hits in all runs. */
+  readonly runs: number;
+  readonly times: number;
+}
+
+/** The counts of all marks, sorted by name. Marks without hits have the count 0. */
+export function countMarks(results: readonly Pick<RunResult, 'coverage'>[]): readonly MarkCount[] {
+  const tally = new MarkTally();
+  for (const result of results) tally.add(result);
+  return tally.counts();
+}
+
+/** Aggregates the marks of runs. */
+export class MarkTally {
+  readonly #counts = new Map<string, { runs: number; times: number }>();
+
+  add({ coverage }: Pick<RunResult, 'coverage'>): void {
+    for (const [name, times] of Object.entries(coverage)) {
+      const known = this.#counts.get(name) ?? { runs: 0, times: 0 };
+      this.#counts.set(name, { runs: known.runs + (times > 0 ? 1 : 0), times: known.times + times });
+    }
+  }
+
+  /** Sorted by name. */
+  counts(): readonly MarkCount[] {
+    return [...this.#counts].map(([name, count]) => ({ name, ...count })).sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+}
+
+/** Expected marks without hits. */
+export function missedMarks(expected: readonly string[], counts: readonly MarkCount[]): readonly string[] {
+  return expected.filter((name) => !counts.some((count) => count.name === name && count.times > 0));
+}
+
+/** The maxima of one recorded value in several runs. */
+export interface BestCount {
+  readonly name: string;
+  /** Number of runs that recorded the value. */
+  readonly runs: number;
+  /** Median and maximum of the runs' maxima. */
+  readonly median: number;
+  readonly furthest: number;
+}
+
+/** The recorded maxima of all runs, sorted by name. */
+export function countBests(
+  runs: readonly { readonly maxima: Readonly<Record<string, number>> }[],
+): readonly BestCount[] {
+  const values = groupBy(
+    runs.flatMap(({ maxima }) => Object.entries(maxima)),
+    ([name]) => name,
+  );
+  return [...values]
+    .map(([name, entries]): BestCount => {
+      const reached = entries.map(([, value]) => value);
+      return { name, runs: reached.length, median: median(reached) ?? 0, furthest: Math.max(...reached) };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}

@@ -1,0 +1,63 @@
+import { readFileSync } from 'node:fs';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { CaseError } from '../cases/case-file.ts';
+import type { RunResult } from '../plans/run-result.ts';
+import { RunNumbers } from './campaign.ts';
+import { type ResultsLine, validateResultsLine } from './results-line.ts';
+import { whyIncomplete } from './summary.ts';
+
+/** Name of the results file beside a report. */
+export const RESULTS_FILE = 'results.jsonl';
+
+/** The runs of a report. */
+export interface StoredResults {
+  readonly results: readonly RunResult[];
+  /** Why they do not prove that anything holds; see `whyIncomplete`. */
+  readonly incomplete: string | undefined;
+}
+
+/** A line of stored results. A campaign's file has a head and broken runs instead of an `incomplete` line. */
+type StoredLine = ResultsLine | { readonly kind: 'incomplete'; readonly reason: string };
+
+/** Writes the results of all runs beside a report, one per line, so that the report can be generated again. */
+export function writeResults(path: string, results: readonly RunResult[], incomplete?: string): void {
+  const lines = [
+    ...results.map((result) => ({ kind: 'result', ...result })),
+    ...(incomplete === undefined ? [] : [{ kind: 'incomplete', reason: incomplete }]),
+  ];
+  writeAtomically(path, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+}
+
+/**
+ * Reads a file of `writeResults`, or the results file of a campaign.
+ *
+ * @throws CaseError for an invalid line; the message has the file and the line
+ */
+export function readResults(path: string): StoredResults {
+  const lines = readFileSync(path, 'utf8')
+    .split('\n')
+    .flatMap((line, i) => (line === '' ? [] : [parseLine(path, line, i + 1)]));
+  const results = lines.flatMap(({ kind, ...result }) => (kind === 'result' ? [result as RunResult] : []));
+  const head = lines.find((line) => line.kind === 'campaign');
+  const broken = lines.filter(({ kind }) => kind === 'broken').length;
+  const finished = results.length + broken;
+  const planned = head === undefined ? finished : new RunNumbers(head).countInShard(head.shard);
+  const ended = finished < planned ? 'incomplete' : 'complete';
+  const recorded = lines.find((line) => line.kind === 'incomplete')?.reason;
+  return { results, incomplete: recorded ?? whyIncomplete({ ended, planned, finished, broken }) };
+}
+
+function parseLine(path: string, line: string, number: number): StoredLine {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(line);
+  } catch {
+    throw new CaseError(path, `line ${number} is not valid JSON; expected the result of a run.`);
+  }
+  const { kind, reason } = Object(parsed) as { readonly kind?: unknown; readonly reason?: unknown };
+  if (kind === 'incomplete') return { kind, reason: String(reason) };
+  // Only campaigns need the requested number of operations.
+  const checked = validateResultsLine({ ...(kind === 'result' && { operations: 1 }), ...Object(parsed) });
+  if ('problem' in checked) throw new CaseError(path, `line ${number} is not a valid run result: ${checked.problem}.`);
+  return parsed as ResultsLine;
+}

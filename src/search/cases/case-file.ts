@@ -1,0 +1,308 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import type { ErrorObject, ValidateFunction } from 'ajv';
+import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { Plan } from '../../definition/plan.ts';
+import { presetNamed, runnerOf, systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { show } from '../../history/history-error.ts';
+import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { CLIENTS } from '../../nemesis/partition-shapes.ts';
+import { whyNoRollback } from '../../nemesis/upgrade.ts';
+import { Simulation } from '../../simulation/simulation.ts';
+import { compileSchema } from '../../support/schemas.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import type { CheckedRun } from '../plans/check-run.ts';
+import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
+import type { Signature } from '../shrink/signature.ts';
+import { codeVersion } from './code-version.ts';
+
+/** The verdict on one guarantee when the case was written. */
+export interface CaseGuarantee {
+  readonly name: string;
+  readonly verdict: VerdictKind;
+  readonly anomalies: readonly {
+    readonly kind: string;
+    readonly message: string;
+    readonly operations: readonly number[];
+  }[];
+}
+
+/** The results of a plan under one version of the code. */
+interface Recording {
+  readonly codeVersion: string;
+  /** Hash of the plan as it was recorded. */
+  readonly planHash?: string;
+  /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */
+  readonly engines?: Readonly<Record<string, string>>;
+  readonly digest: string;
+  readonly checkpoints: readonly string[];
+  readonly events: number;
+  readonly verdict: VerdictKind;
+  readonly guarantees: readonly CaseGuarantee[];
+}
+
+/**
+ * A saved run as JSON (histories/schema/case.schema.json). The commands write a recording into it. A case that is kept
+ * as a regression test has none, only the expected anomaly, so its file does not change with the code.
+ */
+export interface CaseFile extends Partial<Recording> {
+  readonly format: 'capcheck-case/1';
+  readonly plan: Plan;
+  /** The anomaly that the plan should cause. */
+  readonly expected?: Signature;
+  /** Set if runs of the plan have differed, although its runner is exact. Commands then treat it like a run in real time. */
+  readonly isUnreplayable?: true;
+  /** Record of how the case was shrunk. */
+  readonly shrunk?: ShrunkFrom;
+}
+
+/** Whether a case has a recording. The schema ensures that it is complete. */
+export function hasRecording(content: CaseFile): content is CaseFile & Recording {
+  return content.digest !== undefined;
+}
+
+/** Number of saved witnesses for each guarantee. A replay finds the others again. */
+const ANOMALIES_KEPT = 3;
+
+/** The case of a run under the current code. */
+export function caseOf({ run, result }: CheckedRun): CaseFile & Recording {
+  const { verdict, guarantees } = result.claimResult;
+  return {
+    format: 'capcheck-case/1',
+    codeVersion: codeVersion(),
+    plan: run.plan,
+    planHash: hashOf(run.plan),
+    ...(run.engines && { engines: run.engines }),
+    digest: run.digest,
+    checkpoints: run.checkpoints,
+    events: run.events,
+    verdict,
+    guarantees: guarantees.map((guarantee) => ({
+      name: guarantee.name,
+      verdict: guarantee.verdict.verdict,
+      anomalies: (guarantee.verdict.verdict === 'violated' ? guarantee.verdict.anomalies : [])
+        .slice(0, ANOMALIES_KEPT)
+        .map(({ kind, message, operations }) => ({ kind, message, operations })),
+    })),
+  };
+}
+
+function hashOf(plan: Plan): string {
+  return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 16);
+}
+
+/** Whether the plan has been changed since it was recorded; undefined if the case has no plan hash. */
+export function isEdited({ plan, planHash }: CaseFile): boolean | undefined {
+  return planHash === undefined ? undefined : planHash !== hashOf(plan);
+}
+
+/** Writes a case file atomically. */
+export function writeCase(path: string, content: CaseFile): void {
+  writeAtomically(path, `${JSON.stringify(content, undefined, 1)}\n`);
+}
+
+/**
+ * Reads a case file without its system. The file only names its system; it never loads code.
+ *
+ * @throws CaseError for a file that cannot be read, is cut off, or is not a valid case
+ */
+export function readCaseFile(path: string): CaseFile {
+  return validateSchema(path, readJson(path));
+}
+
+/** Reads a case file of one of the given systems. @throws as `readCaseFile` and `validateCase` */
+export function readCase(systems: readonly System[], path: string): CaseFile {
+  return validateCase(systems, path, readJson(path));
+}
+
+/** @throws CaseError for a file that cannot be read, or is not JSON */
+export function readJson(path: string, expected?: string): unknown {
+  return parseJson(path, readText(path), expected);
+}
+
+function readText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    const reasons: Readonly<Record<string, string>> = {
+      ENOENT: 'file not found.',
+      EISDIR: 'this is a directory; expected a case file.',
+      EACCES: 'permission denied.',
+    };
+    throw new CaseError(path, reasons[code ?? ''] ?? `cannot read the file (${code ?? String(error)}).`);
+  }
+}
+
+/** @throws CaseError for invalid JSON */
+export function parseJson(path: string, text: string, expected = 'a case file'): unknown {
+  if (text.trim() === '') throw new CaseError(path, `the file is empty; expected ${expected}.`);
+  try {
+    return JSON.parse(text);
+  } catch {
+    const isCutOff = text.trimStart().startsWith('{') && !text.trimEnd().endsWith('}');
+    throw new CaseError(
+      path,
+      isCutOff ? 'the file is truncated: unexpected end of JSON.' : `the file is not valid JSON; expected ${expected}.`,
+    );
+  }
+}
+
+/**
+ * A case file that cannot be read or used. The message has the file, the position, the value found and the allowed
+ * values.
+ */
+export class CaseError extends Error {
+  override readonly name = 'CaseError';
+
+  constructor(path: string, problem: string) {
+    super(`${path}: ${problem}`);
+  }
+}
+
+let compiled: ValidateFunction<CaseFile> | undefined;
+
+function validateSchema(path: string, content: unknown): CaseFile {
+  compiled ??= compileSchema<CaseFile>('case', 'scenario');
+  if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
+  return content;
+}
+
+/**
+ * Validates the content of a case file with histories/schema/case.schema.json, and checks that all names in it exist.
+ *
+ * @throws CaseError for the first invalid field
+ */
+export function validateCase(systems: readonly System[], path: string, given: unknown): CaseFile {
+  const content = validateSchema(path, given);
+  const { plan } = content;
+  if (plan.runner !== undefined && !systems.some(({ name }) => name === plan.system)) {
+    const how =
+      plan.options?.['workload'] === undefined ? 'its file with --module FILE' : 'its program with --bin PATH';
+    throw new CaseError(path, `this is a case of the test "${plan.system}"; name ${how}.`);
+  }
+  const { variant } = plan;
+  // An unknown system in a case is rarely a typo; a module is probably missing.
+  const system = lookUp(
+    path,
+    'system',
+    () => systemNamed(systems, plan.system),
+    ' Custom systems require --module FILE.',
+  );
+  if (variant !== null) lookUp(path, 'variant', () => variantNamed(system, variant));
+  lookUp(path, 'preset', () => presetNamed(system, plan.preset));
+  const runner = runnerOf(system);
+  if (plan.runner !== undefined && plan.runner !== runner.name)
+    throw new CaseError(path, `this is a case of the runner ${plan.runner}, but ${system.name} has another one.`);
+  for (const { kind } of plan.faults) {
+    lookUp(path, 'faults', () => behaviorOf(kind, system.faults));
+    const support = runner.supports(kind);
+    if (support !== true) throw new CaseError(path, `cannot inject ${kind}: ${support}.`);
+  }
+  const noRollback = whyNoRollback(plan.faults, system.upgrade);
+  if (noRollback !== undefined) throw new CaseError(path, noRollback);
+  if ((plan.durationMicros === undefined) !== (system.turns === undefined && system.measure === undefined))
+    throw new CaseError(
+      path,
+      'field "plan.durationMicros" is required for services and live runs, and allowed only there.',
+    );
+  if (plan.isColdStart !== undefined && system.measure === undefined)
+    throw new CaseError(path, 'field "plan.isColdStart" applies only to simulated services.');
+  checkReferences(path, plan, system);
+  try {
+    system.build(new Simulation(plan.seed), plan);
+  } catch (error) {
+    throw new CaseError(path, `field "plan": ${error instanceof Error ? error.message : String(error)}.`);
+  }
+  return content;
+}
+
+/** Describes a schema error in one sentence: the field, its value, and the allowed values. */
+function describe(content: unknown, error: ErrorObject | undefined): string {
+  const format: unknown = typeof content === 'object' && content !== null ? Reflect.get(content, 'format') : undefined;
+  if (format !== 'capcheck-case/1')
+    return `not a case file: its format is ${show(format)}, expected "capcheck-case/1".`;
+  return describeField(error);
+}
+
+/**
+ * Validates another file of a report.
+ *
+ * @param expected what the file should be
+ * @throws CaseError for the first invalid field
+ */
+export function validateFile<T>(path: string, content: unknown, isValid: ValidateFunction<T>, expected: string): T {
+  if (isValid(content)) return content;
+  throw new CaseError(path, `it is not ${expected}: ${describeField(isValid.errors?.[0])} Regenerate or remove it.`);
+}
+
+function describeField(error: ErrorObject | undefined): string {
+  const pointer = (error?.instancePath ?? '').split('/').slice(1);
+  const field = pointer.length === 0 ? '' : `field "${pointer.join('.')}" `;
+  const value = error?.data;
+  const unknown = describeUnknownName(value, error);
+  if (unknown !== undefined) return `${field.trimEnd()}: ${unknown}`;
+  const found =
+    error?.keyword === 'required' || error?.keyword === 'additionalProperties' ? '' : `is ${show(value)}, but `;
+  const { additionalProperty }: { additionalProperty?: string } = error?.params ?? {};
+  const extra = additionalProperty === undefined ? '' : ` ("${additionalProperty}")`;
+  return `${field}${found}${error?.message ?? 'does not match the schema'}${extra}.`;
+}
+
+/**
+ * Describes an unknown name in a field with a fixed list of names, such as the kind of a fault; undefined for other
+ * errors.
+ */
+function describeUnknownName(value: unknown, error: ErrorObject | undefined): string | undefined {
+  if (error?.keyword === 'discriminator') {
+    const { tagValue }: { tagValue?: unknown } = error.params;
+    const kinds = FAULTS.map(({ kind }) => kind);
+    return new UnknownNameError('fault', typeof tagValue === 'string' ? tagValue : show(tagValue), kinds).message;
+  }
+  if (error?.keyword !== 'enum' || typeof value !== 'string') return undefined;
+  const { allowedValues }: { allowedValues?: readonly string[] } = error.params;
+  return new UnknownNameError(error.instancePath.split('/').at(-1) ?? '', value, allowedValues ?? []).message;
+}
+
+/** Checks that all nodes which a plan names are part of its topology. */
+function checkReferences(
+  path: string,
+  { topology, faults, core = [], priorities }: Plan,
+  { roles = {} }: System,
+): void {
+  const servers = topology.servers.map(({ name }) => name);
+  const expect = (what: string, name: string, known: readonly string[]): void => {
+    if (!known.includes(name))
+      throw new CaseError(
+        path,
+        `${what} refers to "${name}", which is not in the plan. Available: ${known.join(', ')}.`,
+      );
+  };
+  for (const { name, home } of topology.clients) expect(`the local server of ${name}`, home, servers);
+  for (const name of core) expect('the core', name, servers);
+  const nodes = [...servers, ...topology.clients.map(({ name }) => name)];
+  for (const { from, to } of priorities?.changes ?? [])
+    for (const name of [from, to]) expect('a priority change', name, nodes);
+  for (const fault of faults) {
+    const named = fault.kind === 'partition' ? Object.entries(fault.deaf).flat(2) : fault.targets;
+    // A clock can jump at a client, too.
+    const known =
+      fault.kind === 'clock-jump'
+        ? nodes
+        : CLIENTS in roles && fault.kind === 'partition'
+          ? [...servers, CLIENTS]
+          : servers;
+    for (const name of named === 'primaries' ? [] : named) expect(`fault ${fault.id}`, name, known);
+  }
+}
+
+function lookUp<T>(path: string, field: keyof Plan, find: () => T, advice = ''): T {
+  try {
+    return find();
+  } catch (error) {
+    if (!(error instanceof UnknownNameError)) throw error;
+    throw new CaseError(path, `field "plan.${field}": ${error.message}${advice}`);
+  }
+}

@@ -1,0 +1,79 @@
+// Supervised processes are real programs, so only a second run shows whether their failure can be replayed.
+import type { Run, SimulateOptions } from '../../definition/run.ts';
+import { isExact, usesSupervisor } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { History } from '../../history/history.ts';
+import { formatOperation, parseJson, stringifyJson } from '../../history/json/exact-json.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import { type CheckedRun, checkRun } from '../plans/check-run.ts';
+import { completeRun, execute } from '../plans/run-plan.ts';
+import { findDivergence } from './replay.ts';
+
+const MAX_ENTRY_LENGTH = 200;
+
+/** Whether a run is a failure that the same plan should give again, but might not. */
+export function needsConfirmation(system: System, { result }: CheckedRun): boolean {
+  return usesSupervisor(system) && isExact(system) && result.claimResult.verdict === 'violated';
+}
+
+/**
+ * Repeats a run that needs confirmation. The result always has the history and the verdicts of `first`: with the trace
+ * of the second run if that is equal, and otherwise marked as `unreplayable`.
+ */
+export async function confirmFailure(
+  system: System,
+  first: CheckedRun,
+  options: SimulateOptions = {},
+): Promise<CheckedRun> {
+  if (!needsConfirmation(system, first) || first.run.unreplayable !== undefined) return first;
+  try {
+    return compareWith(first, await execute(system, first.run.plan, options));
+  } catch (error) {
+    const [reason] = (error instanceof Error ? error.message : String(error)).split('\n');
+    return markUnreplayable(first, `ended in an error: ${reason}`);
+  }
+}
+
+/** Like `confirmFailure`, for a second run that has happened already. */
+export function compareWith(first: CheckedRun, second: Run): CheckedRun {
+  const divergence = findDivergence(first.run, second);
+  if (divergence === undefined) return { ...first, run: { ...second, trace: second.trace ?? first.run.trace } };
+  const events = `first differs among events ${divergence.firstEvent} to ${divergence.lastEvent}`;
+  return markUnreplayable(first, `${events}; ${describeDifference(first.run.history, second.history)}`);
+}
+
+function describeDifference(first: History, second: History): string {
+  const linesOf = ({ operations }: History): readonly string[] => [...operations.map(formatOperation), 'absent'];
+  const [ones, others] = [linesOf(first), linesOf(second)];
+  const at = ones.findIndex((line, i) => line !== others[i]);
+  if (at < 0) return 'its history is the same';
+  return `entry ${at} is ${clipped(ones[at]!, MAX_ENTRY_LENGTH)} here, and ${clipped(others[at]!, MAX_ENTRY_LENGTH)} there`;
+}
+
+function markUnreplayable({ run, result }: CheckedRun, difference: string): CheckedRun {
+  const unreplayable = `The history is real, but cannot be replayed. Another run of its plan ${difference}`;
+  const claimResult = { ...result.claimResult, caveats: [...(result.claimResult.caveats ?? []), unreplayable] };
+  return { run: { ...run, unreplayable }, result: { ...result, claimResult } };
+}
+
+/** A run without its trace, in a form that can pass through threads, queues and results files. */
+export interface PackedRun {
+  readonly isReplayable: boolean;
+  readonly json: string;
+}
+
+export function packRun({ history, trace: _, invokedAt: __, stacks = new Map(), ...rest }: Run): PackedRun {
+  const json = stringifyJson({ ...rest, stacks: [...stacks], operations: history.operations });
+  return { isReplayable: rest.unreplayable === undefined, json };
+}
+
+/** Restores a run of `packRun`, and checks it again. */
+export function unpackRun(system: System, { json }: PackedRun): CheckedRun {
+  const { operations, stacks, plan, ...rest } = parseJson(json) as Pick<Run, 'plan'> & {
+    readonly operations: readonly Operation[];
+    readonly stacks: readonly [number, string][];
+  };
+  const output = { ...rest, stacks: new Map(stacks), history: new History(operations) };
+  return checkRun(system, completeRun(system, plan, output));
+}

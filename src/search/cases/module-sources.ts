@@ -1,0 +1,61 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Jiti } from 'jiti';
+import { createJiti } from '../../support/jiti.ts';
+
+const CODE = /\.[cm]?[jt]s$/;
+const SOURCE = /\.([cm]?[jt]s|sql)$/;
+const IMPORT = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
+const PATH = /['"`]([\w./-]*[./]\w[\w-]*)\/?['"`]/g;
+/** The folder of the installed package that contains a file. */
+const PACKAGE = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
+
+/**
+ * A module and the files that it depends on, as far as its text shows: those that it imports, and the programs, SQL
+ * files and folders of migrations that it names. The manifest of an installed package stands for its code.
+ */
+export function sourcesOf(module: string): readonly string[] {
+  const files = new Set([resolve(module)]);
+  const resolveImport = importResolver();
+  for (const file of files) {
+    if (!CODE.test(file)) continue;
+    const text = readFileSync(file, 'utf8');
+    const imported = [...text.matchAll(IMPORT)].flatMap(([, specifier = '']) => resolveImport(specifier, file) ?? []);
+    const named = [...text.matchAll(PATH)].flatMap(([, path = '']) => filesAt(path, dirname(file)));
+    for (const found of [...imported, ...named]) {
+      const [folder] = PACKAGE.exec(found) ?? [];
+      const source = folder === undefined ? found : join(folder, 'package.json');
+      if (statOf(source)?.isFile() === true) files.add(source);
+    }
+  }
+  return [...files];
+}
+
+function importResolver(): (specifier: string, from: string) => string | undefined {
+  const byFolder = new Map<string, Jiti>();
+  return (specifier, from) => {
+    if (/^capcheck(\/|$)/.test(specifier)) return undefined;
+    const folder = dirname(from);
+    if (!byFolder.has(folder)) byFolder.set(folder, createJiti(from, { tsconfigPaths: from.endsWith('ts') }));
+    const url = byFolder.get(folder)!.esmResolve(specifier, { parentURL: pathToFileURL(from), try: true });
+    return url?.startsWith('file:') === true ? fileURLToPath(url) : undefined;
+  };
+}
+
+/** Most strings that look like absolute paths are routes. */
+function filesAt(path: string, folder: string): readonly string[] {
+  const target = resolve(folder, path);
+  if (path.startsWith('/') || PACKAGE.test(path)) return [];
+  if (statOf(target)?.isDirectory() !== true) return SOURCE.test(target) ? [target] : [];
+  const names = readdirSync(target, { recursive: true, encoding: 'utf8' });
+  return names.flatMap((name) => (name.endsWith('.sql') ? [join(target, name)] : [])).sort();
+}
+
+function statOf(path: string): ReturnType<typeof statSync> {
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
+}

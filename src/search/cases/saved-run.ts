@@ -1,0 +1,201 @@
+// Runs that are saved when they happen. If a run cannot be repeated, its files are all that is left of a failure.
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { Run, RunOptions, RunOutput } from '../../definition/run.ts';
+import { isExact, runnerOf, usesSupervisor } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { readHistory } from '../../history/read.ts';
+import { formatLogLine, outputOf } from '../../history/text/output-lines.ts';
+import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
+import { writeHistory } from '../../history/write.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { writeAtomically } from '../../support/write-atomically.ts';
+import { type CheckedRun, checkRun } from '../plans/check-run.ts';
+import { completeRun } from '../plans/run-plan.ts';
+import { withSkippedFaults } from '../plans/skipped-faults.ts';
+import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
+import { caseOf, readJson, writeCase } from './case-file.ts';
+import { confirmFailure } from './confirm-failure.ts';
+
+/** Options of `runAndSave`. */
+export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' | 'onProgress'> {
+  /** Receives a folder for each system, and in it one for each run. */
+  readonly directory: string;
+  /** The names of the guarantees at whose first violation the run stops, if they have an online check. */
+  readonly monitored?: readonly string[];
+  /** Whether the plan comes from `drawPlan`, so that requested faults can be missing. */
+  readonly isDrawn?: boolean;
+  /** Called before the run. */
+  readonly onStart?: (plan: Plan) => void;
+  /** Called after the run. */
+  readonly onSaved?: (checked: CheckedRun) => void;
+}
+
+/** The name of the case file in the folder of a run. */
+export const CASE_FILE = 'case.json';
+const PASS_MARKER = 'passed';
+
+/**
+ * Runs a plan, checks the run, and saves it in a new folder: `case.json`, `history.jsonl` and `logs`. A run that holds
+ * removes the earlier ones of its system that did. If the folder cannot be written to, for example on a full disk, the
+ * files go to a temporary folder; if that fails too, the result has no `directory`.
+ *
+ * @throws InvalidTestError if the test itself failed before any violation; and as `execute`
+ */
+export async function runAndSave(system: System, plan: Plan, options: SaveOptions): Promise<CheckedRun> {
+  const { signal, monitored = [], onProgress, onOperation } = options;
+  options.onStart?.(plan);
+  const reserved = reserveFolder(join(options.directory, fileNameOf(plan.system)), plan);
+  const violation = new AbortController();
+  const findViolation = watch(system.claim.guarantees.filter(({ name }) => monitored.includes(name)));
+  const checks = new Map<RunOutput, CheckedRun>();
+  const check = (output: RunOutput): CheckedRun => {
+    if (checks.has(output)) return checks.get(output)!;
+    const run = completeRun(system, plan, output);
+    onProgress?.(`checking ${countOf(run.history.invocations.length, 'operation')}`);
+    const checked = checkRun(system, run);
+    checks.set(output, options.isDrawn === true ? withSkippedFaults(system, checked) : checked);
+    return checks.get(output)!;
+  };
+  const first = check(
+    await runnerOf(system).run(plan, {
+      system,
+      trace: true,
+      directory: reserved.directory,
+      signal: AbortSignal.any([violation.signal, ...(signal ? [signal] : [])]),
+      ...(onProgress && { onProgress }),
+      onOperation(entry) {
+        onOperation?.(entry);
+        const violated = violation.signal.aborted ? undefined : findViolation(entry);
+        if (violated === undefined) return;
+        onProgress?.(`${violated} is violated; stopping`, entry.time);
+        violation.abort();
+      },
+      isViolated: (output) => check(output).result.claimResult.verdict === 'violated',
+    }),
+  );
+  const { run, result } = await confirmFailure(system, first);
+  const directory = await saveAnywhere(system, reserved, { run, result }, onProgress);
+  const saved = { run, result: { ...result, ...(directory !== undefined && { directory }) } };
+  options.onSaved?.(saved);
+  if (run.ending?.type === 'failed' && result.claimResult.verdict !== 'violated')
+    throw new InvalidTestError(`${run.ending.message}${directory === undefined ? '' : `\nlogs: ${directory}`}`);
+  return saved;
+}
+
+/** Returns a function that takes each entry, and names a guarantee as soon as it is violated. */
+function watch(guarantees: readonly Guarantee[]): (entry: Operation) => string | undefined {
+  const monitors = new Map(guarantees.flatMap((one) => (one.online ? [[one.name, createMonitor(one)] as const] : [])));
+  return (entry) => {
+    for (const [name, monitor] of monitors)
+      try {
+        if (monitor.add(entry) !== undefined) return name;
+      } catch {
+        // The check after the run meets the same error, and reports it.
+        monitors.delete(name);
+      }
+    return undefined;
+  };
+}
+
+interface ReservedFolder {
+  readonly directory: string;
+  /** The folders of the runs that had passed when it began. Those of concurrent runs are not among them. */
+  readonly earlierPasses: readonly string[];
+}
+
+/**
+ * Creates a new folder for a run, such as `seed-3` or `seed-3.2`, and saves the plan in it. So no run overwrites another,
+ * not even one in another process, and the plan survives if this process is killed.
+ */
+function reserveFolder(parent: string, plan: Plan): ReservedFolder {
+  // Absolute, since Node's recursive `mkdir` never returns if the working directory has been removed.
+  mkdirSync(resolve(parent), { recursive: true });
+  const earlierPasses = readdirSync(parent)
+    .map((name) => join(parent, name))
+    .filter(hasPassed);
+  for (let attempt = 1; ; attempt++) {
+    const directory = join(parent, `seed-${plan.seed}${attempt === 1 ? '' : `.${attempt}`}`);
+    try {
+      mkdirSync(directory);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
+      throw error;
+    }
+    writeCase(join(directory, CASE_FILE), { format: 'capcheck-case/1', plan });
+    return { directory, earlierPasses };
+  }
+}
+
+function hasPassed(directory: string): boolean {
+  return existsSync(join(directory, PASS_MARKER));
+}
+
+async function saveAnywhere(
+  system: System,
+  { directory, earlierPasses }: ReservedFolder,
+  checked: CheckedRun,
+  warn: RunOptions['onProgress'],
+): Promise<string | undefined> {
+  for (const chooseFolder of [() => directory, () => mkdtempSync(join(tmpdir(), 'capcheck-run-'))])
+    try {
+      const folder = chooseFolder();
+      await saveRun(system, join(folder, CASE_FILE), checked);
+      writeLogs(join(folder, 'logs'), checked.run);
+      if (folder !== directory || checked.result.claimResult.verdict !== 'holds') return folder;
+      // Another process may have removed one of them, and given its name to a new run.
+      for (const earlier of earlierPasses) if (hasPassed(earlier)) rmSync(earlier, { recursive: true, force: true });
+      writeAtomically(join(folder, PASS_MARKER), '');
+      return folder;
+    } catch (error) {
+      warn?.(`could not save the run: ${error instanceof Error ? error.message : String(error)}`);
+    }
+  return undefined;
+}
+
+function writeLogs(folder: string, { output, trace }: Run): void {
+  for (const [node, lines] of groupBy(output ?? (trace ? outputOf(trace) : []), (line) => line.node)) {
+    mkdirSync(folder, { recursive: true });
+    writeAtomically(join(folder, `${node}.log`), lines.map((line) => `${formatLogLine(line)}\n`).join(''));
+  }
+}
+
+/** A file that belongs to a case: `NAME.history.jsonl` for `NAME.json`, and `history.jsonl` for `case.json`. */
+export function fileBeside(caseFile: string, name: string): string {
+  return basename(caseFile) === CASE_FILE
+    ? join(dirname(caseFile), name)
+    : `${caseFile.replace(/\.json$/, '')}.${name}`;
+}
+
+/** Writes the case and the history of a run. If the run might not repeat, `run.json` gets the rest of it. */
+export async function saveRun(
+  system: System,
+  caseFile: string,
+  checked: CheckedRun,
+  shrunk?: ShrunkFrom,
+): Promise<void> {
+  const { plan: _, history, invokedAt: __, stacks: ___, ...rest } = checked.run;
+  await writeHistory(fileBeside(caseFile, 'history.jsonl'), history);
+  if (!isExact(system) || usesSupervisor(system))
+    writeAtomically(fileBeside(caseFile, 'run.json'), JSON.stringify(rest));
+  const isUnreplayable = usesSupervisor(system) && (!isExact(system) || rest.unreplayable !== undefined);
+  writeCase(caseFile, { ...caseOf(checked), ...(isUnreplayable && { isUnreplayable }), ...(shrunk && { shrunk }) });
+}
+
+/**
+ * Reads a run that might not repeat from the files of `saveRun`, and checks it again.
+ *
+ * @throws CaseError or HistoryError if they are missing or invalid
+ */
+export async function readSavedRun(system: System, caseFile: string, plan: Plan): Promise<CheckedRun> {
+  const path = fileBeside(caseFile, 'run.json');
+  const rest = readJson(path, 'the record of a run') as Partial<Run>;
+  const history = await readHistory(fileBeside(caseFile, 'history.jsonl'));
+  return checkRun(system, completeRun(system, plan, { ...rest, history }));
+}

@@ -1,0 +1,118 @@
+import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
+import { type PlanRequest, requestOf } from '../../definition/plan.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+import { confirmFailure, needsConfirmation, type PackedRun, packRun } from '../cases/confirm-failure.ts';
+import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
+import type { CheckedRun } from '../plans/check-run.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import { runPlan } from '../plans/run-plan.ts';
+import type { RunResult } from '../plans/run-result.ts';
+import { withSkippedFaults } from '../plans/skipped-faults.ts';
+
+/** The result of a run that was drawn from a request, with all fields of the request. */
+export interface SeedResult extends RunResult {
+  readonly operations: number;
+  /** For a failure of supervised processes: the run itself, which its seed might not give again. */
+  readonly original?: PackedRun;
+}
+
+/** A run without verdict, since the code under test or the harness failed. */
+export interface BrokenRun {
+  readonly request: PlanRequest;
+  readonly message: string;
+  /** Set if the test itself does not work. */
+  readonly isInvalidTest?: true;
+}
+
+/** The outcome of one request. */
+export type RunOutcome = { readonly result: SeedResult } | { readonly broken: BrokenRun };
+
+/** The request of an outcome. */
+export function requestOfOutcome(outcome: RunOutcome): PlanRequest {
+  return 'result' in outcome ? requestOf(outcome.result) : outcome.broken.request;
+}
+
+/** Maximum number of anomaly kinds for each guarantee, with one witness each. A replay finds the others again. */
+const KINDS_SHOWN = 3;
+
+/** Longer runs stop at the first violation. Shorter ones finish, since their final reads show how much was lost. */
+const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
+
+/**
+ * Draws, runs and checks several plans sequentially. The outcomes are plain data, so they can be sent between threads.
+ *
+ * @param saving if given, each run is saved
+ */
+export async function runBatch(
+  systems: readonly System[],
+  requests: readonly PlanRequest[],
+  saving?: SaveOptions,
+): Promise<readonly RunOutcome[]> {
+  const outcomes: RunOutcome[] = [];
+  for (const request of requests)
+    try {
+      const system = systemNamed(systems, request.system);
+      const { run, result } = await runRequest(system, request, saving);
+      outcomes.push({
+        result: {
+          ...result,
+          operations: request.operations,
+          claimResult: shortenResult(result.claimResult),
+          ...(needsConfirmation(system, { run, result }) && { original: packRun(run) }),
+        },
+      });
+    } catch (error) {
+      const message = error instanceof Error ? error.message : String(error);
+      outcomes.push({
+        broken: { request, message, ...(error instanceof InvalidTestError && { isInvalidTest: true }) },
+      });
+    }
+  return outcomes;
+}
+
+async function runRequest(system: System, request: PlanRequest, saving: SaveOptions | undefined): Promise<CheckedRun> {
+  const plan = drawPlan(system, request);
+  if (saving === undefined) return confirmFailure(system, withSkippedFaults(system, await runPlan(system, plan)));
+  const isLong = (plan.durationMicros ?? 0) > LONG_RUN_MICROS;
+  const monitored = isLong ? system.claim.guarantees.map(({ name }) => name) : [];
+  return runAndSave(system, plan, { ...saving, monitored, isDrawn: true });
+}
+
+/** Reduces the anomalies, since a variant with a severe bug can have hundreds of them. */
+function shortenResult(claimResult: ClaimResult): ClaimResult {
+  return {
+    ...claimResult,
+    guarantees: claimResult.guarantees.map((result) => ({ ...result, verdict: shortenVerdict(result.verdict) })),
+  };
+}
+
+function shortenVerdict(verdict: Verdict): Verdict {
+  if (verdict.verdict !== 'violated') return verdict;
+  const { exercised, anomalies } = verdict;
+  const [first, ...others] = [...groupBy(anomalies, ({ kind }) => kind).values()]
+    .slice(0, KINDS_SHOWN)
+    .flatMap(describeFirst);
+  return { verdict: 'violated', exercised, anomalies: [first ?? anomalies[0], ...others] };
+}
+
+function describeFirst(ofOneKind: readonly Anomaly[]): readonly Anomaly[] {
+  const [first] = ofOneKind;
+  if (first === undefined) return [];
+  const { kind, parts, message, operations, source } = first;
+  const found = ofOneKind.reduce((sum, { count = 1 }) => sum + count, 0);
+  return [
+    {
+      kind,
+      parts,
+      message,
+      operations,
+      ...(source !== undefined && { source }),
+      ...(found > 1 ? { count: found } : {}),
+    },
+  ];
+}

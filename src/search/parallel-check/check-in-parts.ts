@@ -1,0 +1,85 @@
+import type { Verdict } from '../../checkers/core/verdict.ts';
+import { type BudgetOptions, budgetsOf } from '../../checkers/linearizability/budgets.ts';
+import { checkColumns, verdictOn } from '../../checkers/linearizability/check-linearizability.ts';
+import { type Part, partitionCalls } from '../../checkers/linearizability/partition.ts';
+import { joinFindings, partsOf } from '../../checkers/linearizability/parts.ts';
+import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
+import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
+import type { Columns } from '../../history/columns.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { startThreads } from '../../support/thread-pool.ts';
+import type { PartRequest, PartsOptions } from './part-request.ts';
+
+const PARTS = 16;
+/** Below this size, checking a history takes less time than starting a thread. */
+const MIN_ROWS = 50_000;
+
+/**
+ * `checkLinearizabilityOfColumns` on several threads. Where objects must be searched, divides a large history of several
+ * objects into a fixed number of parts with equal shares of the budgets. So the verdict doesn't depend on the number of threads.
+ *
+ * @throws HistoryError for an operation that the spec does not know
+ */
+export async function checkInParts(columns: Columns, options: PartsOptions, workers: number): Promise<Verdict> {
+  const { repeating = {}, fast } = specOf(options.spec);
+  const isDrained = columns.fNames.some((name) => Object.hasOwn(repeating, name));
+  if (columns.keys.length < 2 || columns.length < MIN_ROWS || isDrained)
+    return verdictOn(checkColumns(columns, options), options);
+  if (fast !== undefined && options.generic !== true) {
+    // The polynomial checkers finish faster than the history can be split. Only searches benefit from threads.
+    const findings = checkColumns(columns, { ...options, stepBudget: 0 });
+    if (findings.undecided.length === 0) return verdictOn(findings, options);
+  }
+  // Validate before splitting, so that errors refer to positions in the full history.
+  partitionCalls(columns, specOf(options.spec), options.fs);
+  const budgeted = { ...options, ...budgetsOf(columns, options) };
+  const parts = partsOf(columns, PARTS);
+  const share = { steps: 1 / parts.length, bytes: 1 / parts.length };
+  const found =
+    workers > 1
+      ? await inThreads(parts, { options: budgeted, share }, Math.min(workers, parts.length))
+      : parts.map((part) => checkColumns(part.columns, budgeted, share));
+  return verdictOn(joinFindings(parts, withUndecidedRetried(columns, budgeted, found)), options);
+}
+
+/** Checks the undecided parts again, one at a time with all memory, and with the steps that the others have left. */
+function withUndecidedRetried(
+  columns: Columns,
+  options: PartsOptions & Required<BudgetOptions>,
+  found: readonly LinearizabilityResult[],
+): readonly LinearizabilityResult[] {
+  const stepsOf = ({ exercised }: LinearizabilityResult): number => exercised['searchSteps']!;
+  let open = found.filter(({ undecided }) => undecided.length > 0).length;
+  if (open === 0 || found.some(({ violations }) => violations.length > 0)) return found;
+  let stepsLeft = found.reduce((left, findings) => left - stepsOf(findings), options.stepBudget);
+  // The columns of the first parts may have been transferred to threads.
+  const parts = partsOf(columns, PARTS);
+  return found.map((first, part) => {
+    if (first.undecided.length === 0) return first;
+    const steps = stepsLeft / open--;
+    if (steps <= stepsOf(first)) return first;
+    const second = checkColumns(parts[part]!.columns, options, { steps: steps / options.stepBudget, bytes: 1 });
+    stepsLeft -= stepsOf(second);
+    return { ...second, exercised: { ...second.exercised, searchSteps: stepsOf(first) + stepsOf(second) } };
+  });
+}
+
+async function inThreads(
+  parts: readonly Part[],
+  request: Omit<PartRequest, 'columns'>,
+  workers: number,
+): Promise<readonly LinearizabilityResult[]> {
+  const pool = startThreads<PartRequest, LinearizabilityResult>(entryFile(PROGRAMS.partWorker), workers);
+  try {
+    return await Promise.all(
+      parts.map(({ columns }) => pool.run({ ...request, columns }, { transferList: arraysOf(columns) })),
+    );
+  } finally {
+    await pool.close();
+  }
+}
+
+/** The buffers of a part, which are transferred to the thread and unusable here afterwards. */
+function arraysOf({ type, process, f, value, key, index, pair }: Columns): ArrayBuffer[] {
+  return [type, process, f, value, key, index, pair].map(({ buffer }) => buffer as ArrayBuffer);
+}

@@ -1,0 +1,8 @@
+import { checkColumns } from '../../checkers/linearizability/check-linearizability.ts';
+import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
+import type { PartRequest } from './part-request.ts';
+
+/** Entry point of a worker thread. */
+export default function work({ columns, options, share }: PartRequest): LinearizabilityResult {
+  return checkColumns(columns, options, share);
+}

@@ -1,8 +1,0 @@
-import { checkColumns } from '../checkers/linearizability/check-linearizability.ts';
-import type { PartRequest } from './part-request.ts';
-import type { LinearizabilityResult } from '../checkers/linearizability/result.ts';
-
-/** Entry point of a worker thread. */
-export default function work({ columns, options, share }: PartRequest): LinearizabilityResult {
-  return checkColumns(columns, options, share);
-}

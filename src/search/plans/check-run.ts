@@ -1,0 +1,145 @@
+import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
+import { type ClaimResult, untestedResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
+import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
+import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import type { Ending, Run } from '../../definition/run.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { History } from '../../history/history.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { withSources } from './invariant-sources.ts';
+import type { RunResult } from './run-result.ts';
+
+/** A run with its verdicts. */
+export interface CheckedRun {
+  readonly run: Run;
+  readonly result: RunResult;
+}
+
+/** Checks a run against its system's claim, however it ended. */
+export function checkRun(system: System, run: Run): CheckedRun {
+  const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending, whyUntested } = run;
+  const { variant, preset, pastContract, seed, scenario } = plan;
+  const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
+  const checked = withWaits(withSources(checkClaim(run.history, claimFor(system, run)), run), run);
+  const caveats = [
+    ...(checked.caveats ?? []),
+    ...(ending?.type === 'not-recovered' || ending?.type === 'failed' ? [ending.message] : []),
+    ...(run.isSimulated || checked.verdict !== 'holds' ? [] : describeAssumptions(checked)),
+    ...(run.unreplayable === undefined ? [] : [run.unreplayable]),
+  ];
+  const claimResult = {
+    ...(whyUntested === undefined ? checked : untestedResult(checked, whyUntested)),
+    ...(caveats.length > 0 && { caveats }),
+    ...(faultEffects && { faultEffects }),
+    ...(clientErrors && { clientErrors }),
+  };
+  return {
+    run,
+    result: {
+      system: plan.system,
+      ...{ variant, preset, pastContract, seed, digest, checkpoints, events, faults, coverage, claimResult },
+      ...(scenario !== undefined && { scenario }),
+    },
+  };
+}
+
+/** Adds to a failed recovery what each process waits for. The history does not show that, so no checker can. */
+function withWaits(claimResult: ClaimResult, { waits }: Run): ClaimResult {
+  if (waits === undefined) return claimResult;
+  const explained = (anomaly: Anomaly): Anomaly => ({
+    ...anomaly,
+    ...sentence`${anomaly} At the end: ${waits.join(' ')}`,
+  });
+  const guarantees = claimResult.guarantees.map((result) => {
+    if (result.name !== RECOVERY.name || result.verdict.verdict !== 'violated') return result;
+    const [first, ...others] = result.verdict.anomalies;
+    return {
+      ...result,
+      verdict: { ...result.verdict, anomalies: [explained(first), ...others.map(explained)] as const },
+    };
+  });
+  return { ...claimResult, guarantees };
+}
+
+/**
+ * The claim of a system, adapted to a run that ended early or cannot be repeated. The error of a checker would lose such
+ * a run, so it gives `unknown`.
+ */
+export function claimFor(system: System, { ending }: Pick<Run, 'ending'>): Claim {
+  const { claim } = system;
+  if (ending === undefined && isExact(system)) return claim;
+  const guarantees = claim.guarantees.map((claimed): Guarantee => {
+    if (claimed.name === RECOVERY.name && ending?.type === 'not-recovered') return failedRecovery(ending.host);
+    const check = (history: History): Verdict =>
+      ending === undefined ? claimed.check(history) : checkIncomplete(claimed, history, ending);
+    return { ...claimed, check: (history) => orUnknown(() => check(history)) };
+  });
+  return { ...claim, guarantees };
+}
+
+/** The assumptions of the checks, such as that dequeues without a reply took the missing items. */
+function describeAssumptions({ guarantees }: ClaimResult): readonly string[] {
+  return guarantees.flatMap(({ name, verdict }) =>
+    verdict.verdict === 'holds' ? (verdict.assumed ?? []).map((text) => `${name} assumes ${text}`) : [],
+  );
+}
+
+const EARLY_ENDS: Readonly<Record<Ending['type'], string>> = {
+  stopped: 'the run was stopped',
+  'not-recovered': 'a server failed to recover',
+  failed: 'the run failed',
+};
+
+/** Without the final operations, a history can show a violation, but not its absence. */
+function checkIncomplete(guarantee: Guarantee, history: History, { type }: Ending): Verdict {
+  const verdict = guarantee.online === undefined ? guarantee.check(history) : findLastingViolation(guarantee, history);
+  if (verdict?.verdict === 'violated') {
+    if (guarantee.online !== undefined || guarantee.isPrefixClosed === true) return verdict;
+    const reason = `${EARLY_ENDS[type]}, so a suspected violation (${verdict.anomalies[0].kind}) could not be confirmed`;
+    return { verdict: 'unknown', exercised: verdict.exercised, reason };
+  }
+  const reason = `${EARLY_ENDS[type]}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
+  return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
+}
+
+/** The verdict on a whole history would count a message as lost that the final operations might have delivered. */
+function findLastingViolation(guarantee: Guarantee, { operations }: History): Verdict | undefined {
+  const monitor = createMonitor(guarantee);
+  for (const entry of operations) if (monitor.add(entry) !== undefined) break;
+  return monitor.check();
+}
+
+function orUnknown(check: () => Verdict): Verdict {
+  try {
+    return check();
+  } catch (error) {
+    const reason = `the history could not be checked: ${error instanceof Error ? error.message : String(error)}`;
+    return { verdict: 'unknown', exercised: {}, reason };
+  }
+}
+
+/** `RECOVERY` for a run without final operations, which ended because a host did not become ready. */
+function failedRecovery(host: string): Guarantee {
+  return {
+    ...RECOVERY,
+    check(history) {
+      const exits = history.observations('exit').filter(({ process }) => process === host);
+      const [first] = exits;
+      const exited =
+        first === undefined
+          ? sentence``
+          : sentence` It exited ${cite.count(exits.length, 'time')}, first at ${cite.time(first.time)}${cite.entries(first)}.`;
+      const anomaly = {
+        kind: 'no-recovery',
+        headline: sentence`${cite.node(host)} did not recover from the faults.`,
+        ...sentence`${cite.node(host)} was not ready again after all faults had ended.${exited}`,
+      };
+      return { verdict: 'violated', exercised: {}, anomalies: [anomaly] };
+    },
+  };
+}

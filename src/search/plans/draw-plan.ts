@@ -1,0 +1,189 @@
+import {
+  completeRequest,
+  type PartialRequest,
+  type Plan,
+  type PlanRequest,
+  type Settings,
+} from '../../definition/plan.ts';
+import {
+  faultFieldOf,
+  findNamed,
+  presetNamed,
+  variantNamed,
+  whyUnsupported,
+} from '../../definition/systems/look-up.ts';
+import type { System, Timing } from '../../definition/systems/system.ts';
+import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
+import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
+import { drawFaults } from '../../nemesis/draw-faults.ts';
+import { drawPastContract } from '../../nemesis/draw-past-contract.ts';
+import { definitionOf, type Fault } from '../../nemesis/faults/catalogue.ts';
+import { followScript } from '../../nemesis/follow-script.ts';
+import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
+import type { Topology } from '../../simulation/topology.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { scheduleBursts } from '../../workloads/bursts.ts';
+import type { Phases } from '../../workloads/client-program.ts';
+import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { Random } from '../../workloads/random.ts';
+
+/** Share of runs with link priorities. The other runs find bugs that permanently slow links would hide. */
+const PRIORITIES_PERCENT = 75;
+/** Ranges from reordering simultaneous messages to delays longer than timeouts. */
+const STEP_MICROS: readonly number[] = [500, 2_000, 8_000];
+const MAX_CHANGES = 3;
+/** The time over which operations are spread after a cold start. */
+const AFTER_COLD_START_MICROS = 2_000_000;
+
+/** Options of `drawPlan`. Defaults: the correct system, 200 operations, and the preset `everything`. */
+export type DrawOptions = Omit<PartialRequest, 'system'>;
+
+/**
+ * Draws the whole plan from the seed, including which fault kinds are enabled and whether links have priorities (swarm
+ * testing, Groce et al., ISSTA 2012). The variant doesn't influence the plan, so the correct system and its variants
+ * run the same plans.
+ *
+ * @throws UnknownNameError for an unknown variant, preset, setting or `pastContract` fault; StepError for a scenario
+ *   that is impossible in this cluster
+ */
+export function drawPlan(system: System, given: DrawOptions): Plan {
+  const { options = {}, runner: { name: runner } = {} } = system;
+  const request = completeRequest({ ...given, system: system.name });
+  if (request.variant !== null) variantNamed(system, request.variant);
+  const random = new Random(`${system.name}/${request.seed}`);
+  const topology = system.drawTopology(random.stream('topology'));
+  const settings = chooseSettings(system, system.drawSettings(random.stream('settings')), request);
+  const drawn = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
+  const core = drawCoreFor(system, topology, drawn, random.stream('core'), request);
+  const { isColdStart } = presetNamed(system, request.preset);
+  const timing = system.measure?.(isColdStart === true);
+  const field = { ...faultFieldOf(system, topology), ...timing };
+  const faults = drawFaultsFor(system, field, core, random.stream('faults'), request);
+  const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
+  const priorities = drawPriorities(system, topology, random.stream('priorities'), request);
+  const { variant, seed, preset, pastContract, scenario } = request;
+  return {
+    format: 'capcheck-plan/1',
+    system: system.name,
+    variant,
+    seed,
+    preset,
+    pastContract,
+    ...(scenario !== undefined && { scenario }),
+    ...(scenario?.links !== undefined && { links: scenario.links }),
+    ...(runner !== undefined && { runner }),
+    ...(Object.keys(options).length > 0 && { options }),
+    ...(system.turns && { durationMicros: durationOf(system.phases, system.turns, faults) }),
+    ...(timing && { durationMicros: timing.healMicros }),
+    ...(isColdStart && { isColdStart }),
+    topology,
+    settings,
+    operations,
+    faults,
+    ...(core !== undefined && { core }),
+    ...(priorities !== undefined && { priorities }),
+  };
+}
+
+function durationOf({ healMicros }: Phases, { mayExtendRun, faultMicros }: Turns, faults: readonly Fault[]): number {
+  const ends = faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros + faultMicros / 2);
+  return mayExtendRun ? Math.max(healMicros, ...ends) : healMicros;
+}
+
+/** After a cold start, operations begin at the heal. Otherwise they surround the faults. */
+function fitOperations(
+  random: Random,
+  operations: readonly PlannedOperation[],
+  faults: readonly Fault[],
+  { healMicros, startMicros, turns }: Timing,
+  isColdStart = false,
+): readonly PlannedOperation[] {
+  if (isColdStart) return scheduleBursts(random, operations, [], [healMicros, healMicros + AFTER_COLD_START_MICROS]);
+  if (turns !== undefined) {
+    // A cluster keeps working during a fault, so operations must not avoid that time.
+    const edges = faults.flatMap(({ atMicros, durationMicros }) => [atMicros, atMicros + durationMicros]);
+    const instants = edges.map((micros) => ({ atMicros: Math.min(micros, healMicros), durationMicros: 0 }));
+    return scheduleBursts(random, operations, instants, [0, healMicros]);
+  }
+  const outages = faults.map(({ kind, atMicros, durationMicros }) => ({
+    atMicros,
+    durationMicros:
+      Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
+  }));
+  return scheduleBursts(random, operations, outages, [0, healMicros]);
+}
+
+function drawFaultsFor(
+  system: System,
+  field: FaultField,
+  core: readonly string[] | undefined,
+  random: Random,
+  { scenario, preset, pastContract }: PlanRequest,
+): readonly Fault[] {
+  if (scenario !== undefined) return followScript(random, scenario.steps, field);
+  if (pastContract !== null) {
+    const past = findNamed('pastContract fault', system.claim.pastContract, pastContract);
+    return drawPastContract(random, past, field);
+  }
+  const faults = drawFaults(random, presetNamed(system, preset), field);
+  return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
+}
+
+/**
+ * Draws link priorities, if the preset draws faults and the fault model allows delays. Scripts have none, since they
+ * define their faults exactly. A test has them only together with the fault `delay`, since its fault model allows all.
+ */
+function drawPriorities(
+  system: System,
+  { servers, clients }: Topology,
+  random: Random,
+  { scenario, preset, pastContract }: PlanRequest,
+): PriorityPlan | undefined {
+  const { phases } = system;
+  const { kinds, steps } = presetNamed(system, preset);
+  const isDrawn = scenario === undefined && pastContract === null && steps === undefined && kinds.length > 0;
+  const allowsDelays = system.runner === undefined || (system.usesKernelNetwork === true && kinds.includes('delay'));
+  if (!isDrawn || !allowsDelays || whyUnsupported(system, 'delay') !== undefined || !random.percent(PRIORITIES_PERCENT))
+    return undefined;
+  const names = servers.map(({ name }) => name);
+  const links = [
+    ...names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const)),
+    ...clients.flatMap(({ name, home }) => [[name, home] as const, [home, name] as const]),
+  ];
+  const changes = Array.from({ length: random.below(MAX_CHANGES + 1) }, (): PriorityChange => {
+    const [from, to] = random.pick(links);
+    return { atMicros: random.between(1, phases.healMicros - 1), from, to };
+  });
+  return { stepMicros: random.pick(STEP_MICROS), changes: changes.sort((a, b) => a.atMicros - b.atMicros) };
+}
+
+/** The drawn settings, replaced by those that the scenario gives. */
+function chooseSettings(system: System, drawn: Settings, { scenario, preset }: PlanRequest): Settings {
+  const given = Object.entries(scenario?.workload?.settings ?? presetNamed(system, preset).settings ?? {});
+  const known = Object.keys(drawn);
+  for (const [name, value] of given) {
+    if (!known.includes(name)) throw new UnknownNameError(`${system.name} setting`, name, known);
+    if (typeof value !== typeof drawn[name])
+      throw new TypeError(`setting ${name} of ${system.name} must be a ${typeof drawn[name]}, not ${String(value)}.`);
+  }
+  return given.length === 0 ? drawn : { ...drawn, ...Object.fromEntries(given) };
+}
+
+/**
+ * The servers that heal, for a preset that heals only a core. The local server of a client with final operations is
+ * among them.
+ */
+function drawCoreFor(
+  system: System,
+  topology: Topology,
+  operations: readonly PlannedOperation[],
+  random: Random,
+  { preset, pastContract }: PlanRequest,
+): readonly string[] | undefined {
+  if (pastContract !== null || presetNamed(system, preset).healsCoreOnly !== true) return undefined;
+  if (system.drawCore !== undefined) return system.drawCore(random, topology);
+  const finalClients = topology.clients.filter(({ name }) =>
+    operations.some(({ client, phase }) => client === name && phase === 'final'),
+  );
+  return drawMajority(random, topology, finalClients.length === 0 ? undefined : random.pick(finalClients).home);
+}

@@ -1,0 +1,71 @@
+import { declared } from '../../checkers/core/claims/check-claim.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { Ending, Run, RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
+import { runnerOf } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import type { History } from '../../history/history.ts';
+import { formatOperation } from '../../history/json/exact-json.ts';
+import { whyNoRollback } from '../../nemesis/upgrade.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { type CheckedRun, checkRun } from './check-run.ts';
+import CRC32 from 'crc-32';
+
+const ENDINGS: readonly Ending['type'][] = ['stopped', 'not-recovered', 'failed'];
+
+/**
+ * Executes a plan with the system's runner.
+ *
+ * @throws whatever the runner throws: a SimulationError when simulated code failed
+ */
+export async function execute(system: System, plan: Plan, options: RunOptions = {}): Promise<Run> {
+  return completeRun(system, plan, await start(system, plan, options));
+}
+
+/** Executes a plan, and checks its history against the system's claim. @throws as `execute` */
+export async function runPlan(system: System, plan: Plan, options: RunOptions = {}): Promise<CheckedRun> {
+  return checkRun(system, await execute(system, plan, options));
+}
+
+/**
+ * Like `execute`, for a runner that returns no promise: that of models, services or programs.
+ *
+ * @throws TypeError for any other runner; and as `execute`
+ */
+export function simulate(system: System, plan: Plan, options: SimulateOptions = {}): Run {
+  const output = start(system, plan, options);
+  if (output instanceof Promise) throw new TypeError(`${system.name} does not run in the simulation.`);
+  return completeRun(system, plan, output);
+}
+
+function start(system: System, plan: Plan, options: RunOptions): RunOutput | Promise<RunOutput> {
+  const problem = whyNoRollback(plan.faults, system.upgrade);
+  if (problem !== undefined) throw new RangeError(problem);
+  return runnerOf(system).run(plan, { ...options, system });
+}
+
+/** Like `runPlan`, for a runner that returns no promise. @throws as `simulate` */
+export function simulatePlan(system: System, plan: Plan, options: SimulateOptions = {}): CheckedRun {
+  return checkRun(system, simulate(system, plan, options));
+}
+
+/** Adds the fields that a runner may omit. @throws InvalidTestError for a missing history or an invalid ending */
+export function completeRun({ name, claim }: System, plan: Plan, output: RunOutput): Run {
+  if (!Array.isArray(output?.history?.operations))
+    throw new InvalidTestError(`the runner of ${name} must return { history }, with a history from historyFrom().`);
+  if (output.ending !== undefined && !ENDINGS.includes(output.ending?.type))
+    throw new InvalidTestError(
+      `the runner of ${name} returned an invalid ending; its type must be ${ENDINGS.join(' or ')}.`,
+    );
+  const history = output.isSimulated === true ? output.history : declared(output.history, claim);
+  const { digest = hashHistory(history), events = history.operations.length } = output;
+  const absent = { isSimulated: false, checkpoints: [], coverage: {}, maxima: {}, trace: undefined, choices: [] };
+  return { ...absent, invokedAt: new Map(), ...output, plan, history, digest, events };
+}
+
+function hashHistory({ operations }: History): string {
+  const lines = operations.map((operation) => formatOperation(operation));
+  // Two checksums of 32 bits, so that the digest has the length of the kernel's.
+  return [lines, lines.toReversed()]
+    .map((ordered) => (ordered.reduce((sum, line) => CRC32.str(line, sum), 0) >>> 0).toString(16).padStart(8, '0'))
+    .join('');
+}

@@ -1,0 +1,24 @@
+import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import type { Scenario } from '../../nemesis/scenario.generated.ts';
+
+/** The result of one checked run. The plan reproduces the run itself. */
+export interface RunResult {
+  readonly system: string;
+  readonly variant: string | null;
+  readonly preset: string;
+  readonly pastContract: string | null;
+  readonly seed: number;
+  /** The user's scenario that the run followed. */
+  readonly scenario?: Scenario;
+  readonly digest: string;
+  /** The digests after each 1,024 events. */
+  readonly checkpoints: readonly string[];
+  readonly events: number;
+  /** The kinds of faults in the plan, sorted. */
+  readonly faults: readonly FaultKind[];
+  readonly coverage: Readonly<Record<string, number>>;
+  readonly claimResult: ClaimResult;
+  /** The folder of the run, if it was saved when it happened. */
+  readonly directory?: string;
+}

@@ -1,0 +1,22 @@
+import type { PlanRequest } from '../../definition/plan.ts';
+
+/** A request without its seed. */
+export type Setting = Omit<PlanRequest, 'seed'>;
+
+/** A range of seeds, inclusive. */
+export interface SeedRange {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Maximum number of seeds in a range. */
+export const MAX_SEEDS = 1_000_000;
+
+/** A key that is equal for equal settings, in any order of their fields. */
+export function settingKey(setting: Setting): string {
+  return JSON.stringify(Object.entries(setting).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+export function settingOf({ seed: _, ...setting }: PlanRequest): Setting {
+  return setting;
+}

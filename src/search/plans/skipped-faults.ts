@@ -1,0 +1,111 @@
+import { type SkippedFault, untestedResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { Run } from '../../definition/run.ts';
+import { presetNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { isFields } from '../../history/text/values.ts';
+import { NO_TARGET } from '../../nemesis/draw-fault.ts';
+import { definitionOf, type Fault, type FaultKind, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
+import { stepOf } from '../../nemesis/follow-script.ts';
+import type { CheckedRun } from './check-run.ts';
+
+export const NO_FAULT = 'none of the requested faults occurred';
+const NO_PRIMARY = 'no server was a primary (`isPrimary`), so the first server was hit instead';
+const NO_UPGRADE = {
+  kind: 'rolling-upgrade',
+  reason: 'it is not among the faults, so `upgrade` was never deployed',
+} as const;
+
+/** The requested faults that a run lacks. */
+export interface FaultAccount {
+  readonly skipped: readonly SkippedFault[];
+  /** Whether faults were requested, and none occurred. */
+  readonly isUntested: boolean;
+}
+
+/** Compares the faults in a run with those that its preset or scenario requests. Its plan must come from `drawPlan`. */
+export function accountForFaults(system: System, run: Run): FaultAccount {
+  const { plan } = run;
+  const { kinds, rareKinds } = presetNamed(system, plan.preset);
+  const isDrawn = plan.scenario === undefined && plan.pastContract === null;
+  const listed = isDrawn ? [...kinds, ...rareKinds] : (plan.scenario?.steps.map(({ fault }) => fault) ?? []);
+  const planned = plan.faults.map(({ kind }) => kind);
+  const requested = [...new Set([...(isAnyMix(plan) ? [] : listed), ...planned])];
+  const skipped = requested.flatMap((kind) => {
+    const reason = planned.includes(kind)
+      ? whyWithoutEffect(kind, run)
+      : (whyUnsupported(system, kind) ?? whyUnplanned(kind, system, plan));
+    return reason === undefined ? [] : [{ kind, reason }];
+  });
+  const isUntested = requested.length > 0 && skipped.length === requested.length;
+  if (system.hasUpgrade !== true || requested.includes(NO_UPGRADE.kind)) return { skipped, isUntested };
+  return { skipped: [...skipped, NO_UPGRADE], isUntested };
+}
+
+/** Adds the skipped faults to the result of a run from `drawPlan`. If all were skipped, nothing holds. */
+export function withSkippedFaults(system: System, { run, result }: CheckedRun): CheckedRun {
+  const { skipped, isUntested } = accountForFaults(system, run);
+  const steps = describeMissedSteps(run, skipped);
+  if (skipped.length + steps.length === 0) return { run, result };
+  const claimResult = {
+    ...result.claimResult,
+    ...(skipped.length > 0 && { skippedFaults: skipped }),
+    ...(steps.length > 0 && { caveats: [...(result.claimResult.caveats ?? []), ...steps] }),
+  };
+  return { run, result: { ...result, claimResult: isUntested ? untestedResult(claimResult, NO_FAULT) : claimResult } };
+}
+
+/** The preset `everything` names no kind: it asks for a mix of whatever the system allows. */
+function isAnyMix({ preset, faults }: Plan): boolean {
+  return preset === 'everything' && faults.length > 0;
+}
+
+/** Notes on the steps of a scenario that missed, although another step of their kind did not. */
+function describeMissedSteps(run: Run, skipped: readonly SkippedFault[]): readonly string[] {
+  if (run.plan.scenario === undefined) return [];
+  const notes = run.plan.faults.flatMap((fault) => {
+    const reason = skipped.some(({ kind }) => kind === fault.kind) ? undefined : whyMissed(fault, run);
+    return reason === undefined ? [] : [`step ${stepOf(fault) + 1} (${fault.kind}): ${reason}`];
+  });
+  return [...new Set(notes)];
+}
+
+function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
+  const isScenario = plan.scenario !== undefined;
+  if (!isScenario && isAnyMix(plan)) return undefined;
+  const miss = misses?.find((one) => one.fault === fault.id);
+  // For a preset, `primaries` is only one way to choose a target.
+  if (isScenario && miss?.lackedPrimary === true) return NO_PRIMARY;
+  if (isScenario && 'amount' in fault && fault.amount === 0) return 'its drawn amount is 0; set `amount` in `with`';
+  return miss?.reason;
+}
+
+function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): string {
+  if (isDiskDamage(kind) && system.claim.contract.disksLost === 0)
+    return `the fault model of ${system.name} allows no damaged disk (\`disksLost\` is 0)`;
+  if (system.faultTargets?.(kind, topology).length === 0) return definitionOf(kind).withoutTarget ?? NO_TARGET;
+  if (system.turns !== undefined) return 'the time limit is too short for one fault of each kind';
+  return 'not drawn; run more seeds, or make faults more frequent';
+}
+
+function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
+  const { plan, history, coverage } = run;
+  const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
+  if (starts.length === 0)
+    return run.isSimulated ? 'planned after the end of the faults' : 'the history has no start of it';
+  if (starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0)) return NO_TARGET;
+  const begun = plan.faults.filter((one) => one.kind === kind && starts.some(({ fault }) => fault === one.id));
+  const reasons = begun.map((fault) => whyMissed(fault, run));
+  if (reasons.length > 0 && !reasons.includes(undefined)) return reasons[0];
+  const { takesEffect } = definitionOf(kind);
+  if (takesEffect !== undefined && run.isSimulated)
+    return (coverage[takesEffect.mark] ?? 0) > 0 ? undefined : takesEffect.otherwise;
+  if (kind !== 'partition') return undefined;
+  // A runner of the user's may record only the id of a fault.
+  const plannedGrudge = (id: unknown) => begun.flatMap((one) => (one.id === id && 'deaf' in one ? [one.deaf] : []))[0];
+  const grudges = starts.map(({ deaf, fault }) => deaf ?? plannedGrudge(fault));
+  if (grudges.some((deaf) => Object.values(Object(deaf) as object).flat().length > 0)) return undefined;
+  return plan.topology.servers.length === 1
+    ? 'a single server has no links to other servers'
+    : 'no link was cut, since all servers were on one side';
+}

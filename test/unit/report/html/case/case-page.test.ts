@@ -1,0 +1,177 @@
+import { expect, test } from 'vitest';
+import { sentence } from '../../../../../src/history/text/sentence.ts';
+import { failureHeadline } from '../../../../../src/report/html/case/headline.ts';
+import { type PageData, unpackSubject } from '../../../../../src/report/html/page-data.ts';
+import { casePage, decompress } from '../../../../../src/report/html/page-html.ts';
+import { drawPlan, systemNamed } from '../../../../helpers/bundled.ts';
+import { between, everyMatch, textOf } from '../../../../helpers/report/html.ts';
+import { caseOf, lostAdditionCase, staleReadCase } from '../../../../helpers/report/sample-cases.ts';
+import { SAMPLE_SYSTEMS } from '../../../../helpers/report/sample-systems.ts';
+
+const [SPANNER, DYNAMO] = SAMPLE_SYSTEMS;
+const STALE_READ = casePage(staleReadCase(), SPANNER);
+const LOST_ADDITION = casePage(lostAdditionCase(), DYNAMO);
+
+/** The picture of the time around the violation. */
+function zoomed(html: string): string {
+  return between(html, 'aria-label="Operations around the violation, by client"', '</figure>');
+}
+
+test('the first sentence says what broke, the second one what was seen', () => {
+  expect(between(STALE_READ, '<h1', '</h1>')).toContain(
+    'A read returned a value that had already been overwritten when the read began.',
+  );
+  expect(textOf(between(STALE_READ, '<p class="witness">', '</p>'))).toContain(
+    'c1’s read of key 3C returned 17, although c4’s write of 41 to key 3B had been acknowledged',
+  );
+});
+
+test('the page names system, choice, guarantee, seed, preset and the command that reproduces it', () => {
+  const text = textOf(STALE_READ);
+  for (const fact of [
+    'CAP choice CP',
+    'Guarantee linearizable registers',
+    'Anomaly stale-read',
+    'Seed 17',
+    'Faults split-brain',
+  ])
+    expect(text).toContain(fact);
+  expect(text).toContain('npx capcheck replay reports/cases/spanner-unsafe-snapshot-17.json');
+});
+
+test('the version of the code is named where it is known', () => {
+  expect(textOf(STALE_READ)).not.toContain('Code version');
+  expect(textOf(casePage({ ...staleReadCase(), codeVersion: '0.1.0+ab12' }, SPANNER))).toContain(
+    'Code version 0.1.0+ab12',
+  );
+});
+
+test('distinguishes an injected bug, a real bug and a run outside the fault model', () => {
+  const standing = (html: string): string => textOf(between(html, '<p class="standing', '</p>'));
+  expect(standing(STALE_READ)).toContain('Injected bug. A replica answers');
+  expect(standing(casePage(staleReadCase({ variant: null }), SPANNER))).toContain(
+    'Within the fault model. spanner claims to tolerate every fault in this run, so this is a bug',
+  );
+  const past = staleReadCase({ variant: null, pastContract: 'clock-beyond-uncertainty' });
+  expect(standing(casePage(past, SPANNER))).toContain(
+    'Outside the fault model. Clocks of servers are set off by up to 300 ms, far more than TrueTime advertises. spanner does not claim to tolerate',
+  );
+});
+
+test('every cited operation is marked and lettered in the picture', () => {
+  const cited = /data-cited="([^"]+)"/g;
+  expect(everyMatch(zoomed(STALE_READ), cited)).toEqual(['C', 'A', 'B']);
+  expect(everyMatch(STALE_READ, /class="(ring)"/g)).toHaveLength(3 + 1);
+});
+
+test('a cited server observation gets a separate lane', () => {
+  const names = everyMatch(LOST_ADDITION, /<text[^>]*>(\w+) <tspan class="detail">server<\/tspan>/g);
+  expect(names).toEqual(['n4']);
+  expect(zoomed(LOST_ADDITION)).toContain('class="op observed"');
+});
+
+test('outcomes differ in form: solid, hollow with a cross, hatched and fading', () => {
+  const picture = zoomed(STALE_READ);
+  expect(everyMatch(picture, /class="op (\w+)"/g).toSorted()).toEqual(['fail', 'info', 'ok', 'ok', 'ok']);
+  expect(everyMatch(picture, /class="(cross|fade)"/g).toSorted()).toEqual(['cross', 'fade']);
+});
+
+test('only faults in the zoomed window are drawn there, with their numbers from the list', () => {
+  expect(everyMatch(zoomed(STALE_READ), /href="#fault-(\d+)"/g)).toEqual(['2', '3']);
+  expect(textOf(between(STALE_READ, 'id="fault-2"', '</li>'))).toContain(
+    'n1 and n2 on one side, n3, n4 and n5 on the other',
+  );
+});
+
+test('the story lists faults and cited operations in time order, then the violation', () => {
+  const story = textOf(between(STALE_READ, 'What happened', '</ol>'));
+  const reported = [
+    'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other.',
+    'Ac3 (at n3): write of 17 to key 3 succeeded after 22 ms. During fault 2',
+    'Fault 3 On n5 the clock is set 350 µs back.',
+    'Bc4 (at n4): write of 41 to key 3 succeeded',
+    'Cc1 (at n1): read of key 3 returned 17 after 18.7 ms. During faults 2 and 3',
+    'linearizable-registers is violated: Each read or write of a key behaves as if',
+  ];
+  const places = reported.map((line) => story.indexOf(line));
+  expect(places).not.toContain(-1);
+  expect(places).toEqual(places.toSorted((a, b) => a - b));
+});
+
+test('identical entries are described once', () => {
+  const story = textOf(between(LOST_ADDITION, 'What happened', '</ol>'));
+  expect(story).toContain('After all faults ended.');
+  expect(story.match(/read of c2 returned/g)).toHaveLength(1);
+});
+
+test('a server observation is reduced to the cited key', () => {
+  const story = textOf(between(LOST_ADDITION, 'What happened', '</ol>'));
+  expect(story).toContain('n4 holds item-18 for c2 (owners: n3, n4 and n5).');
+});
+
+test('the table near the violation has the cited operations and what was open meanwhile', () => {
+  const table = between(STALE_READ, 'Cited operations and concurrent events</caption>', '</table>');
+  expect(everyMatch(table, /<tr id="near-(\d+)" class="cited"/g)).toEqual(['60', '64', '68']);
+  expect(textOf(table)).toContain('timeout');
+});
+
+test("the page embeds its full run, and can be regenerated from that and the system's descriptions", () => {
+  for (const [html, system] of [
+    [STALE_READ, SPANNER],
+    [LOST_ADDITION, DYNAMO],
+  ] as const) {
+    const packed = decompress(between(html, 'id="run-data">', '</script>').replace('id="run-data">', ''));
+    const { checked } = unpackSubject(packed as PageData);
+    expect('run' in checked && casePage(checked, system)).toBe(html);
+  }
+});
+
+test('every link inside a page leads somewhere, and no id is used twice', () => {
+  for (const html of [STALE_READ, LOST_ADDITION]) {
+    const ids = everyMatch(html, / id="([^"]+)"/g);
+    expect(new Set(ids).size).toBe(ids.length);
+    for (const target of everyMatch(html, /href="#(?!op-)([^"]+)"/g)) expect(ids).toContain(target);
+  }
+});
+
+test('a history of unknown origin and an unknown system still have a page', () => {
+  const { result, run, caseFile } = staleReadCase();
+  const html = casePage({ caseFile, result: { ...result, system: 'elsewhere' }, run }, undefined);
+  expect(textOf(html)).toContain('The variant unsafe-snapshot has an injected bug.');
+});
+
+test('the headline of an incident says what happened, until the necessary faults are known', () => {
+  const failure = staleReadCase({ preset: 'leap-second-2012', variant: null });
+  const what = 'A read returned a value that had already been overwritten when the read began';
+  const incident = 'time servers step at a leap second one after another, or smear it';
+  const system = systemNamed('spanner');
+  expect(failureHeadline(failure, system)).toBe(`${what}; incident: ${incident}.`);
+  expect(failureHeadline({ ...failure, neededKinds: [] }, system)).toBe(`${what}; no fault was required.`);
+  // Shrinking may find a run that needs fewer faults, so a campaign speaks only of its own run.
+  const run = { plan: drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' }), isSimulated: true };
+  const diagnosed = (neededKinds: readonly string[]) => failureHeadline({ ...failure, run, neededKinds }, system);
+  expect(diagnosed([])).toBe(`${what}; this seed also shows it without faults.`);
+  expect(diagnosed(['partition'])).toBe(`${what}; this seed needs partitions.`);
+  expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, system)).toBe(
+    failureHeadline(failure, system),
+  );
+});
+
+test('a guarantee is labelled with its evidence and its parameters', () => {
+  const { result, ...rest } = staleReadCase();
+  const terms = { evidence: 'white-box', parameters: { settleMicros: 3_000_000, leaseMargin: 1.5 } } as const;
+  const guarantees = result.claimResult.guarantees.map((one) => ({ ...one, ...terms }));
+  const html = casePage(
+    { ...rest, result: { ...result, claimResult: { ...result.claimResult, guarantees } } },
+    SPANNER,
+  );
+  for (const part of [between(html, '<dl class="card">', '</dl>'), between(html, 'id="verdicts"', '</section>')])
+    expect(textOf(part)).toContain('linearizable registers white-box; settle 3 s, lease margin 1.5');
+});
+
+test("an anomaly's own headline replaces the description of its kind", () => {
+  const { result, run, caseFile } = staleReadCase();
+  const anomaly = { kind: 'stale-read', ...sentence`Details.`, headline: sentence`the write of ${41} was lost` };
+  const failure = caseOf(result, run.history, 'linearizable-registers', [anomaly], caseFile);
+  expect(failureHeadline(failure, SPANNER)).toBe('The write of 41 was lost.');
+});

@@ -1,0 +1,183 @@
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, test } from 'vitest';
+import { loadFailureCase } from '../../../../../src/cli/cases/failing-case.ts';
+import type { Plan } from '../../../../../src/definition/plan.ts';
+import { faultIntervals } from '../../../../../src/history/fault-intervals.ts';
+import { instantText } from '../../../../../src/history/text/plain-text.ts';
+import { FAULTS } from '../../../../../src/nemesis/faults/catalogue.ts';
+import { nounsOfFault } from '../../../../../src/report/html/faults.ts';
+import { casePage } from '../../../../../src/report/html/page-html.ts';
+import { violationsOf } from '../../../../../src/search/campaign/failure-groups.ts';
+import { withoutFault, withoutOperation } from '../../../../../src/search/explain/explain-plan.ts';
+import { explanationPath } from '../../../../../src/search/explain/explanation.ts';
+import { probe, evidenceOf } from '../../../../../src/search/shrink/probe.ts';
+import { findAnomaly } from '../../../../../src/search/shrink/signature.ts';
+import { ALL_SYSTEMS, readCase, simulatePlan, systemNamed } from '../../../../helpers/bundled.ts';
+import { between, everyMatch, markupOf, textOf as wholeTextOf } from '../../../../helpers/report/html.ts';
+import { scaled } from '../../../../helpers/scale.ts';
+
+const HISTORIES = fileURLToPath(new URL('../../../../../histories/', import.meta.url));
+
+/** One case for each guarantee that golden cases break: ten and more kinds of anomalies. */
+const GOLDEN = ALL_SYSTEMS.flatMap(({ name }) => {
+  const folder = `${HISTORIES}${name}`;
+  if (!existsSync(folder)) return [];
+  const files = readdirSync(folder).filter((file) => file.endsWith('.case.json'));
+  return files.map((file) => [`${name}/${file}`] as const);
+});
+
+/**
+ * Raw data that a newcomer cannot interpret: process ids, line numbers, null values, microsecond counts, code objects.
+ */
+const RAW =
+  /\bprocess \d|\boperations? \d|\bobservations? \d|\d µs from|\bnil\b|undefined|\[object|[{}]|\b1\d{9}\b|\bafter the heal\b/;
+
+/** Kinds of garbled sentences, each of which templates produce easily. */
+const GARBLED: Readonly<Record<string, RegExp>> = {
+  'a plural after 1':
+    /(?<![\w.,/-])1 (?:in-sync )?(?:unit|cent|replica|record|request|event|message|attempt|driver|time|call|write|owner|sibling)s\b/,
+  'a singular after another number':
+    /(?<![\w.,/-])(?:[02-9]|\d{2,}) (?:unit|cent|replica|request|event|message|attempt|driver|time|owner|sibling)\b(?! \w+s\b)/,
+  'two prepositions': /\b(?:of|by|to|with|at|from) (?:of|by|to|with|at|from) /,
+  'a repeated word': /\b([a-z]{2,}) \1\b(?!-)/i,
+  'doubled punctuation': /[.,;:] ?[,;:]|[,;:] ?\.(?!\w)|(?<!\.)\.\.(?!\.)/,
+  'hours in seconds': /(?<![\d.])\d{4,}(?:\.\d+)? s\b/,
+};
+
+/** The text of some markup. The records that kafka's workers send are objects, which pages quote as they were sent. */
+function textOf(markup: string): string {
+  return wholeTextOf(markup).replaceAll(/\{of: \d+, by: &quot;[\w/]+&quot;\}/g, 'a bill');
+}
+
+/** The causes at the end of a headline, in the singular: `…; triggered by 2 crashes and a power loss.` */
+function causesIn(headline: string): ReadonlySet<string> {
+  const [, causes] = /; (?:no fault was required|triggered by (.*))\.$/.exec(headline) ?? ['', 'none is told'];
+  const singular = new Map(FAULTS.map(({ nouns: [one, several] }) => [several, one]));
+  const names = causes?.split(/, | and /).map((cause) => cause.replace(/^(?:an?|\d+) /, '')) ?? [];
+  return new Set(names.map((name) => singular.get(name) ?? name));
+}
+
+test('there are minimal cases of all systems', () => {
+  const minimal = GOLDEN.filter(([file]) => readCase(`${HISTORIES}${file}`).shrunk?.end === 'minimal');
+  expect(minimal.length).toBeGreaterThan(30);
+  expect(new Set(minimal.map(([file]) => file.split('/')[0]))).toEqual(new Set(ALL_SYSTEMS.map(({ name }) => name)));
+});
+
+/** Every sentence of the pages, to be read by a person: `reports/sentences.txt`. */
+const sentences = new Set<string>();
+afterAll(() => {
+  const reports = fileURLToPath(new URL('../../../../../reports/', import.meta.url));
+  mkdirSync(reports, { recursive: true });
+  writeFileSync(`${reports}sentences.txt`, [...sentences].map((sentence) => `${sentence}\n`).join(''));
+});
+
+const STRIDE = Math.ceil(GOLDEN.length / scaled(GOLDEN.length));
+
+describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s', async (file) => {
+  const recorded = readCase(`${HISTORIES}${file}`);
+  const { plan, shrunk } = recorded;
+  const { run, result } = simulatePlan(plan);
+  const { explanation } = await loadFailureCase({
+    system: systemNamed(plan.system),
+    path: `${HISTORIES}${file}`,
+    recorded,
+  });
+  const system = ALL_SYSTEMS.find(({ name }) => name === result.system);
+  const html = casePage(
+    {
+      caseFile: file,
+      result,
+      run,
+      ...(shrunk === undefined ? {} : { shrunk }),
+      ...(explanation === undefined ? {} : { explanation }),
+    },
+    system,
+  );
+  // Tables show the history as it was recorded.
+  const reported = markupOf(html).replace(/<table[^]*?<\/table>/g, '');
+  const said = [...reported.matchAll(/<(p|li|h1|figcaption|summary|caption)\b([^]*?)<\/\1>/g)].map(([, , text = '']) =>
+    textOf(`<p${text}`),
+  );
+  said.push(textOf(between(html, '<section aria-labelledby="verdicts"', '</section>')));
+  sentences.add(`\n${file}`);
+  for (const sentence of said) sentences.add(sentence);
+
+  test('has no sentence with something undefined', () => {
+    // The values of a broken invariant are shown as they were given, so they may be nil.
+    const prose = said.map((sentence) => sentence.replace(/(broke the invariant .*?) with \{.*?\}#/g, '$1#'));
+    expect(prose.filter((sentence) => /\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
+  });
+
+  test('has no garbled headline, step or anomaly', () => {
+    const steps = between(html, '<ol class="story-steps">', '</ol>').split('</li>');
+    const anomalies = violationsOf(result).map(({ anomaly }) => anomaly.message);
+    const texts = [between(html, '<h1 class="sentence">', '</h1>'), ...steps].map((markup) =>
+      textOf(
+        markup.replace(/<span class="when">.*?<\/span>|<a class="(?:letter|fault-number)".*?<\/a>/g, ''),
+      ).replaceAll('&quot;', '"'),
+    );
+    const found = Object.entries(GARBLED).flatMap(([kind, pattern]) =>
+      [...texts, ...anomalies].filter((text) => pattern.test(text)).map((text) => `${kind}: ${text}`),
+    );
+    expect(found).toEqual([]);
+  });
+
+  test('has an explanation if one stands beside it', () => {
+    expect(explanation !== undefined).toBe(existsSync(explanationPath(`${HISTORIES}${file}`)));
+  });
+
+  test('says in its first sentences what went wrong, and for whom', () => {
+    const opening = between(html, '<h1 class="sentence">', '<p class="standing');
+    const witness = textOf(between(html, '<p class="witness">', '</p>'));
+    expect(textOf(opening)).not.toMatch(RAW);
+    expect(witness).toMatch(/^\S.*\.$/s);
+    expect(textOf(opening)).not.toContain('is violated:');
+  });
+
+  test('has a story without raw data, about what the pictures show', () => {
+    const story = between(html, '<section aria-labelledby="story"', '</section>');
+    expect(textOf(story)).not.toMatch(RAW);
+    expect(story).toContain('class="verdict-step"');
+    const named = everyMatch(between(html, '<p class="witness">', '</p>'), />(T\d+)</g);
+    expect(everyMatch(story, /\b(T\d+)\b/g)).toEqual(expect.arrayContaining([...named]));
+    // A single step states a fact, but not how it came about, unless the whole case is one operation.
+    const { operations, faults } = readCase(`${HISTORIES}${file}`).plan;
+    const steps = operations.length === 1 && faults.length === 0 ? 1 : 2;
+    expect(story.split('class="when"').length).toBeGreaterThanOrEqual(1 + steps + 1);
+    expect(story).toMatch(/class="letter" href="#near-\d+"/);
+  });
+
+  test('names exactly what the failure requires, as shown by runs without each part', async ({ skip }) => {
+    skip(shrunk?.end !== 'minimal', 'the case is not known to be minimal');
+    const signature = shrunk?.signature ?? { guarantee: '', kind: '' };
+    const shows = async (candidate: Plan): Promise<boolean> =>
+      (await probe(systemNamed(candidate.system), { plan: candidate, signature, isControlled: false })).evidence !==
+      undefined;
+    const story = between(html, '<section aria-labelledby="story"', '</section>');
+    const headline = textOf(between(html, '<h1 class="sentence">', '</h1>'));
+
+    const showsWithout = await Promise.all(plan.faults.map((fault) => shows(withoutFault(plan, fault))));
+    const needed = plan.faults.filter((_, i) => !showsWithout[i]);
+    const reported = everyMatch(story, /href="#fault-(\d+)"/g).map(Number);
+    const ids = faultIntervals(run.history).flatMap(({ number, id }) => (reported.includes(number) ? [id] : []));
+    expect(new Set(ids)).toEqual(new Set(needed.map(({ id }) => id)));
+    const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary);
+    expect(causesIn(headline)).toEqual(
+      new Set([...needed.map(({ kind }) => nounsOfFault(kind)[0]), ...conditions.map(({ name }) => name)]),
+    );
+    const during = everyMatch(story, /during faults? (\d[\d, and]*)/g).flatMap((list) => list.match(/\d+/g));
+    expect(reported).toEqual(expect.arrayContaining(during.map(Number)));
+
+    const anomaly = findAnomaly(result.claimResult, signature);
+    if (anomaly === undefined) throw new Error('the case fails in another way');
+    const best = { plan, ...evidenceOf(run, anomaly) };
+    const times = textOf(story);
+    const asked = [...run.invokedAt].map(([id, line]) => [
+      id,
+      times.includes(instantText(run.history.operations[line]?.time ?? 0)),
+    ]);
+    const required = [...run.invokedAt.keys()].map(async (id) => [id, !(await shows(withoutOperation(best, id)))]);
+    expect(asked).toEqual(await Promise.all(required));
+  });
+});

@@ -1,0 +1,232 @@
+import { expect, test } from 'vitest';
+import type { Measured } from '../../../../src/report/html/report-view.ts';
+import { renderReport } from '../../../../src/report/html/write-report.ts';
+import { between, everyMatch, markupOf, rowsOf, textOf } from '../../../helpers/report/html.ts';
+import { lostAdditionCase, staleReadCase } from '../../../helpers/report/sample-cases.ts';
+import { sampleDynamoResult, sampleResult } from '../../../helpers/report/sample-results.ts';
+import { SAMPLE_SYSTEMS } from '../../../helpers/report/sample-systems.ts';
+
+const CASES = [
+  staleReadCase(),
+  lostAdditionCase(),
+  staleReadCase({ variant: null, seed: 99 }),
+  staleReadCase({ variant: null, pastContract: 'clock-beyond-uncertainty', seed: 5 }),
+];
+const RESULTS = [
+  ...[1, 2, 3].map((seed) => sampleResult({ seed })),
+  ...[1, 2].map((seed) => sampleDynamoResult({ seed, preset: 'split-brain' })),
+  sampleResult({ seed: 4, variant: 'unsafe-snapshot' }),
+  ...CASES.map(({ result }) => result),
+];
+const PAGES = renderReport(SAMPLE_SYSTEMS, RESULTS, CASES);
+
+function indexOf(results: typeof RESULTS): string {
+  return renderReport(SAMPLE_SYSTEMS, results, []).at(-1)!.html;
+}
+
+const RECALLED = {
+  system: 'spanner',
+  preset: 'everything',
+  guarantee: 'external-consistency',
+  medianSeeds: 4,
+  medianShrunkFaults: 2,
+  medianShrunkOperations: 1,
+} as const;
+const BOUNDARY = { system: 'spanner', runs: 3 } as const;
+
+function page(file: string): string {
+  const found = PAGES.find((one) => one.file === file);
+  if (found === undefined) throw new Error(`there is no page ${file}`);
+  return found.html;
+}
+
+test('writes one page per failing case and per system, and the index last', () => {
+  expect(PAGES.map(({ file }) => file)).toEqual([
+    'case-spanner-split-brain-99.html',
+    'case-spanner-past-clock-beyond-uncertainty-5.html',
+    'case-spanner-unsafe-snapshot-split-brain-17.html',
+    'case-dynamo-last-writer-wins-everything-204.html',
+    'system-spanner.html',
+    'system-dynamo.html',
+    'index.html',
+  ]);
+});
+
+test('equal input gives equal bytes, whatever the order in which the runs ended', () => {
+  expect(renderReport(SAMPLE_SYSTEMS, RESULTS, CASES)).toEqual(PAGES);
+  expect(renderReport(SAMPLE_SYSTEMS, RESULTS.toReversed(), CASES.toReversed())).toEqual(PAGES);
+});
+
+test('no date and no time of day is in a page', () => {
+  for (const { html } of PAGES) expect(markupOf(html)).not.toMatch(/\b20\d\d-\d\d-\d\d|\b\d{1,2}:\d{2}\b/);
+});
+
+test('every link leads to a page of the report', () => {
+  const files = PAGES.map(({ file }) => file);
+  for (const { html } of PAGES) for (const href of everyMatch(html, /href="([^"#]+)"/g)) expect(files).toContain(href);
+});
+
+test('every case is linked from the index and from the page of its system', () => {
+  for (const { file } of PAGES.filter((one) => one.file.startsWith('case-'))) {
+    expect(page('index.html')).toContain(`href="${file}"`);
+    expect(page(file.includes('spanner') ? 'system-spanner.html' : 'system-dynamo.html')).toContain(`href="${file}"`);
+  }
+});
+
+test('the same run saved twice, perhaps shrunk, has two pages', () => {
+  const twice = [staleReadCase(), { ...staleReadCase(), caseFile: 'reports/cases/shrunk.json' }];
+  const files = renderReport(SAMPLE_SYSTEMS, [], twice).map(({ file }) => file);
+  expect(files.slice(0, 2)).toEqual([
+    'case-spanner-unsafe-snapshot-split-brain-17.html',
+    'case-spanner-unsafe-snapshot-split-brain-17_2.html',
+  ]);
+});
+
+test('the scorecard checks the correct systems within their fault models only', () => {
+  const cells = textOf(between(page('index.html'), 'CP: consistent under partitions</h3>', '<h3>'));
+  // Four runs of the correct spanner, of which seed 99 violates its registers; variants and runs outside the fault
+  // model don't count.
+  expect(cells).toContain('✕ violated in 1 of 4 runs, 3 holds 388 operations');
+  expect(cells).toContain('✓ holds in 4 runs 480 acknowledged');
+  expect(cells).toContain('○ vacuous in 4 runs liveness');
+});
+
+test('an index of runs with an injected bug alone has no scorecard, and counts nothing that was not run', () => {
+  const index = renderReport(SAMPLE_SYSTEMS, [sampleResult({ variant: 'unsafe-snapshot' })], []).at(-1)?.html ?? '';
+  expect(index).not.toContain('id="scorecard"');
+  expect(textOf(between(index, '<p class="lead">', '</p>')).trim()).toBe('1 run with an injected bug (spanner).');
+});
+
+test('the index opens with the verdict on the CAP choices, unless a guarantee was violated', () => {
+  const opening = (index: string) => textOf(between(index, '<h1 class="sentence">', '<p class="lead">')).trim();
+  expect(opening(page('index.html'))).toBe('1 of 6 runs within the fault model violated a guarantee.');
+  // These runs tested no choice.
+  expect(opening(indexOf(RESULTS.slice(0, 5)))).toBe('No guarantee was violated in 5 runs within the fault model.');
+  const guarantees = [
+    { name: 'minority-refuses', verdict: { verdict: 'holds', exercised: { minorityOperations: 9 } } },
+  ] as const;
+  const index = indexOf([sampleResult({ claimResult: { ...sampleResult().claimResult, guarantees } })]);
+  expect(opening(index)).toContain('spanner (CP) kept its stated CAP choice.');
+  expect(textOf(index)).toContain('9 requests on a minority side: none succeeded (small sample)');
+});
+
+test('a saved passing run of a correct system is linked, and is not a failure', () => {
+  const held = { ...staleReadCase({ variant: null, seed: 8 }), result: sampleResult({ variant: null, seed: 8 }) };
+  const index =
+    renderReport(SAMPLE_SYSTEMS, [held.result], [held]).find(({ file }) => file === 'index.html')?.html ?? '';
+  const failures = textOf(between(index, '<section aria-labelledby="failures">', '</section>'));
+  expect(failures).toMatch(/None\.\s*Saved runs without a violation: spanner, seed 8/);
+});
+
+test('trade-offs are shown with and without faults, and a small sample has no percentage', () => {
+  const { claimResult } = sampleDynamoResult();
+  const tradeoffs = [{ name: 'resurrected-items', observed: 1, of: 2, example: undefined }];
+  const faultFree = sampleDynamoResult({ preset: 'none', faults: [], claimResult: { ...claimResult, tradeoffs } });
+  const table = between(indexOf([...RESULTS, faultFree]), 'observed within the fault model</caption>', '</table>');
+  expect(rowsOf(table)[1]?.slice(0, 4)).toEqual(['dynamo', 'resurrected items', '7.3 % 6 of 82', '1 of 2']);
+});
+
+test('availability counts the runs with faults of the correct systems, with writes and reads apart', () => {
+  const index = indexOf([...RESULTS, sampleResult({ preset: 'none', faults: [], seed: 9 })]);
+  expect(rowsOf(between(index, '<table class="cost stacked">', '</table>')).slice(1)).toEqual([
+    ['spanner ✕ violated', '0 % 0 of 60', '0 of 20', 'none 0 in 724 answers', '420 ms', '90.5 % 724 of 800'],
+    ['dynamo', '100 % 30 of 30', '10 of 10', 'stale reads 18 in 398 answers', 'no data', '99.5 % 398 of 400'],
+  ]);
+});
+
+test('the chart puts the available system with anomalies above and to the right of the consistent one', () => {
+  const chart = between(page('index.html'), '<svg class="wide"', '</svg>');
+  const [cp, ap] = [/<rect x="(.*?)" y="(.*?)"/, /<circle cx="(.*?)" cy="(.*?)"/].map((mark) => {
+    const [, x, y] = mark.exec(chart)!.map(Number);
+    return { x: x!, y: y! };
+  });
+  expect(ap!.x - cp!.x).toBeGreaterThan(800);
+  expect(cp!.y - ap!.y).toBeGreaterThan(200);
+  expect(chart).toMatch(/>spanner \(60\) violated<.*>dynamo \(30\)</);
+});
+
+test('a trade-off that is declared not to be an anomaly is not counted as one', () => {
+  const systems = SAMPLE_SYSTEMS.map((system) => {
+    const slow = {
+      name: 'stale-reads',
+      meaning: '',
+      isAnomaly: false,
+      measure: () => ({ observed: 0, of: 0, example: undefined }),
+    };
+    return { ...system, claim: { ...system.claim, tradeoffs: [slow] } };
+  });
+  expect(textOf(renderReport(systems, RESULTS, []).at(-1)!.html)).toContain('resurrected items 6 in 398 answers');
+});
+
+test('expected violations show in how many runs they occurred', () => {
+  const bugs = rowsOf(between(page('index.html'), 'Injected bugs</caption>', '</table>'));
+  expect(bugs[1]?.slice(2)).toEqual(['linearizable registers', '1 of 2 runs, first at seed 17', 'seed 17']);
+  const steps = textOf(between(page('index.html'), 'Outside the fault model</caption>', '</table>'));
+  expect(steps).toContain('not caught in 1 run, 1 violated only other guarantees');
+});
+
+test('coverage marks that no run reached are named', () => {
+  expect(textOf(page('index.html'))).toContain('spanner 1 of 3 marks: lease expires in a commit.');
+  expect(textOf(page('system-dynamo.html'))).toContain('merkle trees differ never');
+});
+
+test.each([
+  [0, 'At most 1 disk is lost in a run.'],
+  [2_000_000, 'At most 1 disk is lost in a run, and never within 2 s of another fault.'],
+])('a system page says how many disks may be lost, with %i µs to settle', (settleMicros, text) => {
+  const systems = SAMPLE_SYSTEMS.map((system) => {
+    const contract = { ...system.claim.contract, disksLost: 1, settleMicros };
+    return { ...system, claim: { ...system.claim, contract } };
+  });
+  const html = renderReport(systems, RESULTS, []).find(({ file }) => file === 'system-dynamo.html')?.html ?? '';
+  expect(textOf(html)).toContain(text);
+});
+
+test('a system page lists variants that were not run as not run', () => {
+  const [spanner] = SAMPLE_SYSTEMS;
+  const pages = renderReport(spanner === undefined ? [] : [spanner], [sampleResult()], []);
+  expect(textOf(pages[0]?.html ?? '')).toContain('linearizable registers not run');
+});
+
+test('an empty report says so', () => {
+  const [index] = renderReport(SAMPLE_SYSTEMS, [], []);
+  expect(textOf(index?.html ?? '')).toContain('Nothing was run.');
+});
+
+test('the index shows additional measurements, and describes those that contradict the claim', () => {
+  const measured: Measured = {
+    recall: {
+      codeVersion: '1.0',
+      effort: { ranges: 3, seeds: 50 },
+      variants: [
+        { ...RECALLED, variant: 'no-commit-wait', found: 3 },
+        { ...RECALLED, variant: 'hasty-lease', found: 2 },
+      ],
+      correct: [{ system: 'spanner', runs: 20, violatedSeeds: [] }],
+    },
+    boundary: [
+      { ...BOUNDARY, fault: null, description: 'any fault inside', expected: null, violated: { liveness: 1 } },
+      {
+        ...BOUNDARY,
+        fault: 'slow-clock',
+        description: 'A clock.',
+        expected: 'external-consistency',
+        violated: { liveness: 0 },
+      },
+    ],
+    other: { name: 'yesterday', results: [sampleResult({ variant: 'unsafe-snapshot' })] },
+  };
+  const index = renderReport(SAMPLE_SYSTEMS, RESULTS, [], measured).at(-1)?.html ?? '';
+  const recall = between(index, '<section aria-labelledby="recall"', '</section>');
+  expect(textOf(recall)).toContain(
+    '1 of 2 were missed in at least one range. The correct systems had no violation in 20 runs.',
+  );
+  const lease = ['spanner / hasty-lease', 'external consistency', 'everything', '2 of 3 ranges', '–', '4', '2', '1'];
+  expect(rowsOf(recall)).toContainEqual(lease);
+  const boundary = textOf(between(index, '<section aria-labelledby="boundary"', '</section>'));
+  expect(boundary).toContain('1, a bug');
+  expect(boundary).toContain('0, but a violation was expected');
+  const compared = textOf(between(index, '<section aria-labelledby="compared"', '</section>'));
+  expect(compared).toContain('Compared with yesterday');
+  expect(compared).toContain('Only in this report');
+});

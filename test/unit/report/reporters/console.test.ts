@@ -1,0 +1,92 @@
+import { expect, test } from 'vitest';
+import { reportOnConsole } from '../../../../src/report/reporters/console.ts';
+import { CANARY } from '../../../helpers/campaign/sample-outcomes.ts';
+import { failedSummary, sampleGroup, sampleSummary } from '../../../helpers/campaign/sample-summary.ts';
+
+test('a passing campaign prints only its scorecard', () => {
+  expect(reportOnConsole(sampleSummary())).toMatchInlineSnapshot(`
+    "spanner (CP): 2 runs, seeds 1..2, everything
+      external-consistency    holds    2 holds    168 transactions, 122 real time orders
+      linearizable-registers  holds    2 holds    194 operations, 62 concurrent reads
+      no-lost-commit          holds    2 holds    240 acknowledged, 4 fail overs
+      minority-refuses        vacuous  2 vacuous
+      liveness                holds    2 holds    80 final operations
+      availability: 362 of 400 operations answered, 28 refused, 10 unknown; 0 of 30 writes and 0 of 10 reads answered in a minority partition; recovered within 420 ms
+
+    "
+  `);
+});
+
+test('a failing campaign prints a summary and one run of each system, and counts the other kinds of failure', () => {
+  const failed = failedSummary();
+  const rare = sampleGroup({ runs: 1, message: 'rare', headline: 'Rare.' });
+  const frequent = sampleGroup({ runs: 2, message: 'frequent', headline: 'Frequent.' });
+  const withoutPage = sampleGroup({ runs: 3 });
+  const passing = { ...sampleSummary().systems[0]!, system: 'kafka', presets: ['a', 'b', 'c', 'd'] };
+  const summary = { ...failed, systems: [passing, ...failed.systems], failures: [rare, frequent, withoutPage] };
+  expect(reportOnConsole({ ...summary, canary: null, report: 'out/index.html' }).split('\n')).toEqual([
+    'kafka (CP): holds in 2 runs (seeds 1..2, 4 fault presets)',
+    'spanner (CP): 3 of 4 runs failed (seeds 7..10, everything)',
+    '  external-consistency violated in 3 runs',
+    '',
+    'spanner under everything, seed 7:',
+    '  Frequent.',
+    '  stale-order: frequent',
+    'reproduce: npx capcheck replay out/cases/spanner-everything-7.json',
+    'page: out/case-spanner-everything-7.html',
+    '',
+    'Add --verbose for 2 more kinds of failure and all verdicts.',
+    'report: out/index.html',
+    '',
+  ]);
+});
+
+test('verbose output has the summary, the scorecard and each kind of failure; a canary that was not detected', () => {
+  expect(reportOnConsole(failedSummary(), { isVerbose: true })).toMatchInlineSnapshot(`
+    "spanner (CP): 3 of 4 runs failed (seeds 7..10, everything)
+      external-consistency violated in 3 runs
+
+    spanner (CP): 4 runs, seeds 7..10, everything
+      external-consistency    violated  3 violated, 1 holds  336 transactions, 61 real time orders
+      linearizable-registers  holds     1 holds              97 operations, 31 concurrent reads
+      no-lost-commit          holds     1 holds              120 acknowledged, 2 fail overs
+      minority-refuses        vacuous   1 vacuous
+      liveness                holds     1 holds              40 final operations
+      availability: 724 of 800 operations answered, 56 refused, 20 unknown; 0 of 60 writes and 0 of 20 reads answered in a minority partition; recovered within 420 ms
+
+    spanner under everything, seed 7:
+      external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%
+    reproduce: npx capcheck replay out/cases/spanner-everything-7.json
+    canary spanner under everything: NOT DETECTED: external-consistency was not violated in 4 runs.
+    "
+  `);
+});
+
+test("groups the failures of one run, and shows a detected canary and the report's path", () => {
+  const other = sampleGroup();
+  const lost = { ...other, signature: { ...other.signature, anomaly: 'missing-commit', faults: [] }, runs: 1 };
+  const diagnosed = { ...other, necessary: ['clock-offset', 'crash'] } as const;
+  const faultless = { ...other, necessary: [] };
+  const canary = {
+    setting: CANARY,
+    guarantee: 'external-consistency',
+    runs: 30,
+    caught: 5,
+    caseFile: 'out/cases/c.json',
+  };
+  const text = reportOnConsole(
+    sampleSummary({ failures: [other, lost, diagnosed, faultless], canary, report: 'out/index.html' }),
+    { isVerbose: true },
+  );
+  expect(text.slice(text.lastIndexOf('\n\n') + 2)).toMatchInlineSnapshot(`
+    "spanner under everything, seed 7:
+      external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, missing-commit in 1 run: transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, stale-order in 3 runs (this seed still shows it with only clock offsets and crashes): transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, stale-order in 3 runs (this seed also shows it without faults): transaction 7 <after> "8" & before 9, 100%
+    reproduce: npx capcheck replay out/cases/spanner-everything-7.json
+    canary spanner/no-commit-wait under everything: detected, external-consistency violated in 5 of 30 runs (out/cases/c.json).
+    report: out/index.html
+    "
+  `);
+});
