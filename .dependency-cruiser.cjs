@@ -28,7 +28,7 @@ module.exports = {
     ...Object.entries(LAYERS).map(([folder, allowed]) => ({
       name: `${folder}-imports-one-way`,
       comment: `src/${folder} may import ${allowed.join(', ') || 'no other folder'}.`,
-      severity: 'warn',
+      severity: 'error',
       from: { path: folders([folder]) },
       to: { path: '^src/', pathNot: folders([folder, ...allowed]) },
     })),

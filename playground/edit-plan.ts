@@ -1,4 +1,3 @@
-import { parseName, UsageError } from '../src/cli/options/arguments.ts';
 import { type Plan, requestOf } from '../src/definition/plan.ts';
 import { findNamed, supportedPresets } from '../src/definition/systems/look-up.ts';
 import type { System } from '../src/definition/systems/system.ts';
@@ -9,6 +8,8 @@ import { partitionOff } from '../src/nemesis/follow-script.ts';
 import { keepWithinFaultModel } from '../src/nemesis/within-contract.ts';
 import { drawPlan } from '../src/search/plans/draw-plan.ts';
 import { MICROS_PER_MILLI } from '../src/support/units.ts';
+import { parseName } from '../src/support/unknown-name-error.ts';
+import { UsageError } from '../src/support/usage-error.ts';
 import type { AddedPartition, RunRequest } from './link.ts';
 
 /**

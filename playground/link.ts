@@ -1,8 +1,10 @@
 // The plan of a run as the fragment of a URL. A link holds only names and numbers, and names are only looked up.
-import { parseCount, parseName, parseSeed, UsageError } from '../src/cli/options/arguments.ts';
+import { parseCount, parseSeed } from '../src/cli/options/arguments.ts';
 import { DEFAULT_OPERATIONS, type PlanRequest } from '../src/definition/plan.ts';
 import { show } from '../src/history/history-error.ts';
 import type { Targets } from '../src/nemesis/targets.ts';
+import { parseName } from '../src/support/unknown-name-error.ts';
+import { UsageError } from '../src/support/usage-error.ts';
 
 /** A partition between some servers and all others. Times are milliseconds from the start of the run. */
 export interface AddedPartition {

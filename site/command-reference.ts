@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command, Option } from 'commander';
-import { processTerminal } from '../src/cli/output/terminal.ts';
 import { buildProgram } from '../src/cli/program.ts';
+import { processTerminal } from '../src/report/terminal.ts';
 import { entryFile } from '../src/support/package-files.ts';
 import { escaped, table } from './markdown.ts';
 

@@ -44,7 +44,7 @@ export async function checkFile(
     const verdict = overallVerdict(guarantees.map((one) => one.verdict.verdict));
     report({ text: `Verdict: ${verdict}. Drawing the page` });
     const { spec, claim, rejections } = check;
-    const command = commandLine(['check', shellWord(file.name), ...flagsOf(options)]);
+    const command = commandLine({}, ['check', shellWord(file.name), ...flagsOf(options)]);
     const progress = measureProgress(history, { operations: claim.operations, expectedErrors: rejections });
     const checked = { name: file.name, history, guarantees, claim, progress, command, ...(spec && { spec }) };
     const hints = guarantees.flatMap((one) => (one.verdict.verdict === 'violated' ? (one.verdict.hints ?? []) : []));

@@ -25,7 +25,7 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
   const { run, result } = simulatePlan(system, plan, { trace: true });
   const name = `${caseName(request).replace(/\.json$/, '')}${isEdited(request) ? '-edited' : ''}`;
   const caseFile = `${name}.json`;
-  const command = isEdited(request) ? caseCommand('replay', caseFile) : replayCommand(request);
+  const command = isEdited(request) ? caseCommand({}, 'replay', caseFile) : replayCommand({}, request);
   const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
   return {
     verdict: result.claimResult.verdict,

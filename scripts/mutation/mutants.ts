@@ -48,7 +48,7 @@ const seeds = countOf('seeds') ?? 20;
 const maxSeconds = Math.max(MAX_SECONDS, seeds);
 const workers = countOf('workers') ?? availableParallelism();
 const until = performance.now() + minutes * 60_000;
-const version = `${codeVersion()} ${seeds}`;
+const version = `${codeVersion({})} ${seeds}`;
 const users = new Map<string, readonly System[]>();
 for (const system of SYSTEMS)
   for (const file of await filesOf(system.name)) users.set(file, [...(users.get(file) ?? []), system]);

@@ -1,18 +1,3 @@
 // The entry `capcheck/runtime`: for code that runs on the nodes of a test. It is small, since each process loads it.
-import { EFFECT_MARK } from '../history/effects.ts';
-import { jsonOf } from '../support/json-data.ts';
-
 export { Refused } from '../definition/clients/client-errors.ts';
-
-/**
- * Records in the history that something happened, such as a charge or a sent mail. Invariants read it with
- * `effects(name)`. It prints the line `capcheck:effect NAME JSON`, which a program in any language can do instead.
- *
- * @param name without white space
- * @param value JSON data
- * @throws TypeError for an invalid name; Error for a value that is not JSON data
- */
-export function recordEffect(name: string, value: unknown = null): void {
-  if (!/^\S+$/.test(name)) throw new TypeError(`invalid effect name ${JSON.stringify(name)}: use one word.`);
-  process.stdout.write(`${EFFECT_MARK} ${name} ${jsonOf(value)}\n`);
-}
+export { recordEffect } from '../hosts/guest/record-effect.ts';

@@ -1,19 +1,26 @@
 // Connects the definition of a command to commander.
 import type { Command } from 'commander';
+import type { Terminal } from '../report/terminal.ts';
 import type { CommandDefinition } from './command.ts';
 import { createLoader, type NamedCode } from './options/load-systems.ts';
-import type { Typed } from './options/option.ts';
-import { OPTIONS, parseFlags } from './options/table.ts';
-import type { Terminal } from './output/terminal.ts';
+import { optionNames, type Typed } from './options/option.ts';
+import { type OptionName, OPTIONS, parseFlags } from './options/table.ts';
+import { PROGRAM_OPTIONS } from './options/test-options.ts';
+
+const MAELSTROM_NAMES: readonly OptionName[] = ['bin', ...optionNames(PROGRAM_OPTIONS)];
+const MAELSTROM_NOTE = 'With --bin PATH, it also takes the options of a program; see `capcheck maelstrom --help`.';
 
 /** Adds the argument, the options and the help of a definition to a command. */
 export function describeCommand(command: Command, definition: CommandDefinition): Command {
   const { description, argument, options, defaults, ignored, examples } = definition;
   if (argument !== undefined) command.argument(...argument);
+  const hidesMaelstrom =
+    definition.listsMaelstromFlags !== true && MAELSTROM_NAMES.every((name) => options.includes(name));
+  if (hidesMaelstrom) command.addHelpText('after', `\n${MAELSTROM_NOTE}`);
   for (const name of options) {
     const { flags, help, group, isRepeated } = OPTIONS[name];
     const byDefault = defaults?.[name];
-    const smaller = definition.supervisedDefaults?.[name];
+    const smaller = definition.slowDefaults?.[name];
     const exception = smaller === undefined ? '' : `; ${String(smaller)} for simulated commands`;
     const suffix =
       byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)}${exception})`;
@@ -21,7 +28,7 @@ export function describeCommand(command: Command, definition: CommandDefinition)
     // Only the commands that take all flags of a test have enough for headings.
     if (group !== undefined && options.includes('live')) option.helpGroup(group);
     if (isRepeated) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
-    command.addOption(option);
+    command.addOption(option.hideHelp(hidesMaelstrom && MAELSTROM_NAMES.includes(name)));
   }
   for (const flags of ignored?.flags ?? []) command.addOption(command.createOption(flags).hideHelp());
   return command
@@ -41,7 +48,8 @@ export function invoke(
   for (const option of command.options) {
     const name = option.attributeName();
     if (command.getOptionValueSource(name) !== 'cli') continue;
-    if (option.hidden) terminal.err(`capcheck: ${option.long} has no effect: ${definition.ignored!.reason}.\n`);
+    if (definition.ignored?.flags.includes(option.flags) === true)
+      terminal.err(`capcheck: ${option.long} has no effect: ${definition.ignored.reason}.\n`);
     else given[name] = command.getOptionValue(name) as Typed;
   }
   const typed = { ...definition.defaults, ...given };
@@ -50,10 +58,9 @@ export function invoke(
   return definition.run({
     args,
     flags,
-    supervisedFlags: parseFlags({ ...definition.supervisedDefaults, ...given }),
+    slowFlags: parseFlags({ ...definition.slowDefaults, ...given }),
     given,
     load: createLoader(typed, { ...code, names }),
-    bundled: code.bundled,
     terminal,
   });
 }

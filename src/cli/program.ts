@@ -1,7 +1,7 @@
 import { Command } from 'commander';
+import type { Terminal } from '../report/terminal.ts';
 import { readManifest } from '../support/package-files.ts';
 import type { CommandDefinition } from './command.ts';
-import type { Terminal } from './output/terminal.ts';
 
 interface CommandEntry {
   readonly summary: string;

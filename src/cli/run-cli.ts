@@ -1,6 +1,5 @@
 import { CommanderError } from 'commander';
-import { presentCommand } from '../history/text/present-command.ts';
-import { EXIT_USAGE, type Terminal } from './output/terminal.ts';
+import { EXIT_USAGE, type Terminal } from '../report/terminal.ts';
 import { buildProgram } from './program.ts';
 
 /**
@@ -20,8 +19,6 @@ export async function runCli(argv: readonly string[], terminal: Terminal, bundle
     if (error instanceof CommanderError && error.code === 'commander.help') return EXIT_USAGE;
     const { reportError } = await import('./output/report-error.ts');
     return reportError(error, program, argv, terminal);
-  } finally {
-    presentCommand.bin = presentCommand.testFlags = presentCommand.testIdentity = undefined;
   }
 }
 

@@ -1,5 +1,5 @@
 // The entry `capcheck/systems`.
-import type { System } from '../definition/systems/system.ts';
+import type { System } from 'capcheck';
 
 /** The bundled systems, in the order of the scorecard. Each has one line here, and no other mention outside its folder. */
 export const systems: readonly System[] = [

@@ -1,6 +1,6 @@
-import type { Contract } from '../checkers/core/claims/vocabulary.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
+import type { Contract } from './contract.ts';
 import type { Interval } from './fault-definition.ts';
 import { behaviorOf, definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
 import type { CustomFaultDefinition } from './faults/custom.ts';

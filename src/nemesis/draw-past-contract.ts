@@ -1,5 +1,5 @@
-import type { PastContract } from '../checkers/core/claims/vocabulary.ts';
 import type { Random } from '../workloads/random.ts';
+import type { PastContract } from './contract.ts';
 import { drawFault, type FaultField } from './draw-fault.ts';
 import type { Fault } from './faults/catalogue.ts';
 import type { Preset } from './preset.ts';

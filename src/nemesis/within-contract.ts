@@ -1,4 +1,4 @@
-import type { Contract } from '../checkers/core/claims/vocabulary.ts';
+import type { Contract } from './contract.ts';
 import { definitionOf, type Fault, isDiskDamage } from './faults/catalogue.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { RecordedOptions } from '../definition/plan.ts';
+import type { CodeSource, HasSource } from '../definition/systems/code-source.ts';
 import { systemNamed } from '../definition/systems/look-up.ts';
 import type { System } from '../definition/systems/system.ts';
 import { defineTest, isDefinedTest } from '../definition/tests/define-test.ts';
@@ -15,6 +16,10 @@ export interface TestModule {
   readonly file: string;
   /** The test of a program that flags define, instead of the file's exports. */
   readonly definition?: TestDefinition;
+  /** With `definition`: the program as the user named it. */
+  readonly bin?: CodeSource['bin'];
+  /** Whether the file is part of this package, so that a command finds its systems without `--module`. */
+  readonly isBundled?: boolean;
   /** Replaces the `name` of its tests. */
   readonly name?: string;
   /** Whether its tests run with real processes. */
@@ -28,7 +33,7 @@ export interface TestModule {
 export type Module = string | TestModule;
 
 /** Systems, with the modules from which other threads and processes can load them again. */
-export interface Catalog {
+export interface Catalog extends HasSource {
   readonly systems: readonly System[];
   /** The systems that a command runs if none is named. */
   readonly defaults: readonly System[];
@@ -64,12 +69,31 @@ export async function loadCatalog(modules: readonly Module[]): Promise<Catalog> 
   for (const module of modules) loaded.push(await loadModule(module));
   const byName = new Map(loaded.flatMap(({ systems }) => systems).map((system) => [system.name, system]));
   const { defaults = [], variants = new Map<string, System>() } = loaded.at(-1) ?? {};
-  const running = defaults.filter(({ runsByDefault }) => runsByDefault !== false);
-  return { systems: [...byName.values()], defaults: running, variants, modules };
+  const source = sourceOf(modules.at(-1), [...byName.values()]);
+  for (const [name, system] of byName) byName.set(name, { ...system, source });
+  const withSource = ({ name }: System): System => byName.get(name)!;
+  return {
+    systems: [...byName.values()],
+    defaults: defaults.filter(({ runsByDefault }) => runsByDefault !== false).map(withSource),
+    variants: new Map([...variants].map(([name, system]) => [name, withSource(system)])),
+    modules,
+    source,
+  };
+}
+
+function sourceOf(module: Module | undefined, systems: readonly System[]): CodeSource | undefined {
+  if (module === undefined) return undefined;
+  const { file, bin, options = {}, isBundled = file.startsWith('file:') } = asTestModule(module);
+  const codeHashes = systems.flatMap(({ codeHash }) => codeHash ?? []);
+  return { options, codeHashes, ...(bin ? { bin } : !isBundled && { module: file }) };
+}
+
+function asTestModule(module: Module): TestModule {
+  return typeof module === 'string' ? { file: module } : module;
 }
 
 async function loadModule(given: Module): Promise<Exports> {
-  const module = typeof given === 'string' ? { file: given } : given;
+  const module = asTestModule(given);
   const { file } = module;
   const exports = await importModule(module);
   const { systems: list = [] } = exports;

@@ -2,19 +2,15 @@ import { declarationsFor } from '../checkers/core/claims/declare.ts';
 import { setBreakpoint } from '../definition/breakpoint.ts';
 import type { Plan } from '../definition/plan.ts';
 import type { Ending, RunOutput } from '../definition/run.ts';
-import { withOverrides } from '../definition/systems/overrides.ts';
-import type { RunContext, Runner } from '../definition/systems/system.ts';
+import type { RunContext } from '../definition/systems/system.ts';
 import { withDeclarations } from '../history/declarations.ts';
 import { History } from '../history/history.ts';
-import { supportsInSimulation } from '../nemesis/faults/catalogue.ts';
 import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
 import { Deviations } from '../simulation/deviations.ts';
-import { withGuards } from '../simulation/guards.ts';
 import { LinkPriorities } from '../simulation/link-priorities.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
 import { placeInModel } from '../support/stack-frames.ts';
-import { UnknownNameError } from '../support/unknown-name-error.ts';
 
 /** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
 export class SimulationError extends Error {
@@ -40,32 +36,6 @@ const REAL_SETTLE_MICROS = 250_000;
  * Returns an ending if they do not recover.
  */
 type Recovery = () => Ending | undefined;
-
-/** @throws UnknownNameError for an operation that no client would perform */
-function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
-  const clients = topology.clients.map(({ name }) => name);
-  // A model may add clients of its own, and a service adds those of the topology only after its setup.
-  const known = new Set([...clients, ...nodes.map(({ name }) => name)]);
-  const stray = operations.find(({ client }) => !known.has(client));
-  if (stray !== undefined) throw new UnknownNameError('client', stray.client, clients);
-}
-
-/** The runner of systems whose nodes are handlers and tasks on the kernel. */
-export const MODEL_RUNNER: Runner = {
-  replay: 'exact',
-  supports: supportsInSimulation,
-  run: (plan, context) =>
-    runPhases(plan, context, (simulation, phases) => {
-      const run = (): void => {
-        simulation.swapsCode = context.system.upgrade?.by === 'hot-swap';
-        context.system.build(simulation, plan);
-        checkClients(plan, simulation);
-        phases();
-      };
-      const overrides = context.system.overridesOf?.(plan.variant) ?? [];
-      withOverrides(overrides, () => withGuards(run, () => simulation.kernel.digest.events));
-    }),
-};
 
 /**
  * Simulates a plan: faults, heal, quiet phase, reports of all servers, final operations.

@@ -7,6 +7,7 @@ import { extname } from 'node:path';
 export const PROGRAMS = {
   command: 'cli/main',
   commandStart: 'cli/start',
+  testProcess: 'report/run/test-process',
   batchWorker: 'search/engine/batch-worker',
   partWorker: 'search/parallel-check/part-worker',
   probeWorker: 'search/shrink/probe-worker',

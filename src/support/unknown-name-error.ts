@@ -69,3 +69,10 @@ export function checkOptions<Options extends object>(
       if (values?.includes(each) === false) throw new UnknownNameError(`${name} of ${callee}()`, each, values);
   }
 }
+
+/** @throws UnknownNameError for a name that is not in `known` */
+export function parseName<Name extends string>(what: string, given: string, known: readonly Name[]): Name {
+  const name = known.find((candidate) => candidate === given);
+  if (name === undefined) throw new UnknownNameError(what, given, known);
+  return name;
+}

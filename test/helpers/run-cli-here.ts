@@ -1,5 +1,5 @@
-import type { Terminal } from '../../src/cli/output/terminal.ts';
 import { runCli } from '../../src/cli/run-cli.ts';
+import type { Terminal } from '../../src/report/terminal.ts';
 
 /** Runs a command line in this process: its exit code, and what it wrote. */
 export function runCliHere(...argv: readonly string[]): Promise<CliResult> {

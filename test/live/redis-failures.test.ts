@@ -28,7 +28,7 @@ describe.skipIf(NO_REDIS !== undefined)('Redis failures (needs redis-server)', (
     runCliHere('campaign', 'dynamo', '--faults', 'none', '--seeds', '1..96', '--queue', queue, '--out', out);
 
   test('runs that got a foreign result are left for --resume', async () => {
-    const stranger = new Worker(queueName(), () => Promise.resolve('hello'), { connection });
+    const stranger = new Worker(queueName(codeVersion({})), () => Promise.resolve('hello'), { connection });
     onTestFinished(() => stranger.close());
     const warn = vi.spyOn(process, 'emitWarning');
     const out = temporaryFolder();
@@ -56,17 +56,18 @@ describe.skipIf(NO_REDIS !== undefined)('Redis failures (needs redis-server)', (
     const end = new AbortController();
     const engine = { width: 1, batchRuns: 1, perform: () => Promise.resolve([]), close: () => Promise.resolve() };
     const serving = serve({
+      codeVersion: codeVersion({}),
       url: new URL(redis.url),
       engine,
       signal: end.signal,
       onReady: () => undefined,
       onProblem: () => undefined,
     });
-    const queue = new Queue(queueName(), { connection });
-    const events = new QueueEvents(queueName(), { connection, lastEventId: '0' });
+    const queue = new Queue(queueName(codeVersion({})), { connection });
+    const events = new QueueEvents(queueName(codeVersion({})), { connection, lastEventId: '0' });
     const perform = async (job: object): Promise<unknown> => (await queue.add('batch', job)).waitUntilFinished(events);
     await expect(perform({ requests: [] })).rejects.toThrow('code version does not match');
-    await expect(perform({ codeVersion: codeVersion(), requests: [{ operations: 1e9 }] })).rejects.toThrow(
+    await expect(perform({ codeVersion: codeVersion({}), requests: [{ operations: 1e9 }] })).rejects.toThrow(
       'operations',
     );
     end.abort();

@@ -82,7 +82,7 @@ describe.concurrent('live runs', () => {
     expect(read('register-strings/seed-1', /\.html$/)).not.toContain('served by');
   });
 
-  test('a scenario needs no simulated counterpart', async ({ expect }) => {
+  test('a scenario runs on real servers', async ({ expect }) => {
     const { out, err } = await live(
       'three-hosts',
       '--scenario',

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Contract } from '../../src/checkers/core/claims/vocabulary.ts';
+import type { Contract } from '../../src/nemesis/contract.ts';
 import type { FaultField } from '../../src/nemesis/draw-fault.ts';
 import { drawFaults } from '../../src/nemesis/draw-faults.ts';
 import { drawPastContract } from '../../src/nemesis/draw-past-contract.ts';

@@ -8,7 +8,9 @@ export type {
   AvailabilityCost,
   TradeoffMeasure,
 } from '../../checkers/core/claims/claim-result.ts';
-export type { CapChoice, Claim, Contract } from '../../checkers/core/claims/vocabulary.ts';
+export type { Claim } from '../../definition/systems/claim.ts';
+export type { Contract } from '../../nemesis/contract.ts';
+export type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
 export { groupBy } from '../../support/group-by.ts';
 export { canonicalText, identityOf, sameValue } from '../../history/canonical.ts';
 export { HistoryError } from '../../history/history-error.ts';

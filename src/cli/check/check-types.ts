@@ -1,6 +1,6 @@
-import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
 import type { Verdict } from '../../checkers/core/verdict.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
+import type { Claim } from '../../definition/systems/claim.ts';
 import type { ReadOptions } from '../../history/input.ts';
 
 /** The verdict on one guarantee. */

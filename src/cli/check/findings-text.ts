@@ -1,7 +1,7 @@
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
-import type { Headline } from '../output/circumstances.ts';
 import type { Finding } from './check-types.ts';
+import type { Headline } from './circumstances.ts';
 
 const ANOMALIES_SHOWN = 5;
 const STEPS_SHOWN = 12;

@@ -5,8 +5,8 @@ import type { Invocation } from '../../history/history.ts';
 import { readHistory } from '../../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
-import { UsageError } from '../options/arguments.ts';
 import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */

@@ -2,7 +2,8 @@ import { fstatSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { followFile } from '../../history/follow-file.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
-import { parseCount, parseDuration, UsageError } from '../options/arguments.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { parseCount, parseDuration } from '../options/arguments.ts';
 import type { ProgressStatus } from '../output/still-working.ts';
 import type { CheckOptions } from './check-options.ts';
 

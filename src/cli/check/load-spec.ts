@@ -1,7 +1,7 @@
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { show } from '../../history/history-error.ts';
 import { requireFields } from '../../support/module-error.ts';
-import { UsageError } from '../options/arguments.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 /** Loads the spec that is the default export of a file. */
 export async function loadSpec(path: string): Promise<Spec> {

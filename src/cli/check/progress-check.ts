@@ -4,7 +4,8 @@ import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
 import { formatTable } from '../../report/reporters/text/table.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
-import { parseDuration, parseName } from '../options/arguments.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
+import { parseDuration } from '../options/arguments.ts';
 import type { CheckOptions } from './check-options.ts';
 
 /**

@@ -15,27 +15,28 @@ import { OutcomeLog } from '../../history/outcome-log.ts';
 import { locateInFile } from '../../history/read.ts';
 import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../../report/terminal.ts';
+import { historyFile } from '../../search/parallel-check/history-file.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { WriteError, writingTo } from '../../support/write-atomically.ts';
 import type { Stop } from '../check/check-online.ts';
 import type { CheckOptions } from '../check/check-options.ts';
 import type { Check, Finding } from '../check/check-types.ts';
 import { chooseCheck, isCustomSpec } from '../check/choose-check.ts';
+import type { ExplainedFindings } from '../check/circumstances.ts';
 import { formatFindings } from '../check/findings-text.ts';
-import { historyFile } from '../check/history-file.ts';
 import { inferCheck } from '../check/infer-check.ts';
 import { type LiveInput, openLiveInput } from '../check/live-input.ts';
 import { loadSpec } from '../check/load-spec.ts';
 import { formatProgress, outageOption, progressGuarantees } from '../check/progress-check.ts';
 import type { RecentEntries } from '../check/recent-entries.ts';
 import type { CommandDefinition } from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
 import { CHECK_OPTIONS } from '../options/check-options.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
 import { optionNames } from '../options/option.ts';
-import type { ExplainedFindings } from '../output/circumstances.ts';
 import { withProgressLines } from '../output/still-working.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../output/terminal.ts';
 
 export const CHECK: CommandDefinition = {
   description:
@@ -226,10 +227,7 @@ async function check(
   if (options.visualize !== undefined && files.length > 1)
     throw new UsageError('--visualize requires a single history.');
   const threads = options.workers === undefined ? undefined : Number(options.workers);
-  if (options.out !== undefined) {
-    const { prepareDirectory } = await import('../options/campaign-options.ts');
-    prepareDirectory(options.out);
-  }
+  if (options.out !== undefined) prepareDirectory(options.out);
   const results: FileResult[] = [];
   const texts: string[] = [];
   const pages: string[] = [];
@@ -261,7 +259,7 @@ async function check(
 
   async function explain(job: Job, { findings, recent }: Checked): Promise<ExplainedFindings> {
     if (findings.every((finding) => finding.verdict.verdict !== 'violated')) return { findings };
-    const { explainFindings } = await import('../output/circumstances.ts');
+    const { explainFindings } = await import('../check/circumstances.ts');
     return explainFindings(job.file, job.read, findings, fullClaim(job), recent);
   }
 

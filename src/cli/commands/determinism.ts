@@ -1,18 +1,21 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { PlanRequest } from '../../definition/plan.ts';
-import { isExact, systemNamed, usesSupervisor } from '../../definition/systems/look-up.ts';
+import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import { describeNondeterminism, describePair } from '../../report/reporters/text/determinism-text.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
+import { EXIT_INTERNAL, type Terminal } from '../../report/terminal.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
 import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
+import { chooseSeeds } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
-import { chooseSeeds, chooseSettings } from '../options/plan-options.ts';
 import { PLAN_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
-import { EXIT_INTERNAL, type Terminal } from '../output/terminal.ts';
 
 /** Common names of installed Node versions with long-term support. */
 const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
@@ -26,7 +29,7 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
   argument: ['[system...]', 'the path of a test file, or names of systems or stores (default: all systems)'],
   options: [...optionNames(SEED_OPTIONS), ...optionNames(PLAN_OPTIONS), 'nodeBinary', 'json', ...TEST_NAMES],
   defaults: { seeds: '1..20' },
-  supervisedDefaults: { seeds: '1..4' },
+  slowDefaults: { seeds: '1..4' },
   examples: ['capcheck determinism SYSTEM --seeds 1..5', 'capcheck determinism etcd --seeds 1..30'],
   run: prove,
 };
@@ -39,13 +42,13 @@ async function prove(input: CommandInput<'seeds'>): Promise<number> {
   const settings = chooseSettings(catalog, args, hasFaults ? flags : { faults: 'everything', ...flags });
   const inexact = settings.find(({ system }) => !isExact(systemNamed(catalog.systems, system)));
   if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);
-  const systems = settings.map(({ system }) => systemNamed(catalog.systems, system));
-  const isSupervised = systems.some(usesSupervisor);
+  const systems = systemsOf(catalog, settings);
+  const mayDiverge = systems.some((system) => capabilitiesOf(system).mayDiverge);
   const { first, last } = chooseSeeds(forSystems(input, systems));
   const requests = settings.flatMap((setting) =>
     Array.from({ length: last - first + 1 }, (_, i) => ({ ...setting, seed: first + i })),
   );
-  const others = flags.nodeBinary === undefined && !isSupervised ? findOtherNodes(process.env['PATH'] ?? '') : [];
+  const others = flags.nodeBinary === undefined && !mayDiverge ? findOtherNodes(process.env['PATH'] ?? '') : [];
   const found: Nondeterminism[] = [];
   const pairs: Pair[] = [];
   const onPair = (pair: Pair): void => {
@@ -58,17 +61,17 @@ async function prove(input: CommandInput<'seeds'>): Promise<number> {
       modules: catalog.modules,
       nodes,
       nodeFlags: process.execArgv,
-      ...(isSupervised && { isSupervised, onPair }),
+      ...(mayDiverge && { mayDiverge, onPair }),
     });
     found.push(...differing);
-    if (flags.json !== true) print(requests, differing, others.includes(other) ? other : undefined, terminal);
+    if (flags.json !== true) print(catalog, requests, differing, others.includes(other) ? other : undefined, terminal);
   }
   const tried = flags.nodeBinary === undefined ? others : [flags.nodeBinary];
   if (flags.json === true)
     terminal.out(
-      `${JSON.stringify({ runs: requests.length, otherNodes: tried, found, ...(isSupervised && { pairs }) }, undefined, 2)}\n`,
+      `${JSON.stringify({ runs: requests.length, otherNodes: tried, found, ...(mayDiverge && { pairs }) }, undefined, 2)}\n`,
     );
-  else if (tried.length === 0 && !isSupervised)
+  else if (tried.length === 0 && !mayDiverge)
     terminal.out(`no other Node found on the PATH (${OTHER_NODES.join(', ')}): tested with ${process.version} only\n`);
   return found.length === 0 ? 0 : EXIT_INTERNAL;
 }
@@ -83,6 +86,7 @@ function findOtherNodes(path: string): readonly string[] {
 }
 
 function print(
+  catalog: Catalog,
   requests: readonly PlanRequest[],
   found: readonly Nondeterminism[],
   otherNode: string | undefined,
@@ -97,6 +101,6 @@ function print(
   }
   for (const problem of found) {
     terminal.out(`${describeNondeterminism(problem)}\n`);
-    terminal.out(`  reproduce: ${replayCommand(problem.request)}\n`);
+    terminal.out(`  reproduce: ${replayCommand(catalog, problem.request)}\n`);
   }
 }

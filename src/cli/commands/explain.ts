@@ -10,18 +10,20 @@ import {
 } from '../../report/html/case/explanation-text.ts';
 import { failureHeadline } from '../../report/html/case/headline.ts';
 import { writeCasePage } from '../../report/html/write-report.ts';
+import { runsPerLine } from '../../report/progress.ts';
 import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { count } from '../../report/reporters/text/words.ts';
+import { loadFailureCase } from '../../report/run/load-failure.ts';
+import { exitCodeOf } from '../../report/terminal.ts';
+import { canExplain, chooseFailure } from '../../search/cases/recorded-case.ts';
+import { chooseProber } from '../../search/engine/choose-engine.ts';
 import { DEFAULT_LIKELIHOOD, explainPlan } from '../../search/explain/explain-plan.ts';
 import { type Explanation, explanationPath, type NearestPassing } from '../../search/explain/explanation.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { canExplain, chooseFailure, loadFailureCase, openCase } from '../cases/failing-case.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
-import { chooseProber } from '../options/engine-options.ts';
-import { runsPerLine } from '../output/progress.ts';
-import { exitCodeOf } from '../output/terminal.ts';
+import { openCase } from '../options/open-case.ts';
 
 export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   description:
@@ -31,7 +33,7 @@ export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   argument: ['<case>', 'path of a case file'],
   options: ['guarantee', 'futures', 'rerunSteps', 'explanation', 'workers', 'json', 'module', 'bin'],
   defaults: { futures: String(DEFAULT_LIKELIHOOD.futures), rerunSteps: String(DEFAULT_LIKELIHOOD.steps) },
-  supervisedDefaults: { futures: '4', rerunSteps: '6' },
+  slowDefaults: { futures: '4', rerunSteps: '6' },
   examples: ['capcheck explain reports/cases/CASE.shrunk.json'],
   run: explain,
 };
@@ -49,7 +51,7 @@ async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<n
     throw new UsageError(
       `${path} is not an exact run of a model, a service or a program, which \`explain\` needs; use \`replay\` and \`shrink\`.`,
     );
-  const signature = await chooseFailure(opened, flags);
+  const signature = await chooseFailure(opened, flags.guarantee);
   const prober = chooseProber(catalog, system, flags);
   const onRun = (runs: number): void => {
     if (runs % runsPerLine(system) === 0) terminal.err(`${runs} runs\n`);

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
+import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition } from '../command.ts';
 import { composeFirstTest } from '../init/first-test.ts';
-import { UsageError } from '../options/arguments.ts';
 import { run } from './run.ts';
 
 const FILE = 'capcheck.ts';
@@ -25,7 +25,6 @@ export const INIT: CommandDefinition<'port' | 'path' | 'seeds'> = {
     writeFileSync(FILE, text);
     for (const note of notes) terminal.err(`note: ${note}\n`);
     terminal.err(`wrote ${FILE}; running: npx capcheck run ${FILE} --seeds ${seeds.first}..${seeds.last}\n`);
-    process.env['CAPCHECK_MODULE'] = FILE;
-    return run({ ...input, args: [], flags: { seeds, workers: 1 } });
+    return run({ ...input, args: [], flags: { seeds, workers: 1 }, load: () => input.load({ file: FILE }) });
   },
 };

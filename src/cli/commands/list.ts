@@ -7,11 +7,11 @@ import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
+import { isSourceFile } from '../../report/run/find-modules.ts';
 import { SIMULATED_STORES } from '../../stores/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
 import type { CommandDefinition } from '../command.ts';
-import { parseName } from '../options/arguments.ts';
-import { isSourceFile } from '../options/load-systems.ts';
 
 export const LIST: CommandDefinition = {
   description:

@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs';
+import { finish } from '../../report/run/finish.ts';
+import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { mergeResults } from '../../search/campaign/results-file.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
-import { findResults, prepareDirectory, readResultsFile, resultsPath } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';
 import { OUTPUT_OPTIONS } from '../options/run-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
-import { finish } from '../run/finish.ts';
 
 export const MERGE: CommandDefinition = {
   description:
@@ -20,20 +21,21 @@ export const MERGE: CommandDefinition = {
 };
 
 async function merge({ args, flags, load, terminal }: CommandInput): Promise<number> {
-  const { systems } = await load();
+  const catalog = await load();
   if (flags.out === undefined) throw new UsageError('missing output directory, such as --out merged.');
   const reporters = chooseReporters(flags);
   const path = resultsPath(flags.out);
   if (existsSync(path)) throw new UsageError(`${path} already has results; use a different --out.`);
-  const [first, ...others] = [...new Set(args.map(findResults))].map(readResultsFile);
+  const [first, ...others] = [...new Set(args.map(findResults))].map((part) => readResultsFile(catalog, part));
   if (first === undefined) throw new UsageError('no results to merge were given.');
   prepareDirectory(flags.out);
   mergeResults([first, ...others], path);
   for (const part of [first, ...others]) part.close();
-  const file = readResultsFile(path);
+  const file = readResultsFile(catalog, path);
   const ended = file.count === file.numbers.total ? 'complete' : 'incomplete';
   try {
-    return (await finish({ systems, results: file, ended, directory: flags.out }, reporters, terminal)).code;
+    return (await finish({ systems: catalog.systems, results: file, ended, directory: flags.out }, reporters, terminal))
+      .code;
   } finally {
     file.close();
   }

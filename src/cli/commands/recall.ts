@@ -1,17 +1,17 @@
 import { mkdirSync } from 'node:fs';
 import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { type Module, selectSystems } from '../../runners/catalog.ts';
+import { EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
+import { type Catalog, selectSystems } from '../../runners/catalog.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
+import { chooseWorkers } from '../../search/engine/choose-engine.ts';
 import { tuneV8 } from '../../search/engine/engine.ts';
 import { recall } from '../../search/recall/recall.ts';
 import type { RecallOutcome, RecallTask } from '../../search/recall/recall-task.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
-import { chooseWorkers } from '../options/engine-options.ts';
-import { EXIT_INTERRUPTED, type Terminal } from '../output/terminal.ts';
 import { composeRecall, keepRecallCases, type RecallDocument } from '../recall/recall-document.ts';
 import { formatRecall, formatRecallPage } from '../recall/recall-text.ts';
 
@@ -61,7 +61,7 @@ async function recallAll({ args, flags, load, terminal }: CommandInput<Defaulted
   if (flags.cases !== undefined && effort.shrinkBudget === 0)
     throw new UsageError('--cases saves shrunk cases and cannot be used with --no-shrink.');
   if (flags.cases !== undefined) mkdirSync(flags.cases, { recursive: true });
-  const document = await runRecall(systems, catalog.modules, effort, terminal, flags.cases);
+  const document = await runRecall(systems, catalog, effort, terminal, flags.cases);
   const isInterrupted = document.verdict === 'interrupted';
   if (flags.markdown !== undefined && !isInterrupted) writeAtomically(flags.markdown, formatRecallPage(document));
   terminal.out(flags.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatRecall(document));
@@ -71,7 +71,7 @@ async function recallAll({ args, flags, load, terminal }: CommandInput<Defaulted
 
 async function runRecall(
   systems: readonly System[],
-  modules: readonly Module[],
+  catalog: Catalog,
   effort: RecallDocument['effort'],
   terminal: Terminal,
   folder: string | undefined,
@@ -80,11 +80,11 @@ async function runRecall(
     const line = describeDone(task, outcome);
     if (line !== undefined) terminal.err(`${line}\n`);
   };
-  const found = await recall(systems, { ...effort, modules, signal: terminal.signal, onDone });
-  if (folder === undefined || found.isInterrupted) return composeRecall(codeVersion(), found, effort);
+  const found = await recall(systems, { ...effort, modules: catalog.modules, signal: terminal.signal, onDone });
+  if (folder === undefined || found.isInterrupted) return composeRecall(codeVersion(catalog), found, effort);
   terminal.err(`replaying the shrunk cases in ${folder}\n`);
   const cases = await keepRecallCases(systems, found, folder, effort.workers);
-  return composeRecall(codeVersion(), found, effort, cases);
+  return composeRecall(codeVersion(catalog), found, effort, cases);
 }
 
 /** Progress line for a finished task; undefined for runs of a correct system without violation. */

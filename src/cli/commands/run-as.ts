@@ -1,15 +1,16 @@
 // The commands that are `run` with other defaults.
 import { loadTests } from '../../definition/tests/load-test.ts';
 import type { Test } from '../../definition/tests/test-definition.ts';
+import { isSourceFile } from '../../report/run/find-modules.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import { STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition } from '../command.ts';
-import { parseName, UsageError } from '../options/arguments.ts';
-import { isSourceFile } from '../options/load-systems.ts';
+import { chooseSeeds } from '../options/campaign-options.ts';
 import { optionNames } from '../options/option.ts';
-import { chooseSeeds } from '../options/plan-options.ts';
 import type { OptionName } from '../options/table.ts';
 import { PROGRAM_OPTIONS } from '../options/test-options.ts';
-import type { Terminal } from '../output/terminal.ts';
 import { run, RUN, RUN_NAMES } from './run.ts';
 
 export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
@@ -22,7 +23,6 @@ export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
   examples: [
     'capcheck campaign --seeds 1..10000 --max-time 1h',
     'capcheck campaign --seeds 1..10000 --resume      continue after an interruption',
-    'capcheck campaign --bin ./my-node -w broadcast --faults network',
   ],
   run,
 };
@@ -65,6 +65,7 @@ export const MAELSTROM: CommandDefinition<'seeds'> = {
     'can be replayed exactly; others run in real time.',
   argument: ['[test]', 'the word `test`, as in Maelstrom; optional'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS)],
+  listsMaelstromFlags: true,
   defaults: { seeds: '1' },
   // Maelstrom inherits them from Jepsen, for remote machines and its own log.
   ignored: {

@@ -1,43 +1,34 @@
 import { join } from 'node:path';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
-import { isExact, usesSupervisor } from '../../definition/systems/look-up.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { caseCommand } from '../../history/text/plain-text.ts';
+import { caseCommand } from '../../report/command-line.ts';
+import { ATTEMPTS_FOLDER, DEFAULT_DIRECTORY } from '../../report/folders.ts';
 import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
 import { failureHeadline } from '../../report/html/case/headline.ts';
 import { scenarioText } from '../../report/html/case/scenario-text.ts';
 import { countOfFaults } from '../../report/html/faults.ts';
 import { writeCasePage } from '../../report/html/write-report.ts';
+import { narrateRuns, runsPerLine } from '../../report/progress.ts';
 import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { count } from '../../report/reporters/text/words.ts';
-import { readCaseFile, writeCase } from '../../search/cases/case-file.ts';
+import { loadFailureCase } from '../../report/run/load-failure.ts';
+import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../../report/terminal.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { readCaseFile } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
+import { canExplain, chooseFailure } from '../../search/cases/recorded-case.ts';
 import { fileBeside, saveRun } from '../../search/cases/saved-run.ts';
-import type { CheckedRun } from '../../search/plans/check-run.ts';
-import { runPlan } from '../../search/plans/run-plan.ts';
-import { Journal } from '../../search/shrink/journal.ts';
-import { repeatingProber } from '../../search/shrink/prober.ts';
-import { DEFAULT_BUDGET, shrinkPlan, type ShrinkProgress } from '../../search/shrink/shrink-plan.ts';
-import { type PlanSize, type Shrunk, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
-import { findAnomaly, type Signature, signatureOf } from '../../search/shrink/signature.ts';
+import { shrinkCase } from '../../search/shrink/shrink-case.ts';
+import { DEFAULT_BUDGET, type ShrinkProgress } from '../../search/shrink/shrink-plan.ts';
+import { type PlanSize, type ShrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
+import type { Signature } from '../../search/shrink/signature.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
-import { canExplain, chooseFailure, loadFailureCase, openCase, type OpenedCase } from '../cases/failing-case.ts';
-import {
-  ATTEMPTS_FOLDER,
-  type CommandDefinition,
-  type CommandInput,
-  DEFAULT_DIRECTORY,
-  forSystems,
-} from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
-import { chooseProber } from '../options/engine-options.ts';
+import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
+import { openCase } from '../options/open-case.ts';
 import { refuseFlags } from '../options/table.ts';
-import { narrateRuns, runsPerLine } from '../output/progress.ts';
-import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../output/terminal.ts';
-
-/** The default of `--max-time` for runs that take real time. */
-const REAL_TIME_MILLIS = 600_000;
 
 type Defaulted = 'maxRuns' | 'attempts' | 'out';
 
@@ -50,7 +41,7 @@ export const SHRINK: CommandDefinition<Defaulted> = {
   argument: ['<case>', 'path of a case file'],
   options: ['guarantee', 'case', 'maxRuns', 'maxTime', 'attempts', 'workers', 'out', 'json', 'module', 'bin'],
   defaults: { maxRuns: String(DEFAULT_BUDGET), attempts: '3', out: DEFAULT_DIRECTORY },
-  supervisedDefaults: { maxRuns: '100' },
+  slowDefaults: { maxRuns: '100' },
   examples: ['capcheck shrink reports/cases/CASE.json', 'capcheck shrink reports/cases/CASE.json --bin ./my-node'],
   run: shrink,
 };
@@ -66,12 +57,23 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
   const { system, recorded } = opened;
   if (isExact(system)) refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
   else if (flags.workers !== 1) refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');
-  const signature = await chooseFailure(opened, flags);
+  const signature = await chooseFailure(opened, flags.guarantee);
   const caseFile = flags.case ?? `${path.replace(/(\.case)?\.json$/, '')}.shrunk.json`;
-  const how = await search(forSystems(input, [system]), opened, signature, caseFile);
+  const reporter = reportShrinking(isExact(system) ? terminal : { ...terminal, isInteractive: false }, system);
+  const how = await shrinkCase(opened, {
+    ...forSystems(input, [system]).flags,
+    signature,
+    caseFile,
+    signal: terminal.signal,
+    directory: join(flags.out, ATTEMPTS_FOLDER),
+    onProgress: reporter.report,
+    onStart: narrateRuns(terminal).onStart,
+    onAttempt: ({ result }, attempt) =>
+      terminal.err(`attempt ${attempt} of ${flags.attempts}: ${result.claimResult.verdict}\n`),
+  }).finally(reporter.stop);
   if (how === undefined) {
     if (terminal.signal.aborted) return EXIT_INTERRUPTED;
-    if (isExact(system) && !usesSupervisor(system))
+    if (isExact(system) && !capabilitiesOf(system).mayDiverge)
       throw new UsageError(
         `${path} also shows a ${signature.kind} without the bug of ${String(recorded.plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
       );
@@ -89,7 +91,7 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
   writeAtomically(scenarioFile, `${scenario.join('\n')}\n`);
   const document: ShrinkDocument = {
     verdict,
-    codeVersion: codeVersion(),
+    codeVersion: codeVersion(system),
     ...how,
     caseFile,
     scenarioFile,
@@ -97,78 +99,16 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     headline: failureHeadline(reported, system),
     scenario,
     page: writeCasePage(caseFile, reported, system),
-    reproduce: caseCommand('replay', caseFile),
+    reproduce: caseCommand(system, 'replay', caseFile),
     ...(caveats && { caveats }),
   };
-  const next = canExplain(system, reported.run) ? `explain: ${caseCommand('explain', caseFile)}\n` : '';
+  const next = canExplain(system, reported.run) ? `explain: ${caseCommand(system, 'explain', caseFile)}\n` : '';
   terminal.out(flags.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatShrunk(document) + next);
   if (how.end !== 'interrupted') return exitCodeOf(verdict);
   terminal.err(
     `capcheck: interrupted after ${how.runs} runs; ${isExact(system) ? 'run the same command to resume' : `shrink ${caseFile} to continue`}.\n`,
   );
   return EXIT_INTERRUPTED;
-}
-
-/**
- * Searches for a smaller plan, and keeps the smallest case so far in `caseFile`. With exact runs, it resumes from a
- * journal. Undefined if the original plan, or the smallest one, does not fail again.
- */
-async function search(
-  { flags, terminal }: CommandInput<Defaulted>,
-  { system, catalog, recorded: { plan } }: OpenedCase,
-  signature: Signature,
-  caseFile: string,
-): Promise<ShrunkFrom | undefined> {
-  const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = flags;
-  // `AbortSignal.any` does not keep a timeout from being collected, so it must stay referenced until the end.
-  const timeout = maxTime === undefined ? undefined : AbortSignal.timeout(maxTime);
-  const signal = AbortSignal.any([terminal.signal, ...(timeout ? [timeout] : [])]);
-  /** For runs that cannot be repeated: that of the smallest plan so far. */
-  let failing: CheckedRun | undefined;
-  const save = async (shrunk: Shrunk): Promise<ShrunkFrom | undefined> => {
-    const checked = failing ?? (await runPlan(system, shrunk.plan));
-    const found = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);
-    if (findAnomaly(checked.result.claimResult, found ?? signature) === undefined) return undefined;
-    const how = shrunkFrom(plan, shrunk, found ?? signature);
-    await saveRun(system, caseFile, checked, how);
-    return how;
-  };
-  const journal = isExact(system)
-    ? new Journal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature)
-    : undefined;
-  const prober = isExact(system)
-    ? chooseProber(catalog, system, flags)
-    : repeatingProber(system, {
-        attempts,
-        signal,
-        directory: join(flags.out, ATTEMPTS_FOLDER),
-        onStart: narrateRuns(terminal).onStart,
-        onAttempt(checked, attempt, isFailing) {
-          terminal.err(`attempt ${attempt} of ${attempts}: ${checked.result.claimResult.verdict}\n`);
-          if (isFailing) failing = checked;
-        },
-      });
-  const reporter = reportShrinking(journal ? terminal : { ...terminal, isInteractive: false }, system);
-  try {
-    const shrunk = await shrinkPlan(system, plan, {
-      ...{ signature, budget, prober, signal },
-      ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
-      async onDecision(progress, isSmaller) {
-        reporter.report(progress);
-        if (!isSmaller) return;
-        // A recording would take another slow run.
-        if (journal && usesSupervisor(system))
-          writeCase(caseFile, { format: 'capcheck-case/1', plan: progress.plan, expected: signature });
-        else await save({ ...progress, end: 'interrupted' });
-      },
-    });
-    if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();
-    const isOutOfTime = shrunk?.end === 'interrupted' && timeout?.aborted === true && !terminal.signal.aborted;
-    return shrunk && (await save(isOutOfTime ? { ...shrunk, end: 'budget' } : shrunk));
-  } finally {
-    reporter.stop();
-    await prober.close();
-  }
 }
 
 /** The events of a shrunk case, one sentence each, and its violation. */

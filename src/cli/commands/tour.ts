@@ -7,18 +7,25 @@ import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { words } from '../../history/text/plain-text.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import { DEFAULT_DIRECTORY } from '../../report/folders.ts';
 import { failureHeadline } from '../../report/html/case/headline.ts';
 import type { FailureCase } from '../../report/html/report-view.ts';
 import { writeReportPage } from '../../report/html/write-report.ts';
 import { caseName } from '../../report/reporters/text/reproduce.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { count, paintVerdict } from '../../report/reporters/text/words.ts';
+import { reportProblems, summarize } from '../../report/run/finish.ts';
+import { runWithProgress } from '../../report/run/run-with-progress.ts';
+import { EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
+import { chooseSettings } from '../../search/campaign/choose-settings.ts';
+import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { runCampaign } from '../../search/campaign/run-campaign.ts';
 import type { CampaignSummary } from '../../search/campaign/summary.ts';
 import { caseOf, writeCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
+import { chooseWorkers, localEngine } from '../../search/engine/choose-engine.ts';
 import { type LocalEngine, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import type { SeedResult } from '../../search/engine/run-batch.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
@@ -26,14 +33,9 @@ import { simulatePlan } from '../../search/plans/run-plan.ts';
 import type { Setting } from '../../search/plans/setting.ts';
 import { recall, type RecallOptions } from '../../search/recall/recall.ts';
 import type { Detection, DetectTask } from '../../search/recall/recall-task.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
-import { type CommandDefinition, DEFAULT_DIRECTORY, type CommandInput } from '../command.ts';
-import { composeHead, prepareDirectory } from '../options/campaign-options.ts';
-import { chooseWorkers, localEngine } from '../options/engine-options.ts';
-import { chooseSettings } from '../options/plan-options.ts';
-import { EXIT_INTERRUPTED, type Terminal } from '../output/terminal.ts';
-import { reportProblems, summarize } from '../run/finish.ts';
-import { runWithProgress } from '../run/run-with-progress.ts';
+import type { CommandDefinition, CommandInput } from '../command.ts';
 
 /** The command that `npm start` runs. */
 export const TOUR: CommandDefinition<'out' | 'seeds'> = {
@@ -225,8 +227,8 @@ function keepFound(system: System, directory: string, detection: Detection): Fai
   const checked = simulatePlan(system, plan, { trace: true });
   const caseFile = join(directory, 'cases', caseName(plan));
   makeFolderFor(caseFile);
-  writeCase(caseFile, { ...caseOf(checked), shrunk });
-  return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run, shrunk };
+  writeCase(caseFile, { ...caseOf(system, checked), shrunk });
+  return { caseFile, codeVersion: codeVersion(system), result: checked.result, run: checked.run, shrunk };
 }
 
 function describeFound(

@@ -1,10 +1,10 @@
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { describeRedisUrl } from '../../search/engine/bullmq/redis.ts';
 import { serve } from '../../search/engine/bullmq/serve.ts';
+import { chooseQueue, chooseWorkers } from '../../search/engine/choose-engine.ts';
 import { threadEngine, tuneV8 } from '../../search/engine/engine.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
-import { UsageError } from '../options/arguments.ts';
-import { chooseQueue, chooseWorkers } from '../options/engine-options.ts';
 import { TEST_NAMES } from '../options/table.ts';
 
 export const WORKER: CommandDefinition = {
@@ -21,11 +21,14 @@ async function work({ flags, load, terminal }: CommandInput): Promise<number> {
   if (url === undefined) throw new UsageError('missing job queue, such as --queue redis://localhost:6379.');
   if (flags.live === true) throw new UsageError('live runs cannot be queued.');
   tuneV8();
-  const engine = threadEngine((await load()).modules, chooseWorkers(flags));
-  const where = `${describeRedisUrl(url)}, code version ${codeVersion()}`;
+  const catalog = await load();
+  const version = codeVersion(catalog);
+  const engine = threadEngine(catalog.modules, chooseWorkers(flags));
+  const where = `${describeRedisUrl(url)}, code version ${version}`;
   try {
     const runs = await serve({
       url,
+      codeVersion: version,
       engine,
       signal: terminal.signal,
       onReady: () => {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { UsageError } from '../options/arguments.ts';
-import { isSourceFile } from '../options/load-systems.ts';
+import { isSourceFile } from '../../report/run/find-modules.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { composeEnvironment, type StoreAddress } from './first-environment.ts';
 import {
   frameworkProgram,

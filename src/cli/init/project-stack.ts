@@ -12,7 +12,7 @@ import {
 import { isTypeScript, tsconfigOf } from '../../support/modules/project.ts';
 import { usesProjectCompiler } from '../../support/modules/project-compiler.ts';
 import { TYPESCRIPT_HOOK } from '../../support/modules/resolve.ts';
-import { UsageError } from '../options/arguments.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 export interface Manifest {
   readonly name?: string;

@@ -1,17 +1,11 @@
 import { parseJson as parseExactly } from '../../history/json/exact-json.ts';
 import type { Shard } from '../../search/campaign/campaign.ts';
 import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
-
-/** Invalid user input. The message states the input and the allowed values. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError';
-}
+import { MAX_DURATION_MILLIS } from '../../support/units.ts';
+import { UsageError } from '../../support/usage-error.ts';
 
 const MAX_SHARDS = 10_000;
 const MILLIS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-/** A timer of more than 2^31 milliseconds would fire immediately. */
-const MAX_MILLIS = 500 * 3_600_000;
 
 /** @throws UsageError for anything but a safe integer from 0 */
 export function parseSeed(flag: string, given: string): number {
@@ -56,7 +50,7 @@ export function parseShard(flag: string, given: string): Shard {
 export function parseDuration(flag: string, given: string): number {
   const [, amount = '', unit = ''] = /^(\d*\.?\d+)(ms|s|m|h)$/.exec(given) ?? [];
   const millis = Math.round(Number(amount) * (MILLIS[unit] ?? 0));
-  if (millis < 1 || millis > MAX_MILLIS)
+  if (millis < 1 || millis > MAX_DURATION_MILLIS)
     throw new UsageError(`invalid ${flag} "${given}": expected a duration such as 90s, 10m or 1.5h, up to 500h.`);
   return millis;
 }
@@ -65,13 +59,6 @@ function parseInteger(given: string): number | undefined {
   if (!/^\d+$/.test(given)) return undefined;
   const number = Number(given);
   return Number.isSafeInteger(number) ? number : undefined;
-}
-
-/** @throws UnknownNameError for a name that is not in `known` */
-export function parseName<Name extends string>(what: string, given: string, known: readonly Name[]): Name {
-  const name = known.find((candidate) => candidate === given);
-  if (name === undefined) throw new UnknownNameError(what, given, known);
-  return name;
 }
 
 /** @throws UsageError for invalid JSON */

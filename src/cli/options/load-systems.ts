@@ -5,11 +5,11 @@ import { program } from '../../definition/nodes/program.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
 import type { TestDefinition, TestOverrides } from '../../definition/tests/test-definition.ts';
 import { variantName } from '../../definition/tests/test-names.ts';
-import { flagOf } from '../../history/text/plain-text.ts';
-import { presentCommand } from '../../history/text/present-command.ts';
+import { findModules, isSourceFile, type WantedCode } from '../../report/run/find-modules.ts';
 import type { Catalog, Module } from '../../runners/catalog.ts';
-import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
-import { parseName, UsageError } from './arguments.ts';
+import { SIMULATED_STORES, STORE_NAMES } from '../../stores/catalogue.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { optionNames } from './option.ts';
 import { type Flags, type OptionName, parseFlags, refuseFlags, type TypedFlags } from './table.ts';
 import { PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
@@ -17,10 +17,10 @@ import { PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
 /**
  * Loads the systems of a command on demand, since that takes longer than some commands do.
  *
- * @param changes further flags; or the plan of a case, whose options replace the flags that change or define a test
+ * @param changes replaces the flags that change or define a test, or the file. The plan of a case has its own flags.
  */
 export type LoadCatalog = (
-  changes?: { readonly flags: TypedFlags } | { readonly path: string; readonly plan: Plan },
+  changes?: { readonly flags?: TypedFlags; readonly file?: string } | { readonly path: string; readonly plan: Plan },
 ) => Promise<Catalog>;
 
 /** The code that a command line names. */
@@ -38,14 +38,8 @@ const PROGRAM_NAMES = optionNames(PROGRAM_OPTIONS);
 const RECORDED_NAMES: readonly OptionName[] = [...optionNames(TEST_OPTIONS), ...PROGRAM_NAMES];
 const DEFAULT_IDS: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Whether an argument is the path of a JavaScript or TypeScript file. Names of systems contain no dots. */
-export function isSourceFile(argument: string): boolean {
-  return /\.[cm]?[jt]s$/.test(argument);
-}
-
 /**
- * Returns the loader of a command. Stores `--module`, or a file in place of a system, in the environment, for the code
- * version, printed commands and child processes.
+ * Returns the loader of a command.
  *
  * @throws UsageError if the command line names more than one file or program
  */
@@ -56,23 +50,29 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
   if (bin !== undefined && module !== undefined)
     throw new UsageError(`--bin and ${module} both name a system; remove one.`);
   const store = module !== undefined && SIMULATED_STORES.has(module) ? [module] : [];
-  if (module !== undefined && store.length === 0) process.env['CAPCHECK_MODULE'] = module;
-  const catalogs = new Map<string, Catalog>();
-  return async (changes = { flags: {} }) => {
-    const recorded = 'plan' in changes ? changes : undefined;
-    const options =
-      'flags' in changes ? recordFlags({ ...typed, ...changes.flags }) : readRecorded(changes.path, changes.plan);
-    const names = recorded === undefined ? [...code.names, ...store] : [recorded.plan.system];
+  const file = store.length > 0 ? undefined : (module ?? process.env['CAPCHECK_MODULE']);
+  const modulesOfCase = (path: string, plan: Plan): readonly Module[] => {
+    const options = readRecorded(path, plan);
+    const [name = ''] = plan.system.split('/');
+    const isStore = STORE_NAMES.includes(name) || SIMULATED_STORES.has(name);
     // Without its code, the catalog lacks the system of the case, and `validateCase` says what to do.
-    const hasCode = recorded === undefined || (options['workload'] !== undefined) === (bin !== undefined);
-    const modules = hasCode ? chooseModules(options, bin, { ...code, names }, recorded === undefined) : [];
+    if ((options['workload'] !== undefined) !== (bin !== undefined)) return [];
+    if (options['live'] === true && !file && bin === undefined && !isStore) return [];
+    return chooseModules(options, bin, { ...code, file, names: [plan.system] });
+  };
+  const catalogs = new Map<string, Catalog>();
+  return async (changes = {}) => {
+    const modules =
+      'plan' in changes
+        ? modulesOfCase(changes.path, changes.plan)
+        : chooseModules(recordFlags(changes.flags ?? typed), bin, {
+            ...code,
+            file: changes.file ?? file,
+            names: [...code.names, ...store],
+          });
     const key = JSON.stringify(modules);
     const catalog = catalogs.get(key) ?? (await (await import('../../runners/catalog.ts')).loadCatalog(modules));
     catalogs.set(key, catalog);
-    const identity = [...catalog.systems.flatMap(({ codeHash }) => codeHash ?? []), ...flagWords(options)];
-    presentCommand.bin = bin === undefined ? undefined : { path: bin, args: code.programArgs };
-    presentCommand.testFlags = flagWords(options);
-    presentCommand.testIdentity = identity.length === 0 ? undefined : JSON.stringify(identity);
     return catalog;
   };
 }
@@ -109,8 +109,7 @@ function readRecorded(path: string, { options = {} }: Plan): RecordedOptions {
 function chooseModules(
   options: RecordedOptions,
   bin: string | undefined,
-  code: NamedCode,
-  isTyped: boolean,
+  code: NamedCode & WantedCode,
 ): readonly Module[] {
   const flags = parseFlags(options);
   const { live: isLive = false, timeLimit, recovery, clients, pace, proxies } = flags;
@@ -123,26 +122,10 @@ function chooseModules(
     ...(proxies !== undefined && { proxies }),
   };
   const changes = { isLive, overrides, options };
-  if (bin !== undefined) {
-    const definition = defineProgramTest(flags, bin, code.programArgs);
-    return [{ ...changes, file: resolve(definition.name!), definition }];
-  }
-  const file = process.env['CAPCHECK_MODULE'];
-  // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
-  if (file && code.names.length > 0 && code.names.every(isSourceFile)) return [{ ...changes, file }];
-  if (file) return [code.bundled.href, { ...changes, file }];
-  const names = [...new Set(code.names.map((given) => given.split('/')[0]!))];
-  const stores = names.flatMap((name) => {
-    const store = SIMULATED_STORES.get(name);
-    return store === undefined ? [] : [{ ...changes, file: storeFile(store), name }];
-  });
-  if (names.length === 1 && stores.length === 1) return stores;
-  if (!isLive) return [code.bundled.href, ...stores];
-  const [name, another] = names;
-  if (name === undefined || another !== undefined)
-    throw new UsageError(`a live run needs one test: a file, or one of ${STORE_NAMES.join(', ')}.`);
-  if (!isTyped && !STORE_NAMES.includes(name)) return [];
-  return [{ ...changes, file: storeFile(parseName('store', name, STORE_NAMES)) }];
+  if (bin === undefined) return findModules(code, changes);
+  const args = code.programArgs;
+  const definition = defineProgramTest(flags, bin, args);
+  return [{ ...changes, file: resolve(definition.name!), definition, bin: { path: bin, args } }];
 }
 
 /** The test that the flags of `maelstrom test` define. As there, it has no faults unless they are named. */
@@ -163,10 +146,4 @@ function defineProgramTest(flags: Flags, bin: string, args: readonly string[]): 
 
 function splitList(text: string): readonly string[] {
   return text.match(/[^\s,]+/g) ?? [];
-}
-
-function flagWords(options: RecordedOptions): readonly string[] {
-  return Object.entries(options).flatMap(([name, given]) =>
-    given === true ? [flagOf(name)] : [given].flat().flatMap((one) => [flagOf(name), one]),
-  );
 }

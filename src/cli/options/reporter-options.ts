@@ -1,23 +1,15 @@
 import { dirname } from 'node:path';
-import { type ReporterName, REPORTERS } from '../../report/reporters/reporter.ts';
-import type { CampaignSummary } from '../../search/campaign/summary.ts';
-import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
-import { type Terminal, withoutControls } from '../output/terminal.ts';
-import { parseName, UsageError } from './arguments.ts';
-import { prepareDirectory } from './campaign-options.ts';
+import type { ReporterName } from '../../report/reporters/reporter.ts';
+import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { parseName } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { Flags } from './table.ts';
 
 const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];
 
 /** Reporters that produce a document, and so cannot share standard output. */
 const DOCUMENTS: readonly ReporterName[] = ['json', 'junit'];
-
-/** A reporter and its output file; undefined for standard output. */
-export interface ChosenReporter {
-  readonly name: ReporterName;
-  readonly file: string | undefined;
-  readonly isVerbose: boolean;
-}
 
 /**
  * @throws UnknownNameError for an unknown reporter; UsageError for reporters that cannot share standard output, or
@@ -44,17 +36,4 @@ function parseReporter(given: string): Pick<ChosenReporter, 'name' | 'file'> {
   if (file === '')
     throw new UsageError(`invalid --reporter "${given}": missing file name; omit the "=" to use standard output.`);
   return { name: parseName('reporter', name, NAMES), file };
-}
-
-/** Runs all reporters on the summary of a campaign. Those with a file come last, since writing may fail. */
-export function runReporters(summary: CampaignSummary, reporters: readonly ChosenReporter[], terminal: Terminal): void {
-  const last = ({ file }: ChosenReporter): number => (file === undefined ? 0 : 1);
-  for (const { name, file, isVerbose } of reporters.toSorted((a, b) => last(a) - last(b))) {
-    const text = REPORTERS[name](summary, { isVerbose });
-    if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
-    else {
-      makeFolderFor(file);
-      writeAtomically(file, name === 'console' ? withoutControls(text) : text);
-    }
-  }
 }

@@ -1,32 +1,26 @@
 // The flags that choose plans, execute them, and report their results.
 import { MAX_OPERATIONS } from '../../definition/plan.ts';
-import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
+import { faultListName } from '../../nemesis/fault-separator.ts';
 import type { Shard } from '../../search/campaign/campaign.ts';
+import type { PlanOptions } from '../../search/campaign/choose-settings.ts';
 import { MAX_SEEDS, type SeedRange } from '../../search/plans/setting.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import { parseDuration, parseSeed, parseSeeds, parseShard, UsageError } from './arguments.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { parseDuration, parseSeed, parseSeeds, parseShard } from './arguments.ts';
 import { count, inGroup, optional, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_WORKERS = 256;
 const MAX_RUNS = 1_000_000;
 
 /** Flags that define a plan, without its seed. */
-export interface PlanFlags {
-  readonly variant: string;
-  /** The name of a preset, or of a list of faults. */
-  readonly faults: string;
-  readonly scenario: string;
-  readonly ops: number;
-  /** `true` if no name is given: the first fault listed outside the system's fault model. */
-  readonly pastContract: string | true;
-}
+export type PlanFlags = Required<PlanOptions>;
 
 export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
   variant: text('--variant <name>', 'a named export of the test file, or an injected bug of the system'),
   faults: value(
     '--nemesis, --faults <names>',
     "a preset, or kinds of faults separated by commas, such as partition,crash (see `capcheck list`; default: the test's or the variant's, none with --bin, otherwise each supported preset)",
-    (_, given) => [...new Set(given.trim().split(/[\s,+]+/))].join(FAULT_SEPARATOR),
+    (_, given) => faultListName(given),
   ),
   scenario: text(
     '--scenario <name|file>',

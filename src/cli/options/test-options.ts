@@ -1,6 +1,7 @@
 // The flags that choose a test, and those that change or define it.
 import type { MaelstromSettings } from '../../definition/tests/test-definition.ts';
-import { parseDuration, UsageError } from './arguments.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { parseDuration } from './arguments.ts';
 import { count, inGroup, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_NODES = 1_000;

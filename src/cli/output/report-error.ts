@@ -1,6 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { IsolationError } from '../../checkers/isolation/level.ts';
 import { HistoryError } from '../../history/history-error.ts';
+import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
 import { ResultsFileError } from '../../search/campaign/results-lock.ts';
 import { CaseError } from '../../search/cases/case-file.ts';
 import { EngineError, redactPasswords } from '../../search/engine/bullmq/redis.ts';
@@ -8,9 +9,8 @@ import { ScenarioError } from '../../search/plans/scenario-file.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { causeOfFailure, WriteError } from '../../support/write-atomically.ts';
-import { UsageError } from '../options/arguments.ts';
-import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from './terminal.ts';
 
 /**
  * Prints an error to standard error and returns the exit code. A separate, lazily loaded module, because it imports

@@ -12,7 +12,7 @@ import {
 } from '../../search/recall/recall.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
-import { reproducesInNewProcess } from '../cases/replay-in-new-process.ts';
+import { reproducesInNewProcess } from './replay-in-new-process.ts';
 
 /** The recall of one variant, with medians over its seed ranges. Medians are null if its bug was not found. */
 export interface VariantEntry extends VariantRecall {
@@ -129,16 +129,17 @@ export async function keepRecallCases(
       if (shrunk === null) return [];
       const path = join(folder, `${system}-${variant}-${seed}.case.json`);
       const { plan, cpuMicros: _, ...how } = shrunk;
-      writeCase(path, { ...caseOf(simulatePlan(systemNamed(systems, system), plan)), shrunk: how });
-      return [{ path, signature: how.signature }];
+      const tested = systemNamed(systems, system);
+      writeCase(path, { ...caseOf(tested, simulatePlan(tested, plan)), shrunk: how });
+      return [{ path, signature: how.signature, module: tested.source?.module }];
     }),
   );
   const command = entryFile(PROGRAMS.command);
   const irreproducible: string[] = [];
   const waiting = files.values();
   const replayAll = async (): Promise<void> => {
-    for (const { path, signature } of waiting)
-      if (!(await reproducesInNewProcess(command, path, signature))) irreproducible.push(path);
+    for (const { path, signature, module } of waiting)
+      if (!(await reproducesInNewProcess(command, path, signature, module))) irreproducible.push(path);
   };
   await Promise.all(Array.from({ length: workers }, replayAll));
   return { folder, kept: files.length, irreproducible: irreproducible.toSorted() };

@@ -1,15 +1,17 @@
-import type { Claim, Contract } from '../../checkers/core/claims/vocabulary.ts';
 import { INVARIANTS } from '../../checkers/core/invariants.ts';
+import type { Contract } from '../../nemesis/contract.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { type Preset, PRESETS } from '../../nemesis/preset.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { buildTopology, serverRow } from '../../simulation/topology.ts';
 import { requireFields } from '../../support/module-error.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
 import { addClients, type Phases, phasesOf } from '../../workloads/client-program.ts';
 import { planOperations, type SystemWorkload } from '../../workloads/plan-operations.ts';
 import { unlessSkipped } from '../../workloads/skipped-operations.ts';
+import { NO_CAPABILITIES } from './capabilities.ts';
+import type { Claim } from './claim.ts';
 import type {
   ClaimDefinition,
   DefinedSystem,
@@ -174,6 +176,9 @@ function checkVariants<Mechanisms>({ variants = [], runner }: SystemDefinition<M
 function checkRunner({ name, runner }: System): void {
   if (runner === undefined) return;
   requireFields(name, 'runner', runner, { replay: 'string', supports: 'function', run: 'function' });
+  checkOptionNames("a runner's capabilities", runner.capabilities ?? {}, Object.keys(NO_CAPABILITIES));
+  if ('isSupervised' in runner)
+    throw new TypeError(`${name}: replace "isSupervised" with capabilities: { isSlow: true, mayDiverge: true }.`);
   if (!['exact', 'repeat'].includes(runner.replay))
     throw new UnknownNameError('replay of a runner', runner.replay, ['exact', 'repeat']);
 }

@@ -14,8 +14,8 @@ const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
   ...(['name', 'title', 'claim', 'variants', 'mechanisms', 'upgrade', 'server', 'client', 'build', 'runner'] as const),
   ...(['workload', 'generate', 'finalOperations', 'drawOperations', 'smallWorkloads', 'phases', 'measure'] as const),
   ...(['drawTopology', 'drawSettings', 'drawCore', 'faults', 'presets', 'incidents', 'faultTargets', 'roles'] as const),
-  ...(['primaries', 'whyImmune', 'defaultFaults', 'faultStyle', 'turns', 'hasUpgrade', 'usesKernelNetwork'] as const),
-  ...(['liveVariants', 'runsByDefault', 'defaults', 'conditions', 'expectedVerdict', 'options', 'codeHash'] as const),
+  ...(['primaries', 'whyImmune', 'defaultFaults', 'faultStyle', 'turns', 'hasUpgrade', 'source'] as const),
+  ...(['runsByDefault', 'defaults', 'conditions', 'expectedVerdict', 'options', 'codeHash'] as const),
   ...(['definition', 'mechanismsOf', 'overridesOf'] as const),
 ]);
 const CLAIM = keysOf<ClaimDefinition>()([

@@ -1,4 +1,4 @@
-import type { Claim, Contract } from '../../checkers/core/claims/vocabulary.ts';
+import type { Contract } from '../../nemesis/contract.ts';
 import type { Preset } from '../../nemesis/preset.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
@@ -8,6 +8,7 @@ import type { Client } from '../../workloads/client-program.ts';
 import type { SystemWorkload } from '../../workloads/plan-operations.ts';
 import type { DrawnOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
+import type { Claim } from './claim.ts';
 import type { Override } from './overrides.ts';
 import type { Runner, System, SystemPlan, Variant } from './system.ts';
 

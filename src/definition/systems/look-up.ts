@@ -1,12 +1,11 @@
 import type { FaultField } from '../../nemesis/draw-fault.ts';
 import { resolveFaults } from '../../nemesis/fault-names.ts';
 import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
-import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import { type FaultKind, supportsInSimulation } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
-import { MODEL_RUNNER } from '../../runners/run-phases.ts';
 import type { Topology } from '../../simulation/topology.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Runner, System, Variant } from './system.ts';
+import type { System, Variant } from './system.ts';
 
 /**
  * The item with this name.
@@ -31,19 +30,9 @@ export function variantNamed(system: System, name: string): Variant {
   return findNamed(`${system.name} variant`, system.variants, name);
 }
 
-/** The runner of a system. */
-export function runnerOf({ runner = MODEL_RUNNER }: System): Runner {
-  return runner;
-}
-
 /** Whether a plan of a system always gives the same run. */
 export function isExact(system: System): boolean {
-  return runnerOf(system).replay === 'exact';
-}
-
-/** See `Runner.isSupervised`. */
-export function usesSupervisor(system: System): boolean {
-  return runnerOf(system).isSupervised === true;
+  return system.runner === undefined || system.runner.replay === 'exact';
 }
 
 /** The name of the preset that has a test's own `faults`. */
@@ -61,9 +50,13 @@ export function presetsOf(system: System): readonly Preset[] {
   return [...presets, { ...resolveFaults(defaultFaults, { presets, customKinds, style }), name: DEFAULT_PRESET }];
 }
 
+function runnerSupports({ runner }: System, kind: FaultKind): true | string {
+  return runner === undefined ? supportsInSimulation(kind) : runner.supports(kind);
+}
+
 /** Why a system cannot have a kind of fault in a drawn plan; undefined if it can. */
 export function whyUnsupported(system: System, kind: FaultKind): string | undefined {
-  const support = runnerOf(system).supports(kind);
+  const support = runnerSupports(system, kind);
   if (support !== true) return support;
   return system.claim.contract.faults.includes(kind) ? undefined : `not in the fault model of ${system.name}`;
 }
@@ -104,7 +97,7 @@ export function faultFieldOf(system: System, topology: Topology): FaultField {
     roles: system.roles,
     primaries: system.primaries,
     whyImmune: system.whyImmune,
-    supports: (kind) => runnerOf(system).supports(kind),
+    supports: (kind) => runnerSupports(system, kind),
     targetsOf: (kind) => system.faultTargets?.(kind, topology) ?? everyServer,
   };
 }

@@ -1,5 +1,4 @@
 import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
-import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import type { FaultStyle } from '../../nemesis/fault-names.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
@@ -15,6 +14,9 @@ import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { Plan, RecordedOptions, Settings } from '../plan.ts';
 import type { RunOptions, RunOutput } from '../run.ts';
+import type { Capabilities } from './capabilities.ts';
+import type { Claim } from './claim.ts';
+import type { CodeSource } from './code-source.ts';
 import type { Override } from './overrides.ts';
 
 /**
@@ -94,8 +96,6 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
   readonly presets?: readonly Preset[];
   /** Scripts of real outages, which `--scenario NAME` runs. Variants can name them like presets. */
   readonly incidents?: readonly Scenario[];
-  /** For `live --scenario`: the variant that has the same weakness as a variant of the real store, by the latter's name. */
-  readonly liveVariants?: Readonly<Record<string, string>>;
   /** False for a system that commands run only when it is named. */
   readonly runsByDefault?: boolean;
   /** The preset and the number of operations that commands use if none are given. Default: all presets, and 200. */
@@ -108,6 +108,8 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
   readonly runner?: Runner;
   /** For a test: the flags that changed it. Plans record them. */
   readonly options?: RecordedOptions;
+  /** How the user named its code. `loadCatalog` sets it. */
+  readonly source?: CodeSource | undefined;
   /** Identifies code that is not among the sources of its module, such as a compiled program. */
   readonly codeHash?: string;
   /** The names of a test's `faults`, which are its preset `default`. */
@@ -118,8 +120,6 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
   readonly hasUpgrade?: true;
   /** How faults are drawn that are named by kind. Default: as in most presets, about every 1.5 seconds. */
   readonly faultStyle?: FaultStyle;
-  /** Set if its runner uses the kernel's network, so that plans with delays can also have link priorities. */
-  readonly usesKernelNetwork?: true;
   /** Set if faults occur one at a time. */
   readonly turns?: Turns;
   /** The servers by role, for scenarios. */
@@ -163,11 +163,15 @@ export interface Runner {
    * don't overlap, and replay and shrinking make several attempts.
    */
   readonly replay: 'exact' | 'repeat';
-  /**
-   * Set if it runs real servers in virtual time. A run then takes seconds, so commands make fewer by default. It may
-   * also fail to be exact, so each failure is run twice, and the first history is kept.
-   */
-  readonly isSupervised?: boolean;
+  /** The ways in which it differs from a plain runner, for which all are false. */
+  readonly capabilities?: Partial<Capabilities>;
+  /** Additions to the messages about a replay that differs from its case. */
+  readonly advice?: {
+    /** A sentence about the inputs that a case does not record. Without it, a difference is an internal error. */
+    readonly divergence?: string;
+    /** How to select the engine that a case names. */
+    readonly engine?: string;
+  };
   /** True if it can inject this kind of fault, otherwise the reason why not. Plans have only supported kinds. */
   supports(kind: FaultKind): true | string;
   /**

@@ -1,5 +1,4 @@
 import { MICROS_PER_MILLI, MICROS_PER_SECOND, NANOS_PER_MILLI } from '../../support/units.ts';
-import { presentCommand } from './present-command.ts';
 /** The reading of all simulated clocks at the start of a run. */
 export const CLOCKS_BEGIN_MICROS = 1_000_000_000;
 const LONG_MILLIS = 120_000;
@@ -122,41 +121,6 @@ export function printable(text: string): string {
     UNPRINTABLE,
     (character) => `\\u${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`,
   );
-}
-
-const PLAIN_WORD = /^[\w./:=@%+-]+$/;
-
-/** The command that replays, shrinks or explains a case. */
-export function caseCommand(command: 'replay' | 'shrink' | 'explain', caseFile: string): string {
-  return commandLine([command, shellWord(caseFile)], { hasCase: true });
-}
-
-/**
- * A command for the user to type. It has the `--module` or `--bin` of the present one, without which its system is
- * unknown. It also has the flags that change the test, unless a case file records them.
- */
-export function commandLine(
-  parts: readonly string[],
-  { hasCase = false }: { readonly hasCase?: boolean } = {},
-): string {
-  const module = typeof process === 'undefined' ? undefined : process.env['CAPCHECK_MODULE'];
-  const { bin, testFlags = [] } = presentCommand;
-  const args = bin === undefined || bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
-  const code = bin ? ['--bin', shellWord(bin.path), ...args] : module ? ['--module', shellWord(module)] : [];
-  return ['npx capcheck', ...parts, ...(hasCase ? [] : testFlags.map(quoted)), ...code].join(' ');
-}
-
-/** Quotes a path for a POSIX shell if necessary, and keeps it from looking like an option. */
-export function shellWord(word: string): string {
-  return word.startsWith('-') ? inQuotes(`./${word}`) : quoted(word);
-}
-
-function quoted(word: string): string {
-  return PLAIN_WORD.test(word) ? word : inQuotes(word);
-}
-
-function inQuotes(word: string): string {
-  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 const HTTP_STATUS = /^\(?[1-5]\d\d[):,.]?$/;

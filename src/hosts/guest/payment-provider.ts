@@ -3,7 +3,7 @@
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { recordEffect } from '../../api/runtime.ts';
+import { recordEffect } from './record-effect.ts';
 
 type Form = Readonly<Record<string, string>>;
 

@@ -16,7 +16,6 @@ export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem({
   claim: CLAIM,
   variants: VARIANTS,
   incidents: [SPLIT_BRAIN_2013, PARTITION_2016],
-  liveVariants: { 'acks-1': 'acks-one' },
   phases: PHASES,
   drawTopology,
   drawSettings: drawConfig,

@@ -1,9 +1,9 @@
 import type { GuaranteeResult } from '../../checkers/core/claims/claim-result.ts';
-import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Run } from '../../definition/run.ts';
+import type { Claim } from '../../definition/systems/claim.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import type { BoundaryRow } from '../../search/campaign/boundary.ts';
@@ -33,7 +33,7 @@ export interface ReportView {
 /** The parts of a system that a report shows. Plain data. */
 export type SystemFacts = Pick<
   System,
-  'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents' | 'expectedVerdict'
+  'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents' | 'expectedVerdict' | 'runner' | 'source'
 >;
 
 /** A failing run with the data of its page. */

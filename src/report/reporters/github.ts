@@ -1,7 +1,7 @@
 import { describeSkipped } from '../../checkers/core/claims/claim-result.ts';
 import type { CampaignSummary, KeptGroup, SettingScore } from '../../search/campaign/summary.ts';
 import { describeGroup, titleOf } from './text/group-text.ts';
-import { nameSetting, replayCommand } from './text/reproduce.ts';
+import { nameSetting } from './text/reproduce.ts';
 import { count } from './text/words.ts';
 
 /** An annotation of GitHub Actions. */
@@ -22,11 +22,11 @@ const SHOWN_PER_LEVEL = 10;
 export function reportToGithub(summary: CampaignSummary): string {
   const { failures, broken, settings, canary } = summary;
   const errors: Annotation[] = failures.map(annotateGroup);
-  for (const { request, message } of broken)
+  for (const { request, message, reproduce } of broken)
     errors.push({
       level: 'error',
       title: `${nameSetting(request)}, seed ${request.seed}: the run could not be checked`,
-      message: `${message}\nreproduce: ${replayCommand(request)}`,
+      message: `${message}\nreproduce: ${reproduce}`,
     });
   if (canary !== null && canary.caseFile === null)
     errors.push({

@@ -5,11 +5,11 @@ import type { MarkCount } from '../../search/campaign/mark-counts.ts';
 import type {
   CampaignSummary,
   CanaryReport,
-  StopReason,
   FailingSeed,
   KeptGroup,
+  ReportedError,
+  StopReason,
 } from '../../search/campaign/summary.ts';
-import type { BrokenRun } from '../../search/engine/run-batch.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { SeedRange } from '../../search/plans/setting.ts';
 
@@ -46,7 +46,7 @@ export interface RunDocument {
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
   /** Runs in which the code under test or the harness failed. */
-  readonly broken: readonly BrokenRun[];
+  readonly broken: readonly ReportedError[];
   readonly canary: CanaryReport | null;
   /** Path of the report's index page; null without a report. */
   readonly report: string | null;

@@ -1,11 +1,17 @@
 import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
 import { shownKind } from '../../checkers/core/invariants.ts';
-import type { CampaignSummary, CanaryReport, KeptGroup, SettingScore } from '../../search/campaign/summary.ts';
+import type {
+  CampaignSummary,
+  CanaryReport,
+  KeptGroup,
+  ReportedError,
+  SettingScore,
+} from '../../search/campaign/summary.ts';
 import type { BrokenRun } from '../../search/engine/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { describeGroup } from './text/group-text.ts';
-import { nameSetting, replayCommand } from './text/reproduce.ts';
+import { nameSetting } from './text/reproduce.ts';
 import { noteLines } from './text/scorecard.ts';
 import { count, describeExercised } from './text/words.ts';
 import { escapeXmlAttribute, escapeXmlText } from './text/xml.ts';
@@ -110,8 +116,8 @@ function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
   return signature.system === system && signature.variant === variant && signature.pastContract === pastContract;
 }
 
-function composeBroken({ request, message }: BrokenRun): Case {
-  const text = `${message}\nreproduce: ${replayCommand(request)}`;
+function composeBroken({ request, message, reproduce }: ReportedError): Case {
+  const text = `${message}\nreproduce: ${reproduce}`;
   return { name: `seed ${request.seed}`, outcome: 'error', title: 'the run could not be checked', text };
 }
 

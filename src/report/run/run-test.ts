@@ -2,12 +2,14 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { EXIT_USAGE } from '../../cli/output/terminal.ts';
+import { MAX_SEEDS } from '../../search/plans/setting.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { nodeArgv } from '../../support/processes.ts';
 import { runProcess } from '../../support/run-process.ts';
+import { MAX_DURATION_MILLIS } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { RunDocument } from '../reporters/json.ts';
+import { EXIT_USAGE } from '../terminal.ts';
 
 /** Options of `runTest`. They are the flags of `capcheck run`. */
 export interface TestOptions {
@@ -35,6 +37,14 @@ export interface TestResult extends RunDocument {
   readonly exitCode: number;
 }
 
+/** The input of the process that runs a test. */
+export interface TestJob extends Omit<TestOptions, 'signal'> {
+  /** The path of a test file, or the name of a system or a store. */
+  readonly name: string;
+  /** The file to which it writes the `RunDocument`. */
+  readonly resultFile: string;
+}
+
 const OPTIONS = {
   variant: undefined,
   live: undefined,
@@ -55,23 +65,14 @@ const OPTIONS = {
  */
 export async function runTest(source: string | URL, options: TestOptions = {}): Promise<TestResult> {
   checkOptions('runTest', options, OPTIONS);
-  const { live = false, seeds, faults, timeLimitMillis, signal, ...named } = options;
-  for (const [name, list] of Object.entries({ seeds, faults }))
-    if (list !== undefined && !Array.isArray(list)) throw new TypeError(`runTest(): "${name}" must be a list.`);
-  const values = {
-    ...named,
-    seeds: seeds?.join('..'),
-    faults: faults && (faults.join() || 'none'),
-    'time-limit': timeLimitMillis === undefined ? undefined : `${timeLimitMillis}ms`,
-  };
-  const flags = Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
+  const { signal, ...others } = options;
+  checkValues(others);
   const folder = mkdtempSync(join(tmpdir(), 'capcheck-result-'));
   const file = join(folder, 'result.json');
-  const [node = '', ...args] = nodeArgv(fileURLToPath(entryFile(PROGRAMS.command)));
-  const reporters = ['--reporter=console', `--reporter=json=${file}`];
+  const input = JSON.stringify({ ...others, name: pathOfTest(source), resultFile: file } satisfies TestJob);
+  const [node = '', ...args] = nodeArgv(fileURLToPath(entryFile(PROGRAMS.testProcess)));
   try {
-    const command = [...args, live ? 'live' : 'run', pathOfTest(source), '--bail=1', ...flags, ...reporters];
-    const { code, out, err } = await runProcess(node, command, { environment: { NO_COLOR: '1' }, signal });
+    const { code, out, err } = await runProcess(node, args, { environment: { NO_COLOR: '1' }, input, signal });
     if (code === null || code >= EXIT_USAGE || !existsSync(file)) throw new Error(err.trim());
     return { ...(JSON.parse(readFileSync(file, 'utf8')) as RunDocument), text: out, exitCode: code };
   } finally {
@@ -79,7 +80,25 @@ export async function runTest(source: string | URL, options: TestOptions = {}): 
   }
 }
 
-/** The argument of the command for a test. */
+function checkValues({ seeds, faults, timeLimitMillis: millis }: TestOptions): void {
+  for (const [name, list] of Object.entries({ seeds, faults }))
+    if (list !== undefined && !Array.isArray(list)) throw new TypeError(`runTest(): "${name}" must be a list.`);
+  if (
+    seeds &&
+    !(seeds.length === 2 && isBetween(seeds[0], 0, Infinity) && isBetween(seeds[1], seeds[0], seeds[0] + MAX_SEEDS - 1))
+  )
+    throw new RangeError(`runTest(): invalid "seeds" [${seeds.join(', ')}]: expected [first, last], such as [1, 300].`);
+  if (millis !== undefined && !isBetween(millis, 1, MAX_DURATION_MILLIS))
+    throw new RangeError(
+      `runTest(): invalid "timeLimitMillis" ${millis}: expected an integer from 1 to ${MAX_DURATION_MILLIS}.`,
+    );
+}
+
+function isBetween(value: number, min: number, max: number): boolean {
+  return Number.isSafeInteger(value) && value >= min && value <= max;
+}
+
+/** The name or the path of a test, as a command would take it. */
 export function pathOfTest(source: string | URL): string {
   return typeof source === 'string' ? source : `.${sep}${relative('.', fileURLToPath(source))}`;
 }

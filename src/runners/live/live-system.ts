@@ -61,6 +61,7 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
   return {
     name: 'live',
     replay: 'repeat',
+    capabilities: { isLive: true },
     supports(kind) {
       if (!support.has(kind)) support.set(kind, whyNotLive(kind, test) ?? true);
       return support.get(kind)!;

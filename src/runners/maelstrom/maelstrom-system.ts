@@ -71,7 +71,6 @@ export function programSystem(
     }),
     defaults: { ...basics.defaults, operations },
     faultStyle: maelstromStyle(microsOf(options.nemesisInterval)),
-    usesKernelNetwork: true,
     codeHash: programs.map(({ hash }) => hash).join(),
     runner: programRunner(test, programs, { options, workload: chosen }),
   });
@@ -136,6 +135,17 @@ function programRunner(
   };
   return {
     name: 'program',
+    capabilities: {
+      usesKernelNetwork: true,
+      mayBlock: true,
+      hasReliableClientLinks: true,
+      // Programs often compute ids from the number of nodes, or give the first one a role.
+      needsConsecutiveServers: true,
+    },
+    advice: {
+      divergence:
+        'The program depends on something outside the simulation, such as a library or a file that has changed.',
+    },
     replay: programs.every(({ engine }) => engine.isExact) ? 'exact' : 'repeat',
     supports: (kind) =>
       definition.options.nodes.length === 1 && LINK_KINDS.includes(kind)

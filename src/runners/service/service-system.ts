@@ -27,6 +27,7 @@ export function serviceSystem(test: ServiceTest): System {
     const max = Math.max(test.clients, Math.floor(basics.defaults.operations / MIN_OPERATIONS_PER_CLIENT));
     return test.hasFixedClients ? test.clients : Math.min(max, random.pick(CLIENT_COUNTS));
   };
+  const hasCommands = Object.values(test.nodes).some(isSupervised);
   return defineSystem({
     ...basics,
     workload: withAllGuarantees(test),
@@ -34,14 +35,18 @@ export function serviceSystem(test: ServiceTest): System {
     phases: servicePhases(test),
     presets: [STARTUP],
     ...describeFaults(test),
-    usesKernelNetwork: true,
     drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
     measure: (isColdStart) => fitTiming(test, () => (survey ??= thread().survey()), isColdStart),
     runner: {
       name: 'service',
       replay: 'exact',
       supports: (kind) => supportsFault(test, kind),
-      isSupervised: Object.values(test.nodes).some(isSupervised),
+      capabilities: { usesKernelNetwork: true, canInspect: true, isSlow: hasCommands, mayDiverge: hasCommands },
+      advice: {
+        // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
+        divergence: 'A service, a package or Node has probably changed since.',
+        engine: "set the store's option `engine`, or CAPCHECK_REDIS or CAPCHECK_POSTGRES, to `server` or `embedded`",
+      },
       run: (plan, options) => trial.run(plan, options),
       tryOut: (plan, _, drawFirst) => trial.check(plan, drawFirst?.()),
     },

@@ -1,10 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Anomaly } from '../../checkers/core/verdict.ts';
 import { type Plan, requestOf } from '../../definition/plan.ts';
-import { isExact, usesSupervisor } from '../../definition/systems/look-up.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { formatWitness } from '../../history/text/part.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { SeedResult } from '../engine/run-batch.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
@@ -189,7 +190,7 @@ export async function necessaryFaults(
   signal?: AbortSignal,
   onRun?: () => void,
 ): Promise<readonly FaultKind[] | null> {
-  if (!isExact(system) || usesSupervisor(system)) return null;
+  if (!isExact(system) || capabilitiesOf(system).isSlow) return null;
   const { guarantee, anomaly: kind } = signature;
   let enough = drawPlan(system, requestOf(fastest));
   for (let before: Plan | undefined; before !== enough;) {

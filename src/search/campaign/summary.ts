@@ -106,10 +106,15 @@ export interface CampaignSummary {
   readonly settings: readonly SettingScore[];
   readonly systems: readonly SystemScore[];
   readonly failures: readonly KeptGroup[];
-  readonly broken: readonly BrokenRun[];
+  readonly broken: readonly ReportedError[];
   readonly canary: CanaryReport | null;
   /** Path of the report's index page; null without a report. */
   readonly report: string | null;
   /** The files of the last run; null unless runs were saved. */
   readonly lastRun: { readonly directory: string; readonly page: string } | null;
+}
+
+/** A run without a verdict, and the command that repeats it. */
+export interface ReportedError extends BrokenRun {
+  readonly reproduce: string;
 }

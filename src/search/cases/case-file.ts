@@ -3,12 +3,14 @@ import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Plan } from '../../definition/plan.ts';
-import { presetNamed, runnerOf, systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
+import type { HasSource } from '../../definition/systems/code-source.ts';
+import { presetNamed, systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
 import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { whyNoRollback } from '../../nemesis/upgrade.ts';
+import { runnerOf } from '../../runners/runner-of.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import { compileSchema } from '../../support/schemas.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
@@ -67,11 +69,11 @@ export function hasRecording(content: CaseFile): content is CaseFile & Recording
 const ANOMALIES_KEPT = 3;
 
 /** The case of a run under the current code. */
-export function caseOf({ run, result }: CheckedRun): CaseFile & Recording {
+export function caseOf(system: HasSource, { run, result }: CheckedRun): CaseFile & Recording {
   const { verdict, guarantees } = result.claimResult;
   return {
     format: 'capcheck-case/1',
-    codeVersion: codeVersion(),
+    codeVersion: codeVersion(system),
     plan: run.plan,
     planHash: hashOf(run.plan),
     ...(run.engines && { engines: run.engines }),

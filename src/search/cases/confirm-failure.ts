@@ -1,11 +1,12 @@
 // Supervised processes are real programs, so only a second run shows whether their failure can be replayed.
 import type { Run, SimulateOptions } from '../../definition/run.ts';
-import { isExact, usesSupervisor } from '../../definition/systems/look-up.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { History } from '../../history/history.ts';
 import { formatOperation, parseJson, stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
 import { completeRun, execute } from '../plans/run-plan.ts';
 import { findDivergence } from './replay.ts';
@@ -14,7 +15,7 @@ const MAX_ENTRY_LENGTH = 200;
 
 /** Whether a run is a failure that the same plan should give again, but might not. */
 export function needsConfirmation(system: System, { result }: CheckedRun): boolean {
-  return usesSupervisor(system) && isExact(system) && result.claimResult.verdict === 'violated';
+  return capabilitiesOf(system).mayDiverge && isExact(system) && result.claimResult.verdict === 'violated';
 }
 
 /**

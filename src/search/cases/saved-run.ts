@@ -6,13 +6,14 @@ import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run, RunOptions, RunOutput } from '../../definition/run.ts';
-import { isExact, runnerOf, usesSupervisor } from '../../definition/systems/look-up.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { readHistory } from '../../history/read.ts';
 import { formatLogLine, outputOf } from '../../history/text/output-lines.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
+import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
@@ -182,10 +183,14 @@ export async function saveRun(
 ): Promise<void> {
   const { plan: _, history, invokedAt: __, stacks: ___, ...rest } = checked.run;
   await writeHistory(fileBeside(caseFile, 'history.jsonl'), history);
-  if (!isExact(system) || usesSupervisor(system))
+  if (!isExact(system) || capabilitiesOf(system).mayDiverge)
     writeAtomically(fileBeside(caseFile, 'run.json'), JSON.stringify(rest));
-  const isUnreplayable = usesSupervisor(system) && (!isExact(system) || rest.unreplayable !== undefined);
-  writeCase(caseFile, { ...caseOf(checked), ...(isUnreplayable && { isUnreplayable }), ...(shrunk && { shrunk }) });
+  const isUnreplayable = capabilitiesOf(system).mayDiverge && (!isExact(system) || rest.unreplayable !== undefined);
+  writeCase(caseFile, {
+    ...caseOf(system, checked),
+    ...(isUnreplayable && { isUnreplayable }),
+    ...(shrunk && { shrunk }),
+  });
 }
 
 /**

@@ -27,8 +27,8 @@ export interface ProofOptions extends Pick<Job, 'modules'> {
   readonly nodes: readonly [string, string];
   /** Node flags for both processes. */
   readonly nodeFlags: readonly string[];
-  /** See `Job.isSupervised`. The complete event logs are then compared too, since digests lack the stops of processes. */
-  readonly isSupervised?: boolean;
+  /** See `Job.mayDiverge`. The complete event logs are then compared too, since digests lack the stops of processes. */
+  readonly mayDiverge?: boolean;
   /** Called as soon as both runs of a plan have ended. */
   readonly onPair?: (pair: Pair) => void;
 }
@@ -52,9 +52,9 @@ export async function proveDeterminism(
   requests: readonly PlanRequest[],
   options: ProofOptions,
 ): Promise<readonly Nondeterminism[]> {
-  const { isSupervised = false } = options;
-  const found = await runTwice(requests, options, isSupervised ? [...requests.keys()] : []);
-  if (isSupervised || found.size === 0) return [...found.values()];
+  const { mayDiverge = false } = options;
+  const found = await runTwice(requests, options, mayDiverge ? [...requests.keys()] : []);
+  if (mayDiverge || found.size === 0) return [...found.values()];
   // Logs slow the runs down, so only a difference pays for them. It may depend on earlier runs, so all run again.
   const located = await runTwice(requests, options, [...found.keys()].slice(0, MAX_LOCATED));
   return [...found].map(([index, problem]) => ({ ...problem, first: located.get(index)?.first ?? null }));
@@ -63,7 +63,7 @@ export async function proveDeterminism(
 /** Returns the plans that differ, in order and by their index. Compares each pair at once, since logs are large. */
 async function runTwice(
   requests: readonly PlanRequest[],
-  { modules, nodes, nodeFlags, isSupervised = false, onPair }: ProofOptions,
+  { modules, nodes, nodeFlags, mayDiverge = false, onPair }: ProofOptions,
   logged: readonly number[],
 ): Promise<ReadonlyMap<number, Nondeterminism>> {
   const open = new Map(requests.map((_, index): [number, JobResult[]] => [index, []]));
@@ -80,7 +80,7 @@ async function runTwice(
     if (problem !== undefined) found.push([index, problem]);
     onPair?.({ request, isSame: problem === undefined, verdicts: [one.verdict, other.verdict] });
   };
-  const job = { modules, requests, logged, isSupervised };
+  const job = { modules, requests, logged, mayDiverge };
   await Promise.all(
     [FIRST_ENVIRONMENT, SECOND_ENVIRONMENT].map((environment, side) =>
       spawnJob(job, environment, [nodes[side]!, ...nodeFlags], (result) => receive(side, result)),

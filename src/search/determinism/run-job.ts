@@ -19,8 +19,8 @@ export interface Job {
   readonly requests: readonly PlanRequest[];
   /** Whether to run the requests in another order. This reveals state that leaks between runs. */
   readonly isSecond: boolean;
-  /** Whether the runs have supervised processes. They are then checked, and those of the second process interrupted. */
-  readonly isSupervised: boolean;
+  /** See `Capabilities.mayDiverge`. The runs are then checked, and those of the second process interrupted. */
+  readonly mayDiverge: boolean;
   /** Indices of the requests whose events must be logged. */
   readonly logged: readonly number[];
 }
@@ -49,7 +49,7 @@ export async function runJob(
   const order = [...job.requests.entries()];
   const last = job.requests.at(-1);
   // Swapping neighbors also gives each plan another predecessor, and both processes finish it at about the same time.
-  if (job.isSecond && job.isSupervised) order.sort(([a], [b]) => (a ^ 1) - (b ^ 1));
+  if (job.isSecond && job.mayDiverge) order.sort(([a], [b]) => (a ^ 1) - (b ^ 1));
   else if (job.isSecond && last !== undefined) {
     order.reverse();
     await runOne(systems, job, { ...last, seed: last.seed + WARM_UP_SEEDS_AWAY }, false);
@@ -60,17 +60,17 @@ export async function runJob(
 
 async function runOne(
   systems: readonly System[],
-  { isSecond, isSupervised }: Job,
+  { isSecond, mayDiverge }: Job,
   request: PlanRequest,
   isLogged: boolean,
 ): Promise<Omit<JobResult, 'index'>> {
   const log = new EventLog();
   try {
     const system = systemNamed(systems, request.system);
-    const options = { ...(isLogged && { log }), ...(isSupervised && isSecond && { interrupt: true }) };
+    const options = { ...(isLogged && { log }), ...(mayDiverge && isSecond && { interrupt: true }) };
     const run = await execute(system, drawPlan(system, request), options);
     const { digest, checkpoints, events } = run;
-    const verdict = isSupervised ? withSkippedFaults(system, checkRun(system, run)).result.claimResult.verdict : null;
+    const verdict = mayDiverge ? withSkippedFaults(system, checkRun(system, run)).result.claimResult.verdict : null;
     return { trail: { digest, checkpoints, events }, verdict, error: null, failedIn: null, log: packLog(log.entries) };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);

@@ -82,7 +82,7 @@ export async function explainPlan(
   ];
   return {
     format: 'capcheck-explanation/1',
-    codeVersion: codeVersion(),
+    codeVersion: codeVersion(system),
     system: plan.system,
     variant: plan.variant,
     seed: plan.seed,

@@ -1,11 +1,11 @@
 import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
 import { type ClaimResult, untestedResult } from '../../checkers/core/claims/claim-result.ts';
-import type { Claim } from '../../checkers/core/claims/vocabulary.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import type { Ending, Run } from '../../definition/run.ts';
+import type { Claim } from '../../definition/systems/claim.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';

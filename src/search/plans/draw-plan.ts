@@ -19,6 +19,7 @@ import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawPastContract } from '../../nemesis/draw-past-contract.ts';
 import { definitionOf, type Fault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
 import type { Topology } from '../../simulation/topology.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
@@ -142,7 +143,8 @@ function drawPriorities(
   const { phases } = system;
   const { kinds, steps } = presetNamed(system, preset);
   const isDrawn = scenario === undefined && pastContract === null && steps === undefined && kinds.length > 0;
-  const allowsDelays = system.runner === undefined || (system.usesKernelNetwork === true && kinds.includes('delay'));
+  const allowsDelays =
+    system.runner === undefined || (capabilitiesOf(system).usesKernelNetwork && kinds.includes('delay'));
   if (!isDrawn || !allowsDelays || whyUnsupported(system, 'delay') !== undefined || !random.percent(PRIORITIES_PERCENT))
     return undefined;
   const names = servers.map(({ name }) => name);

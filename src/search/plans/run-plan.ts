@@ -1,7 +1,6 @@
 import { declared } from '../../checkers/core/claims/check-claim.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Ending, Run, RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
-import { runnerOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';
@@ -9,6 +8,7 @@ import { whyNoRollback } from '../../nemesis/upgrade.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { type CheckedRun, checkRun } from './check-run.ts';
 import CRC32 from 'crc-32';
+import { runnerOf } from '../../runners/runner-of.ts';
 
 const ENDINGS: readonly Ending['type'][] = ['stopped', 'not-recovered', 'failed'];
 

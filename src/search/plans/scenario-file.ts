@@ -42,11 +42,6 @@ export class ScenarioFile {
     return file;
   }
 
-  /** The same file with other values in its steps. Errors still have the lines of the original. */
-  with(scenario: Scenario): ScenarioFile {
-    return new ScenarioFile(this.#path, this.#lines, scenario);
-  }
-
   /** Adds the line and field of the scenario to an error from drawing a plan. Returns unrelated errors unchanged. */
   locate(error: unknown): unknown {
     if (error instanceof StepError) return this.errorAt(`/steps/${error.step}/${error.field}`, error.problem);

@@ -1,7 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import type { Plan } from '../../definition/plan.ts';
 import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
-import { codeVersion } from '../cases/code-version.ts';
 import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 
@@ -14,10 +13,10 @@ export class Journal {
   readonly #path: string;
 
   /** Resumes with the file if it belongs to the same search and code version, and begins a new one otherwise. */
-  constructor(path: string, plan: Plan, signature: Signature) {
+  constructor(path: string, plan: Plan, signature: Signature, codeVersion: string) {
     const header = JSON.stringify({
       format: 'capcheck-shrink-journal/1',
-      codeVersion: codeVersion(),
+      codeVersion,
       plan: keyOf(plan),
       signature,
     });

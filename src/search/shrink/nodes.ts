@@ -26,15 +26,16 @@ export const dropIdleClients: Pass = {
 /**
  * Drops servers, beginning with the last. Their clients move to the first remaining server that had a local client in the
  * `original` topology, since other servers may not serve clients at all.
+ *
+ * @param onlyLast see `Capabilities.needsConsecutiveServers`
  */
-export function dropServers(original: Topology): Pass {
+export function dropServers(original: Topology, onlyLast = false): Pass {
   const homes = new Set(original.clients.map(({ home }) => home));
   return {
     name: 'servers',
     begin: tryEach(({ plan }) =>
       plan.topology.servers
-        // Programs often compute ids from the number of nodes, or give the first one a role, so their ids have no gaps.
-        .slice(plan.runner === 'program' ? -1 : 0)
+        .slice(onlyLast ? -1 : 0)
         .toReversed()
         .flatMap(({ name }) => planWithoutServer(plan, name, homes))
         .filter(({ topology }) => topology.servers.filter(({ votes }) => votes).length >= MIN_VOTERS),

@@ -3,6 +3,7 @@ import type { Plan } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-contract.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { Random } from '../../workloads/random.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
@@ -92,7 +93,8 @@ class Search {
     const isCheap = isExact(this.#system);
     for (;;) {
       const before: Best = best;
-      for (const pass of isCheap ? allPasses(this.#original) : REMOVING_PASSES) best = await this.#walk(pass, best);
+      for (const pass of isCheap ? allPasses(this.#original, this.#system) : REMOVING_PASSES)
+        best = await this.#walk(pass, best);
       if (best === before && isCheap && isLarge(best.plan)) best = await this.#takeDetour(best);
       if (this.#isOver || best === before) break;
     }
@@ -115,7 +117,7 @@ class Search {
       if (found === undefined) continue;
       for (let before: Best | undefined; before !== found;) {
         before = found;
-        for (const pass of detourPasses(this.#original)) found = await this.#walk(pass, found, best);
+        for (const pass of detourPasses(this.#original, this.#system)) found = await this.#walk(pass, found, best);
       }
       if (weightOf(found.plan) >= weightOf(best.plan)) continue;
       await this.#options.onDecision?.({ plan: found.plan, runs: this.#runs, pass: 'detours' }, true);
@@ -262,9 +264,9 @@ function otherSettings(system: System, plan: Plan): readonly Plan[] {
 /**
  * Operations are dropped before faults here: it can take many operations to replace one fault that was dropped early.
  */
-const detourPasses = ({ topology }: Plan): readonly Pass[] => [
+const detourPasses = ({ topology }: Plan, system: System): readonly Pass[] => [
   dropPriorities,
-  dropServers(topology),
+  dropServers(topology, capabilitiesOf(system).needsConsecutiveServers),
   dropClients,
   dropOperations,
   dropFaults,
@@ -287,7 +289,7 @@ const SERVICE_PASSES: readonly Pass[] = [
 ];
 
 /** All passes, the most effective first. They are repeated until none succeeds. */
-const allPasses = ({ topology, durationMicros }: Plan): readonly Pass[] => [
+const allPasses = ({ topology, durationMicros }: Plan, system: System): readonly Pass[] => [
   dropPriorities,
   dropUnneeded,
   ...(durationMicros === undefined ? [dropFaults, dropClients, dropOperations] : SERVICE_PASSES),
@@ -296,7 +298,7 @@ const allPasses = ({ topology, durationMicros }: Plan): readonly Pass[] => [
   dropFaultPairs,
   steadyLatency,
   dropIdleClients,
-  dropServers(topology),
+  dropServers(topology, capabilitiesOf(system).needsConsecutiveServers),
   dropSteps,
   weakenFaults,
   shortenFaults,

@@ -1,4 +1,5 @@
 import { scoreRuns } from '../../../src/checkers/core/claims/scorecard.ts';
+import { replayCommand } from '../../../src/report/reporters/text/reproduce.ts';
 import type { CampaignSummary, KeptGroup, SettingScore } from '../../../src/search/campaign/summary.ts';
 import { sampleSeedResult, SPANNER, SPLIT_BRAIN, violatedResult } from './sample-outcomes.ts';
 
@@ -82,7 +83,7 @@ export function failedSummary(): CampaignSummary {
       },
     ],
     failures: [sampleGroup()],
-    broken: [{ request, message: 'quorum of 0 servers\n  in event 12' }],
+    broken: [{ request, message: 'quorum of 0 servers\n  in event 12', reproduce: replayCommand({}, request) }],
     canary: { setting: SPANNER, guarantee: 'external-consistency', runs: 4, caught: 0, caseFile: null },
   });
 }

@@ -109,8 +109,6 @@ export function exportSystem(system: System, name = 'default'): string {
   const file = join(temporaryFolder(), 'tally.js');
   writeFileSync(file, `const system = globalThis.exportedSystem; export { system as ${name} };`);
   vi.stubGlobal('exportedSystem', system);
-  // Commands set it.
-  vi.stubEnv('CAPCHECK_MODULE', undefined);
-  onTestFinished(() => void vi.unstubAllGlobals().unstubAllEnvs());
+  onTestFinished(() => void vi.unstubAllGlobals());
   return file;
 }

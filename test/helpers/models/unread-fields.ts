@@ -1,5 +1,5 @@
 import { checkClaim } from '../../../src/checkers/core/claims/check-claim.ts';
-import type { Claim } from '../../../src/checkers/core/claims/vocabulary.ts';
+import type { Claim } from '../../../src/definition/systems/claim.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
-import { loadFailureCase } from '../../../src/cli/cases/failing-case.ts';
 import { composeRecall } from '../../../src/cli/recall/recall-document.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
 import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
 import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
+import { loadFailureCase } from '../../../src/report/run/load-failure.ts';
 import { measureBoundary } from '../../../src/search/campaign/boundary.ts';
 import type { RunResult } from '../../../src/search/plans/run-result.ts';
 import { recall } from '../../../src/search/recall/recall.ts';

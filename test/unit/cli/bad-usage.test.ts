@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { Terminal } from '../../../src/cli/output/terminal.ts';
 import { runCli } from '../../../src/cli/run-cli.ts';
+import type { Terminal } from '../../../src/report/terminal.ts';
 import { BUNDLED_MODULE } from '../../helpers/bundled.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';

@@ -22,3 +22,12 @@ test.each(NAMES)('the examples of %s use only documented options', async (name) 
       expect(explained).toMatch(new RegExp(`^  (\\S+, )?${option}[ ,]`, 'm'));
   }
 });
+
+test.each(['--bin', '--rate', '--latency', '--node-count'])(
+  '%s is listed by maelstrom, and not by run',
+  async (flag) => {
+    const entry = new RegExp(`^  ${flag} `, 'm');
+    expect((await runCliHere('maelstrom', '--help')).out).toMatch(entry);
+    expect((await runCliHere('run', '--help')).out).not.toMatch(entry);
+  },
+);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { processTerminal } from '../../../src/cli/output/terminal.ts';
 import { buildProgram } from '../../../src/cli/program.ts';
+import { processTerminal } from '../../../src/report/terminal.ts';
 import { entryFile, readManifest } from '../../../src/support/package-files.ts';
 import { SYSTEMS } from '../../helpers/bundled.ts';
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Contract } from '../../../src/checkers/core/claims/vocabulary.ts';
+import type { Contract } from '../../../src/nemesis/contract.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
 import { keepWithinFaultModel } from '../../../src/nemesis/within-contract.ts';
 

@@ -11,14 +11,17 @@ import { computeAvailabilityCost } from './availability-cost.ts';
 import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
 import { declarationsFor } from './declare.ts';
 import { labelSentence, labelSource, labelVerdict } from './labels.ts';
-import type { Claim } from './vocabulary.ts';
+import type { HistoryClaim } from './vocabulary.ts';
 
 /**
  * Checks a history against each guarantee of a claim, and measures each trade-off and the availability.
  *
  * @throws HistoryError for an operation that neither the history nor the claim declares; TypeError for an invalid verdict
  */
-export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 'tradeoffs' | 'caveats'>): ClaimResult {
+export function checkClaim(
+  recorded: History,
+  claim: CheckedClaim & Pick<HistoryClaim, 'tradeoffs' | 'caveats'>,
+): ClaimResult {
   const history = declared(recorded, claim);
   const labels = labelSource(history, claim);
   const availabilityCost = computeAvailabilityCost(history);
@@ -78,8 +81,8 @@ export function caveatsOf(history: History): readonly string[] {
 }
 
 /** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */
-export type CheckedClaim = Pick<Claim, 'guarantees'> &
-  Partial<Pick<Claim, 'cap' | 'operations' | 'observations' | 'units'>>;
+export type CheckedClaim = Pick<HistoryClaim, 'guarantees'> &
+  Partial<Pick<HistoryClaim, 'cap' | 'operations' | 'observations' | 'units'>>;
 
 /** The history with the claim's declarations of operations, where it lacks its own. */
 export function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {

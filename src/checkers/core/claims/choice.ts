@@ -3,7 +3,7 @@ import type { ChoiceTest } from '../guarantee.ts';
 import type { VerdictKind } from '../verdict.ts';
 import { declarationsFor } from './declare.ts';
 import type { GuaranteeScore, Score } from './scorecard.ts';
-import type { Claim } from './vocabulary.ts';
+import type { HistoryClaim } from './vocabulary.ts';
 
 /** The result of one guarantee that tests a CAP choice. */
 export interface ChoiceMeasure extends Pick<ChoiceTest, 'cap'> {
@@ -23,7 +23,7 @@ export interface ChoiceResult {
   readonly verdict: VerdictKind;
 }
 
-export function checkChoice(claim: Claim, score: Score): ChoiceResult {
+export function checkChoice(claim: HistoryClaim, score: Score): ChoiceResult {
   const declarations = Object.entries(declarationsFor(claim));
   const measures = claim.guarantees
     .flatMap(({ name, choice }): readonly ChoiceMeasure[] => {

@@ -1,9 +1,12 @@
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS } from '../invariants.ts';
-import type { Claim } from './vocabulary.ts';
+import type { HistoryClaim } from './vocabulary.ts';
 
 /** A guarantee of a claim by name. Results of another version of the system may name one that it no longer has. */
-export function findGuarantee(name: string, claim: Pick<Claim, 'guarantees'> | undefined): Guarantee | undefined {
+export function findGuarantee(
+  name: string,
+  claim: Pick<HistoryClaim, 'guarantees'> | undefined,
+): Guarantee | undefined {
   return [...(claim?.guarantees ?? []), INVARIANTS].find((guarantee) => guarantee.name === name);
 }
 
@@ -11,7 +14,7 @@ export function findGuarantee(name: string, claim: Pick<Claim, 'guarantees'> | u
 export function anomalySentence(
   guarantee: string,
   kind: string,
-  claim: Pick<Claim, 'guarantees'> | undefined,
+  claim: Pick<HistoryClaim, 'guarantees'> | undefined,
 ): string | undefined {
   const anomalies = findGuarantee(guarantee, claim)?.anomalies ?? {};
   return Object.hasOwn(anomalies, kind) ? anomalies[kind] : undefined;

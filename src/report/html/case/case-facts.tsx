@@ -3,6 +3,7 @@ import type { GuaranteeResult } from '../../../checkers/core/claims/claim-result
 import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
 import { shownKind } from '../../../checkers/core/invariants.ts';
 import { countOf, durationText, words } from '../../../history/text/plain-text.ts';
+import { capabilitiesOf } from '../../../runners/runner-of.ts';
 import { ExercisedList, ScrollTable, Terms, VerdictMark } from '../document.tsx';
 import { faultGroupOf, faultText } from '../faults.ts';
 import { type CaseView, momentText } from './case-view.ts';
@@ -148,7 +149,7 @@ export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
           topology !== undefined &&
           topology.clients.length > 0 &&
           view.failure?.run.isSimulated !== false &&
-          (view.failure?.run.plan.runner !== 'program'
+          (!capabilitiesOf(view.system ?? {}).hasReliableClientLinks
             ? 'A partition cuts off a client together with its local server.'
             : 'Faults do not affect the links of clients and services.')}
       </p>

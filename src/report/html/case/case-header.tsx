@@ -3,16 +3,9 @@ import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims
 import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
 import { shownKind } from '../../../checkers/core/invariants.ts';
 import { overallVerdict } from '../../../checkers/core/verdict.ts';
-import {
-  asSentence,
-  caseCommand,
-  countOf,
-  durationText,
-  listText,
-  printable,
-  words,
-} from '../../../history/text/plain-text.ts';
+import { asSentence, countOf, durationText, listText, printable, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
+import { caseCommand } from '../../command-line.ts';
 import { Terms, VerdictMark } from '../document.tsx';
 import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
@@ -84,7 +77,8 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         </dl>
       </div>
       <p class="reproduce">
-        <span>Reproduce:</span> <code>{failure.command ?? caseCommand('replay', failure.caseFile)}</code>
+        <span>Reproduce:</span>{' '}
+        <code>{failure.command ?? caseCommand(view.system ?? {}, 'replay', failure.caseFile)}</code>
       </p>
     </header>
   );

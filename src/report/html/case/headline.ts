@@ -1,5 +1,5 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
-import type { Claim } from '../../../checkers/core/claims/vocabulary.ts';
+import type { Claim } from '../../../definition/systems/claim.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
 import { dependencyText, nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';

@@ -4,16 +4,9 @@ import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { extraFields, extraText } from '../../../history/text/operation-text.ts';
 import { formatPart } from '../../../history/text/part.ts';
-import {
-  asSentence,
-  caseCommand,
-  clipped,
-  countOf,
-  durationText,
-  listText,
-  words,
-} from '../../../history/text/plain-text.ts';
+import { asSentence, clipped, countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import type { Explanation } from '../../../search/explain/explanation.ts';
+import { caseCommand } from '../../command-line.ts';
 import { faultText } from '../faults.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
 import { type CaseView, momentText } from './case-view.ts';
@@ -78,7 +71,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
       {view.failure !== undefined && view.needed === undefined && view.faults.length > 0 && (
         <p class="quiet">
           Some of these faults may be irrelevant. To find out which of them the failure requires, run{' '}
-          <code>{caseCommand('shrink', view.failure.caseFile)}</code>
+          <code>{caseCommand(view.system ?? {}, 'shrink', view.failure.caseFile)}</code>
         </p>
       )}
       {alike.length > MAX_STEPS && (

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { describeExit } from '../../../history/text/exit.ts';
 import { type OutputLine, outputOf } from '../../../history/text/output-lines.ts';
 import { clipped, countOf, durationText, millisText, printable } from '../../../history/text/plain-text.ts';
+import { capabilitiesOf } from '../../../runners/runner-of.ts';
 import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { ScrollTable } from '../document.tsx';
@@ -90,7 +91,7 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Requests and output</h2>
-      {view.failure?.run.plan.runner !== 'program' && (
+      {capabilitiesOf(view.system ?? {}).canInspect && (
         <p class="quiet">
           To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
         </p>

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { checkChoice, type ChoiceResult } from '../../../checkers/core/claims/choice.ts';
 import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
-import type { Claim } from '../../../checkers/core/claims/vocabulary.ts';
+import type { Claim } from '../../../definition/systems/claim.ts';
 import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
 import { VerdictMark } from '../document.tsx';
 import type { ReportView } from '../report-view.ts';

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
 import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
-import type { Claim } from '../../../checkers/core/claims/vocabulary.ts';
+import type { Claim } from '../../../definition/systems/claim.ts';
 import { countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import { ExercisedList, RunCounts, ScrollTable, Terms, VerdictMark } from '../document.tsx';
 import { documentText } from '../page-html.ts';

@@ -1,6 +1,8 @@
 import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
 import type { PlanRequest } from '../../../definition/plan.ts';
-import { commandLine, fileNameOf } from '../../../history/text/plain-text.ts';
+import type { HasSource } from '../../../definition/systems/code-source.ts';
+import { fileNameOf } from '../../../history/text/plain-text.ts';
+import { commandLine } from '../../command-line.ts';
 
 /** Name of a setting, such as `SYSTEM/VARIANT under everything`. */
 export function nameSetting(setting: Omit<PlanRequest, 'seed' | 'operations'>): string {
@@ -23,7 +25,7 @@ export function caseName(request: Omit<PlanRequest, 'operations'>): string {
 }
 
 /** The command that repeats a run from its seed. For a scenario, it assumes that the file has the scenario's name. */
-export function replayCommand(request: PlanRequest): string {
+export function replayCommand(code: HasSource, request: PlanRequest): string {
   const { system, variant, preset, pastContract, scenario, seed, operations } = request;
   const faults = scenario === undefined ? ['--faults', preset] : ['--scenario', `${scenario.name}.json`];
   const flags = [
@@ -31,5 +33,5 @@ export function replayCommand(request: PlanRequest): string {
     ...(pastContract === null ? faults : ['--past-contract', pastContract]),
     ...(operations === 0 ? [] : ['--ops', String(operations)]),
   ];
-  return commandLine(['replay', system, '--seed', String(seed), ...flags]);
+  return commandLine(code, ['replay', system, '--seed', String(seed), ...flags]);
 }

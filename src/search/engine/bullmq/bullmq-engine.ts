@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import type { Job, Queue, QueueEvents } from 'bullmq';
 import { type PlanRequest, requestOf } from '../../../definition/plan.ts';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine } from '../../campaign/results-line.ts';
-import { codeVersion } from '../../cases/code-version.ts';
 import { settingKey } from '../../plans/setting.ts';
 import { type Engine, LostBatchError } from '../engine.ts';
 import type { RunOutcome } from '../run-batch.ts';
@@ -30,25 +29,25 @@ type BatchQueue = Queue<BatchJob, BatchResult>;
  *
  * @throws EngineError when the packages are not installed, or Redis doesn't answer
  */
-export async function bullmqEngine(url: URL, onProblem: (text: string) => void): Promise<Engine> {
+export async function bullmqEngine(url: URL, codeVersion: string, onProblem: (text: string) => void): Promise<Engine> {
   const { bullmq, connection } = await loadBullmq(url, onProblem);
-  const queue: BatchQueue = new bullmq.Queue(queueName(), {
+  const queue: BatchQueue = new bullmq.Queue(queueName(codeVersion), {
     connection,
     streams: { events: { maxLen: EVENTS_KEPT } },
   });
-  const events = new bullmq.QueueEvents(queueName(), { connection });
+  const events = new bullmq.QueueEvents(queueName(codeVersion), { connection });
   // The connection reports its errors itself.
   queue.on('error', () => undefined);
   events.on('error', () => undefined);
   // Each pending batch adds a listener.
   queue.setMaxListeners(0);
   await events.waitUntilReady();
-  const watch = new WorkerWatch(queue, onProblem);
+  const watch = new WorkerWatch(queue, codeVersion, onProblem);
   return {
     width: WIDTH,
     batchRuns: BATCH_RUNS,
     perform: (batch, signal) =>
-      performJob(batch, signal, queue, events).catch((error: unknown) => {
+      performJob({ codeVersion, requests: batch }, signal, queue, events).catch((error: unknown) => {
         if (!(error instanceof InvalidAnswerError) || batch.length > 1) throw explainRefusal(error, url);
         // The run itself did not fail. If it were recorded as broken, it would never be retried.
         onProblem(`${error.message}; --resume will repeat its run.`);
@@ -64,12 +63,11 @@ export async function bullmqEngine(url: URL, onProblem: (text: string) => void):
 }
 
 async function performJob(
-  requests: readonly PlanRequest[],
+  data: BatchJob,
   signal: AbortSignal,
   queue: BatchQueue,
   events: QueueEvents,
 ): Promise<readonly RunOutcome[]> {
-  const data = jobOf(requests);
   for (;;) {
     // Adds nothing if the job exists; adds it again if Redis has lost it.
     const job = await queue.add('batch', data, { jobId: jobId(data), removeOnFail: false });
@@ -80,7 +78,7 @@ async function performJob(
     await job.remove().catch(() => undefined);
     if ('lost' in outcome) throw new LostBatchError(outcome.lost);
     if ('withdrawn' in outcome) return [];
-    return takeResult(outcome.result, requests);
+    return takeResult(outcome.result, data.requests);
   }
 }
 
@@ -159,16 +157,16 @@ class WorkerWatch {
   readonly #timer: NodeJS.Timeout;
   #hasWarned = false;
 
-  constructor(queue: BatchQueue, onProblem: (text: string) => void) {
-    this.#timer = setInterval(() => void this.#look(queue, onProblem), WAIT_TIMEOUT_MILLIS);
+  constructor(queue: BatchQueue, codeVersion: string, onProblem: (text: string) => void) {
+    this.#timer = setInterval(() => void this.#look(queue, codeVersion, onProblem), WAIT_TIMEOUT_MILLIS);
     this.#timer.unref();
   }
 
-  async #look(queue: BatchQueue, onProblem: (text: string) => void): Promise<void> {
+  async #look(queue: BatchQueue, codeVersion: string, onProblem: (text: string) => void): Promise<void> {
     const workers = await queue.getWorkersCount().catch(() => undefined);
     if (workers === 0 && !this.#hasWarned)
       onProblem(
-        `no worker with code version ${codeVersion()} is connected; start one with: npx capcheck worker --queue redis://…`,
+        `no worker with code version ${codeVersion} is connected; start one with: npx capcheck worker --queue redis://…`,
       );
     this.#hasWarned = workers === 0;
   }
@@ -179,8 +177,8 @@ class WorkerWatch {
 }
 
 /** The queue between campaigns and workers. Each code version has its own, since their results would differ. */
-export function queueName(): string {
-  return `capcheck-${codeVersion()}`;
+export function queueName(codeVersion: string): string {
+  return `capcheck-${codeVersion}`;
 }
 
 /** A job for a worker. It determines the result. */
@@ -191,10 +189,6 @@ export interface BatchJob {
 
 /** The result of a job. */
 export type BatchResult = readonly RunOutcome[];
-
-function jobOf(requests: readonly PlanRequest[]): BatchJob {
-  return { codeVersion: codeVersion(), requests };
-}
 
 /** A hash of the content, so that a repeated job runs only once. */
 function jobId(job: BatchJob): string {

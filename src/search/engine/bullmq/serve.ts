@@ -1,6 +1,5 @@
 import type { Job, Worker } from 'bullmq';
 import { MAX_OPERATIONS } from '../../../definition/plan.ts';
-import { codeVersion } from '../../cases/code-version.ts';
 import type { Engine } from '../engine.ts';
 import {
   type BatchJob,
@@ -15,6 +14,7 @@ import { loadBullmq } from './redis.ts';
 /** Options of a worker. */
 export interface ServeOptions {
   readonly url: URL;
+  readonly codeVersion: string;
   /** Must use threads, so that this thread can renew the locks of its jobs in Redis. */
   readonly engine: Engine;
   /** Ends the worker, after its running jobs. */
@@ -24,19 +24,19 @@ export interface ServeOptions {
 }
 
 /** Runs jobs of campaigns with this code version until the signal is aborted. Returns the number of runs. */
-export async function serve({ url, engine, signal, onReady, onProblem }: ServeOptions): Promise<number> {
+export async function serve({ url, codeVersion, engine, signal, onReady, onProblem }: ServeOptions): Promise<number> {
   const { bullmq, connection, onError } = await loadBullmq(url, onProblem);
   let runs = 0;
   const perform = async (job: Job<BatchJob, BatchResult>): Promise<BatchResult> => {
     const { requests } = job.data;
-    if (job.data.codeVersion !== codeVersion()) throw new Error("the job's code version does not match its queue");
+    if (job.data.codeVersion !== codeVersion) throw new Error("the job's code version does not match its queue");
     if (requests.some(({ operations }) => operations > MAX_OPERATIONS))
       throw new Error(`the job has a run of more than ${MAX_OPERATIONS} operations`);
     const outcomes = await engine.perform(requests, signal);
     runs += outcomes.length;
     return outcomes;
   };
-  const worker: Worker<BatchJob, BatchResult> = new bullmq.Worker(queueName(), perform, {
+  const worker: Worker<BatchJob, BatchResult> = new bullmq.Worker(queueName(codeVersion), perform, {
     connection,
     concurrency: engine.width,
     lockDuration: LOCK_MILLIS,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { UNIQUE_IDS } from '../../../../src/checkers/unique-ids/check-unique-ids.ts';
+import { explainFindings } from '../../../../src/cli/check/circumstances.ts';
 import { RecentEntries } from '../../../../src/cli/check/recent-entries.ts';
-import { explainFindings } from '../../../../src/cli/output/circumstances.ts';
 import { historyFrom } from '../../../../src/history/read.ts';
 
 test('a client keeps its name after its entries were dropped', async () => {

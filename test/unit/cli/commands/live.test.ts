@@ -1,17 +1,12 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Plan } from '../../../../src/definition/plan.ts';
 import { writeCase } from '../../../../src/search/cases/case-file.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { fakeLiveSystem } from '../../../helpers/live/fake-runner.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
-
-afterEach(() => {
-  // `--module` sets it.
-  vi.stubEnv('CAPCHECK_MODULE', undefined);
-});
 
 async function expectRejection(argv: readonly string[], message: string): Promise<void> {
   const { err, ...rest } = await runCliHere(...argv);

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import runnerExample from '../../../../examples/runner.ts';
-import { chooseSettings } from '../../../../src/cli/options/plan-options.ts';
+import { chooseSettings } from '../../../../src/search/campaign/choose-settings.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { systemNamed } from '../../../helpers/bundled.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { OPTION_TABLES, OPTIONS, parseFlags } from '../../../../src/cli/options/table.ts';
-import type { Terminal } from '../../../../src/cli/output/terminal.ts';
 import { buildProgram } from '../../../../src/cli/program.ts';
 import { flagOf } from '../../../../src/history/text/plain-text.ts';
+import type { Terminal } from '../../../../src/report/terminal.ts';
 import { BUNDLED_MODULE } from '../../../helpers/bundled.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 

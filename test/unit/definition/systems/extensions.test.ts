@@ -64,7 +64,7 @@ test('a custom fault that breaks an invariant shrinks, is explained, replays fro
 
   const caseFile = join(temporaryFolder(), 'rollback.json');
   const failure = simulatePlan(SYSTEM, plan, { trace: true });
-  writeCase(caseFile, caseOf(failure));
+  writeCase(caseFile, caseOf({}, failure));
   expect(simulate(SYSTEM, readCase([SYSTEM], caseFile).plan).digest).toBe(failure.run.digest);
   expect(() => readCase([{ ...SYSTEM, faults: [] }], caseFile)).toThrow(/"plan.faults".*fault "custom-rollback"/);
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineSystem } from '../../../../src/definition/systems/define-system.ts';
 import { type Override, withOverrides } from '../../../../src/definition/systems/overrides.ts';
-import { MODEL_RUNNER } from '../../../../src/runners/run-phases.ts';
+import { MODEL_RUNNER } from '../../../../src/runners/model/model-runner.ts';
 import { COUNTER } from '../../../helpers/counter-system.ts';
 
 class Log {

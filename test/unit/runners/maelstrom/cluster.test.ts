@@ -200,6 +200,7 @@ test('the trace has readable messages, and whole lines of stderr', () => {
 test('a case has the engine and the hash; its digest covers the content of messages', () => {
   const recorded = (text: string) =>
     caseOf(
+      {},
       fakeProgram((node, message) => {
         if (!isClient(message.src)) return;
         node.reply(message);
@@ -215,7 +216,7 @@ test('a case has the engine and the hash; its digest covers the content of messa
 
 test('a case can be read again, but not without its program', () => {
   const { system, run } = fakeProgram(chatty, { nemesis: 'network,kill,clock' });
-  const content: unknown = JSON.parse(JSON.stringify(caseOf(run())));
+  const content: unknown = JSON.parse(JSON.stringify(caseOf({}, run())));
   expect(validateCase([system], 'case.json', content)).toEqual(content);
   expect(() => validateCase([], 'case.json', content)).toThrow('name its file with --module FILE');
 });

@@ -1,10 +1,10 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { runCase } from '../../../../src/cli/cases/failing-case.ts';
 import { SimulationError } from '../../../../src/runners/run-phases.ts';
 import { type CaseFile, caseOf, writeCase } from '../../../../src/search/cases/case-file.ts';
 import { codeVersion } from '../../../../src/search/cases/code-version.ts';
+import { runCase } from '../../../../src/search/cases/recorded-case.ts';
 import { drawPlan, readCase, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';
 import { errorOf } from '../../../helpers/error-of.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
@@ -14,7 +14,7 @@ let original: CaseFile;
 
 beforeAll(() => {
   const request = { system: 'dynamo', variant: 'strict-quorum', preset: 'everything', pastContract: null } as const;
-  original = caseOf(simulatePlan(drawPlan({ ...request, seed: 5, operations: 40 })));
+  original = caseOf({}, simulatePlan(drawPlan({ ...request, seed: 5, operations: 40 })));
 });
 
 test('round-trips a case, and leaves no other files', () => {
@@ -23,7 +23,7 @@ test('round-trips a case, and leaves no other files', () => {
   writeCase(path, original);
   expect(readCase(path)).toEqual(original);
   expect(readdirSync(folder)).toEqual(['case.json']);
-  expect(original.codeVersion).toBe(codeVersion());
+  expect(original.codeVersion).toBe(codeVersion({}));
 });
 
 test('a file that cannot be written leaves nothing behind', () => {
@@ -111,7 +111,7 @@ describe('an invalid case', () => {
 
   test('an unedited plan is not blamed for an error in the code', async () => {
     const { run, result } = simulatePlan({ ...spoilt(), operations: [] });
-    const recorded = caseOf({ run: { ...run, plan: spoilt() }, result });
+    const recorded = caseOf({}, { run: { ...run, plan: spoilt() }, result });
     const opened = { system: systemNamed(recorded.plan.system), path: 'case.json', recorded };
     await expect(runCase(opened)).rejects.toThrow(SimulationError);
   });

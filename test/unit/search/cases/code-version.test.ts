@@ -17,7 +17,7 @@ function hashOf(files: Readonly<Record<string, string>>, module?: string): strin
 }
 
 test('the code version is the version of the package and a hash', () => {
-  expect(codeVersion().split('+')).toEqual([readManifest().version, expect.stringMatching(/^[0-9a-f]{16}$/)]);
+  expect(codeVersion({}).split('+')).toEqual([readManifest().version, expect.stringMatching(/^[0-9a-f]{16}$/)]);
 });
 
 test('the hash depends on all code', () => {

@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { loadFailureCase } from '../../../../../src/cli/cases/failing-case.ts';
 import type { Plan } from '../../../../../src/definition/plan.ts';
 import { faultIntervals } from '../../../../../src/history/fault-intervals.ts';
 import { instantText } from '../../../../../src/history/text/plain-text.ts';
 import { FAULTS } from '../../../../../src/nemesis/faults/catalogue.ts';
 import { nounsOfFault } from '../../../../../src/report/html/faults.ts';
 import { casePage } from '../../../../../src/report/html/page-html.ts';
+import { loadFailureCase } from '../../../../../src/report/run/load-failure.ts';
 import { violationsOf } from '../../../../../src/search/campaign/failure-groups.ts';
 import { withoutFault, withoutOperation } from '../../../../../src/search/explain/explain-plan.ts';
 import { explanationPath } from '../../../../../src/search/explain/explanation.ts';

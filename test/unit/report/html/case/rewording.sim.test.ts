@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { loadFailureCase } from '../../../../../src/cli/cases/failing-case.ts';
 import { formatParts, type Part } from '../../../../../src/history/text/part.ts';
 import { casePage } from '../../../../../src/report/html/page-html.ts';
 import type { FailureCase } from '../../../../../src/report/html/report-view.ts';
+import { loadFailureCase } from '../../../../../src/report/run/load-failure.ts';
 import { Random } from '../../../../../src/workloads/random.ts';
 import { ALL_SYSTEMS, readCase, systemNamed } from '../../../../helpers/bundled.ts';
 import { between, everyMatch, markupOf } from '../../../../helpers/report/html.ts';

@@ -1,0 +1,34 @@
+import { existsSync } from 'node:fs';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import { runnerOf } from '../../runners/runner-of.ts';
+import { readCaseFile, validateCase } from '../../search/cases/case-file.ts';
+import type { OpenedCase } from '../../search/cases/recorded-case.ts';
+import { fileBeside } from '../../search/cases/saved-run.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import type { CommandInput } from '../command.ts';
+
+/**
+ * Reads a case file, and loads its system with the options that it records.
+ *
+ * @throws CaseError for an invalid file; UsageError for the name of a system
+ */
+export async function openCase(
+  { load, terminal }: Pick<CommandInput, 'load' | 'terminal'>,
+  path: string,
+): Promise<OpenedCase> {
+  if (/^[\w-]+$/.test(path) && !existsSync(path) && (await load()).systems.some(({ name }) => name === path))
+    throw new UsageError(
+      `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
+    );
+  const content = readCaseFile(path);
+  const catalog = await load({ path, plan: content.plan });
+  const recorded = validateCase(catalog.systems, path, content);
+  const system = systemNamed(catalog.systems, recorded.plan.system);
+  const { codeHash } = system;
+  const hashes = Object.values(recorded.engines ?? {}).map((engine) => engine.split(' ').at(-1));
+  if (codeHash !== undefined && hashes.length > 0 && hashes.join() !== codeHash)
+    terminal.err(`capcheck: the program is not the build with which ${path} was recorded, so the run may differ.\n`);
+  if (recorded.isUnreplayable !== true) return { path, catalog, system, recorded };
+  terminal.err(`capcheck: ${fileBeside(path, 'history.jsonl')} is a real history, but cannot be replayed exactly.\n`);
+  return { path, catalog, system: { ...system, runner: { ...runnerOf(system), replay: 'repeat' } }, recorded };
+}

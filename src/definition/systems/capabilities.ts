@@ -1,0 +1,31 @@
+/** The properties of a runner to which the search, the commands and the pages adapt. */
+export interface Capabilities {
+  /** A run takes seconds, so commands make fewer by default, and skip optional ones. */
+  readonly isSlow: boolean;
+  /** Although `replay` is `exact`, a program can defeat it. So each failure is run twice, and its first history kept. */
+  readonly mayDiverge: boolean;
+  /** It runs the nodes as real processes, as `--live` requests. */
+  readonly isLive: boolean;
+  /** Messages travel on the kernel's network, so they can be traced, and plans can have link priorities. */
+  readonly usesKernelNetwork: boolean;
+  /** `replay --inspect` stops in the code under test. */
+  readonly canInspect: boolean;
+  /** A node that hangs blocks the calling thread until a timeout. So Ctrl-C exits at once, and one error ends a search. */
+  readonly mayBlock: boolean;
+  /** Faults do not affect the links of clients. */
+  readonly hasReliableClientLinks: boolean;
+  /** The numbers of the servers must have no gaps, so shrinking removes only the last one. */
+  readonly needsConsecutiveServers: boolean;
+}
+
+/** The capabilities of a runner that declares none. */
+export const NO_CAPABILITIES: Capabilities = {
+  isSlow: false,
+  mayDiverge: false,
+  isLive: false,
+  usesKernelNetwork: false,
+  canInspect: false,
+  mayBlock: false,
+  hasReliableClientLinks: false,
+  needsConsecutiveServers: false,
+};

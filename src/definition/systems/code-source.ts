@@ -1,0 +1,18 @@
+import type { RecordedOptions } from '../plan.ts';
+
+/** How the user named the code under test. Printed commands repeat it, and the code version depends on it. */
+export interface CodeSource {
+  /** The path of the user's module, as it was typed. */
+  readonly module?: string;
+  /** `--bin` and the arguments after `--`, as they were typed. */
+  readonly bin?: { readonly path: string; readonly args: readonly string[] };
+  /** The flags that change or define the test. */
+  readonly options: RecordedOptions;
+  /** The `codeHash` of all loaded systems that have one. */
+  readonly codeHashes: readonly string[];
+}
+
+/** A system, a catalog or their results. Without a source, all code is bundled or was passed as an object. */
+export interface HasSource {
+  readonly source?: CodeSource | undefined;
+}

@@ -1,0 +1,37 @@
+import type { RecordedOptions } from '../definition/plan.ts';
+import type { HasSource } from '../definition/systems/code-source.ts';
+import { flagOf } from '../history/text/plain-text.ts';
+
+const PLAIN_WORD = /^[\w./:=@%+-]+$/;
+
+/** The command that replays, shrinks or explains a case. The case records the flags that change its test. */
+export function caseCommand({ source }: HasSource, command: 'replay' | 'shrink' | 'explain', caseFile: string): string {
+  return commandLine({ source: source && { ...source, options: {} } }, [command, shellWord(caseFile)]);
+}
+
+/** A command for the user to type, with the flags that name and change the code under test. */
+export function commandLine({ source }: HasSource, parts: readonly string[]): string {
+  const { module, bin, options = {} } = source ?? {};
+  const args = bin === undefined || bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
+  const code = bin ? ['--bin', shellWord(bin.path), ...args] : module ? ['--module', shellWord(module)] : [];
+  return ['npx capcheck', ...parts, ...flagWords(options).map(quoted), ...code].join(' ');
+}
+
+function flagWords(options: RecordedOptions): readonly string[] {
+  return Object.entries(options).flatMap(([name, given]) =>
+    given === true ? [flagOf(name)] : [given].flat().flatMap((one) => [flagOf(name), one]),
+  );
+}
+
+/** Quotes a path for a POSIX shell if necessary, and keeps it from looking like an option. */
+export function shellWord(word: string): string {
+  return word.startsWith('-') ? inQuotes(`./${word}`) : quoted(word);
+}
+
+function quoted(word: string): string {
+  return PLAIN_WORD.test(word) ? word : inQuotes(word);
+}
+
+function inQuotes(word: string): string {
+  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

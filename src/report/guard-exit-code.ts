@@ -1,0 +1,30 @@
+import { redactPasswords } from '../search/engine/bullmq/redis.ts';
+import { EXIT_INTERNAL, exitCodeOf, type Terminal } from './terminal.ts';
+
+/**
+ * Sets the exit code of the process to the result of `main`. Any other end is an internal error, and never a verdict.
+ *
+ * @param argv arguments whose passwords must not be printed
+ */
+export async function guardExitCode(
+  terminal: Terminal,
+  argv: readonly string[],
+  main: () => Promise<number>,
+): Promise<void> {
+  // By default, Node exits with 1 after an uncaught error, which would mean a violated guarantee.
+  process.on('uncaughtException', (error) => {
+    terminal.err(`capcheck: ${redactPasswords(error.stack ?? error.message, argv)}\n`);
+    process.exit(EXIT_INTERNAL);
+  });
+  // An early exit with the code of a verdict would pass for that verdict.
+  let isFinished = false;
+  process.on('exit', (code) => {
+    if (isFinished || code > exitCodeOf('unknown')) return;
+    terminal.err(
+      `capcheck: the code under test or a checker called process.exit(${code}) before the command had finished${code === 0 ? ', or waits for a promise that never settles' : ''}.\n`,
+    );
+    process.exitCode = EXIT_INTERNAL;
+  });
+  process.exitCode = await main();
+  isFinished = true;
+}

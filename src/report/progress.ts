@@ -1,0 +1,160 @@
+import type { System } from '../definition/systems/system.ts';
+import { faultEventOf } from '../history/fault-event.ts';
+import { countOf, durationText, instantText } from '../history/text/plain-text.ts';
+import type { SaveOptions } from '../search/cases/saved-run.ts';
+import type { Topology } from '../simulation/topology.ts';
+import { NANOS_PER_MILLI } from '../support/units.ts';
+import { faultText } from './html/faults.ts';
+import type { Terminal } from './terminal.ts';
+import cliProgress from 'cli-progress';
+import { capabilitiesOf } from '../runners/runner-of.ts';
+
+/** Reports the progress of a campaign on standard error. */
+export interface Progress {
+  /** Adds numbers of finished and of failed runs. */
+  advance(runs: number, failed: number): void;
+  stop(): void;
+}
+
+/** Maximum number of runs between two lines of progress in a search of unknown length. */
+export function runsPerLine(system: System): number {
+  return capabilitiesOf(system).isSlow ? 5 : 100;
+}
+
+const MILLIS_BETWEEN_LINES = 10_000;
+
+/**
+ * Starts a progress bar on a terminal. In a log, it writes a line after the first runs and then every ten seconds.
+ * `before` of the `total` runs are finished already.
+ */
+export function startProgress(
+  terminal: Pick<Terminal, 'err' | 'isInteractive'>,
+  total: number,
+  before: number,
+): Progress {
+  return terminal.isInteractive ? new Bar(total, before) : new Lines(terminal, total, before);
+}
+
+class Bar implements Progress {
+  readonly #bar: cliProgress.SingleBar;
+  readonly #pace: Pace;
+  #failed = 0;
+
+  constructor(total: number, before: number) {
+    const format = ' {bar} {value}/{total} runs, {failed} failed{pace}';
+    this.#bar = new cliProgress.SingleBar({ format, hideCursor: true, clearOnComplete: true, stream: process.stderr });
+    this.#pace = new Pace(total - before);
+    this.#bar.start(total, before, { failed: 0, pace: '' });
+  }
+
+  advance(runs: number, failed: number): void {
+    this.#failed += failed;
+    this.#pace.advance(runs);
+    this.#bar.increment(runs, { failed: this.#failed, pace: this.#pace.text() });
+  }
+
+  stop(): void {
+    this.#bar.stop();
+  }
+}
+
+/** Progress as lines, for logs. `now` returns milliseconds. */
+export class Lines implements Progress {
+  readonly #terminal: Pick<Terminal, 'err'>;
+  readonly #total: number;
+  readonly #now: () => number;
+  readonly #pace: Pace;
+  #reportedAt = -Infinity;
+  #finished: number;
+  #failed = 0;
+
+  constructor(
+    terminal: Pick<Terminal, 'err'>,
+    total: number,
+    before: number,
+    now: () => number = () => performance.now(),
+  ) {
+    this.#terminal = terminal;
+    this.#total = total;
+    this.#finished = before;
+    this.#now = now;
+    this.#pace = new Pace(total - before, now);
+  }
+
+  advance(runs: number, failed: number): void {
+    this.#finished += runs;
+    this.#failed += failed;
+    this.#pace.advance(runs);
+    if (this.#finished === this.#total || this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
+    this.#reportedAt = this.#now();
+    this.#terminal.err(`${this.#finished} of ${this.#total} runs, ${this.#failed} failed${this.#pace.text()}\n`);
+  }
+
+  stop(): void {}
+}
+
+/** The first runs are slower, since threads start and code is compiled. The rate is measured after them. */
+const MAX_EARLY_RUNS = 20;
+const EARLY_SHARE = 0.05;
+
+/** Measures the rate of runs and estimates the remaining time. */
+class Pace {
+  readonly #total: number;
+  readonly #now: () => number;
+  #done = 0;
+  #from: { readonly done: number; readonly millis: number } | undefined;
+
+  constructor(total: number, now: () => number = () => performance.now()) {
+    this.#total = total;
+    this.#now = now;
+  }
+
+  advance(runs: number): void {
+    this.#done += runs;
+    if (this.#done >= Math.min(MAX_EARLY_RUNS, this.#total * EARLY_SHARE))
+      this.#from ??= { done: this.#done, millis: this.#now() };
+  }
+
+  /** Such as `, 12.3 runs/s, 4 min left`; empty until there is a reliable rate. */
+  text(): string {
+    if (this.#from === undefined) return '';
+    const seconds = (this.#now() - this.#from.millis) / 1000;
+    const rate = (this.#done - this.#from.done) / seconds;
+    if (seconds < 1 || rate === 0) return '';
+    const rest = this.#total - this.#done;
+    return `, ${rate.toFixed(rate < 0.1 ? 2 : 1)} runs/s${rest > 0 ? `, ${describeSeconds(rest / rate)} left` : ''}`;
+  }
+}
+
+function describeSeconds(seconds: number): string {
+  if (seconds < 90) return `${Math.ceil(seconds)} s`;
+  const minutes = Math.round(seconds / 60);
+  return minutes < 90 ? `${minutes} min` : `${(minutes / 60).toFixed(1)} h`;
+}
+
+const PROGRESS_NANOS = 10_000 * NANOS_PER_MILLI;
+const TIME_WIDTH = 11;
+
+/** Prints the course of runs that take real time: their phases and faults. Times are those of the history. */
+export function narrateRuns(terminal: Terminal): Required<Pick<SaveOptions, 'onStart' | 'onProgress' | 'onOperation'>> {
+  const print = (text: string, nanos?: number): void =>
+    terminal.err(`${(nanos === undefined ? '' : instantText(nanos)).padStart(TIME_WIDTH)}  ${text}\n`);
+  let topology: Topology | undefined;
+  let [operations, dueNanos] = [0, 0];
+  return {
+    onStart(plan) {
+      [topology, operations, dueNanos] = [plan.topology, 0, PROGRESS_NANOS];
+      const duration = plan.durationMicros === undefined ? '' : ` in ${durationText(plan.durationMicros)}`;
+      terminal.err(`${plan.system}, seed ${plan.seed}: ${countOf(plan.faults.length, 'fault')}${duration}\n`);
+    },
+    onProgress: print,
+    onOperation(entry) {
+      const event = entry.process === 'nemesis' ? faultEventOf(entry) : undefined;
+      if (event?.isStart === true) print(faultText({ kind: event.kind, value: entry.value }, topology), entry.time);
+      if (entry.type === 'invoke') operations++;
+      if (entry.time < dueNanos) return;
+      dueNanos = entry.time + PROGRESS_NANOS;
+      print(countOf(operations, 'operation'), entry.time);
+    },
+  };
+}

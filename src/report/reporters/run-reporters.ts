@@ -1,0 +1,24 @@
+import type { CampaignSummary } from '../../search/campaign/summary.ts';
+import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
+import { type Terminal, withoutControls } from '../terminal.ts';
+import { type ReporterName, REPORTERS } from './reporter.ts';
+
+/** A reporter and its output file; undefined for standard output. */
+export interface ChosenReporter {
+  readonly name: ReporterName;
+  readonly file: string | undefined;
+  readonly isVerbose: boolean;
+}
+
+/** Runs all reporters on the summary of a campaign. Those with a file come last, since writing may fail. */
+export function runReporters(summary: CampaignSummary, reporters: readonly ChosenReporter[], terminal: Terminal): void {
+  const last = ({ file }: ChosenReporter): number => (file === undefined ? 0 : 1);
+  for (const { name, file, isVerbose } of reporters.toSorted((a, b) => last(a) - last(b))) {
+    const text = REPORTERS[name](summary, { isVerbose });
+    if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
+    else {
+      makeFolderFor(file);
+      writeAtomically(file, name === 'console' ? withoutControls(text) : text);
+    }
+  }
+}

@@ -1,0 +1,270 @@
+import { join } from 'node:path';
+import { describeUnexpected } from '../../checkers/core/claims/expected-verdict.ts';
+import { partialScore, type Score } from '../../checkers/core/claims/scorecard.ts';
+import { overallVerdict } from '../../checkers/core/verdict.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { CampaignTally, type CanaryTally, type SettingTally } from '../../search/campaign/campaign-tally.ts';
+import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
+import {
+  type DiagnosedGroup,
+  diagnoseGroups,
+  type FailureGroup,
+  necessaryFaults,
+} from '../../search/campaign/failure-groups.ts';
+import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
+import { ResultsFile } from '../../search/campaign/results-file.ts';
+import { RESULTS_FILE, writeResults } from '../../search/campaign/stored-results.ts';
+import {
+  type CampaignSummary,
+  type CanaryReport,
+  type KeptGroup,
+  type SettingScore,
+  type StopReason,
+  whyIncomplete,
+} from '../../search/campaign/summary.ts';
+import { codeVersion } from '../../search/cases/code-version.ts';
+import { unpackRun } from '../../search/cases/confirm-failure.ts';
+import { CASE_FILE } from '../../search/cases/saved-run.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
+import type { RunResult } from '../../search/plans/run-result.ts';
+import type { Setting } from '../../search/plans/setting.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { caseCommand } from '../command-line.ts';
+import type { FailureCase } from '../html/report-view.ts';
+import { type ChosenReporter, runReporters } from '../reporters/run-reporters.ts';
+import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../terminal.ts';
+import { keepCase, keepFailures, type KeepOptions } from './keep-failures.ts';
+import type { Limits } from './run-with-progress.ts';
+
+/** A finished campaign, with options for its summary. */
+export interface Finished extends KeepOptions, Pick<Limits, 'guarantee'> {
+  /** Only those in memory get a report, since a file may have millions; `capcheck report` writes one for it. */
+  readonly results: Results;
+  readonly ended: StopReason;
+  /** Whether a report is written even without failures. */
+  readonly isReportWanted?: boolean;
+  /** Additional failures for the report, from injected bugs. */
+  readonly injected?: readonly FailureCase[];
+}
+
+/** Saves the fastest run of each kind of failure, and runs the reporters. Returns the summary and the exit code. */
+export async function finish(
+  finished: Finished,
+  reporters: readonly ChosenReporter[],
+  terminal: Terminal,
+): Promise<{ readonly summary: CampaignSummary; readonly code: number }> {
+  let summary: CampaignSummary;
+  try {
+    summary = await summarize({ ...finished, onProgress: (text) => terminal.err(`${text}\n`) }, terminal.signal);
+  } catch (error) {
+    // Still reports the results of all runs if writing fails, for example on a full disk.
+    runReporters(await summarize({ ...finished, directory: null }, AbortSignal.abort()), reporters, terminal);
+    throw error;
+  }
+  runReporters(summary, reporters, terminal);
+  const code = reportProblems(summary, terminal);
+  if (finished.results instanceof ResultsFile) terminal.err(`results: ${finished.results.path}\n`);
+  return { summary, code };
+}
+
+/** Saves the fastest run of each kind of failure, and writes the report if there are failures or one was requested. */
+export async function summarize(finished: Finished, signal: AbortSignal): Promise<CampaignSummary> {
+  const { systems, directory, injected = [], ended, lastRun } = finished;
+  const { head, numbers } = finished.results;
+  const planned = numbers.countInShard(head.shard);
+  const tally = new CampaignTally(systems, head);
+  const results: RunResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
+  /** The cases of all failures that cannot be replayed, by `caseName`. */
+  const unreplayable = new Map<string, string>();
+  for (const whole of finished.results.outcomes()) {
+    const outcome = narrowOutcome(whole, finished.guarantee);
+    tally.add(outcome);
+    if (!('result' in outcome)) continue;
+    const { original, ...result } = outcome.result;
+    results?.push(result);
+    if (original?.isReplayable !== false || directory === null) continue;
+    const system = systemNamed(systems, result.system);
+    unreplayable.set(caseName(result), await keepCase(system, directory, unpackRun(system, original)));
+  }
+  const groups = tally.groups;
+  const { canary } = tally;
+  if (directory !== null && (groups.length > 0 || (canary?.groups.length ?? 0) > 0)) prepareDirectory(directory);
+  const kept = await keepFailures(finished, await diagnose(finished, groups, signal));
+  const keptCanary = await keepFailures(finished, (canary?.groups ?? []).slice(0, 1).map(undiagnosed));
+  // The run for a page can be the first one that differs.
+  const addNotes = (score: Score, system: string): Score => {
+    const notes = kept.shown.flatMap(({ run, result }) =>
+      result.system !== system || run.unreplayable === undefined || unreplayable.has(caseName(result))
+        ? []
+        : [`seed ${result.seed}: ${run.unreplayable}`],
+    );
+    return notes.length === 0 ? score : { ...score, caveats: [...(score.caveats ?? []), ...notes] };
+  };
+  const broken = [...tally.broken, ...kept.broken, ...keptCanary.broken].map((run) => ({
+    ...run,
+    reproduce: replayCommand(systemNamed(systems, run.request.system), run.request),
+  }));
+  const canaryReport = canary === undefined || directory === null ? null : reportCanary(canary, keptCanary.groups);
+  const tested = new Set(tally.systems.map(({ of }) => of.system));
+  const omitted = [...new Set(head.settings.map(({ system }) => system))].filter((system) => !tested.has(system));
+  const incomplete =
+    whyIncomplete({ ended, planned, finished: tally.finished, broken: broken.length, omitted }) ??
+    (canaryReport?.caseFile === null ? 'the canary was not detected' : undefined);
+  const isReported =
+    directory !== null && results !== undefined && (finished.isReportWanted === true || groups.length > 0);
+  if (isReported) writeResults(join(directory, RESULTS_FILE), results, incomplete);
+  const reported = [...(results ?? []), ...injected.map(({ result }) => result)];
+  const report = isReported
+    ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete)
+    : null;
+  const settings = tally.settings.map(({ setting, tally: own }) =>
+    scoreSetting(
+      systemNamed(systems, setting.system),
+      setting,
+      own,
+      addNotes(partialScore(own.score(), incomplete), setting.system),
+      kept.groups,
+      unreplayable,
+    ),
+  );
+  const scores = tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
+    const { cap } = systemNamed(systems, system).claim;
+    const score = addNotes(partialScore(own.score(), incomplete), system);
+    return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score };
+  });
+  const [expected = null, another] = new Set(
+    scores.map(({ system }) => systemNamed(systems, system).expectedVerdict ?? null),
+  );
+  const verdicts = settings.map(({ score }) => score.verdict);
+  const overall = overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']);
+  // A system that holds must not hide another one that tested nothing.
+  const isVacuous = overall === 'holds' && scores.some(({ score }) => score.verdict === 'vacuous');
+  return {
+    codeVersion: head.codeVersion,
+    verdict: isVacuous ? 'vacuous' : overall,
+    ended,
+    incomplete: incomplete ?? null,
+    expected: another === undefined ? expected : null,
+    unexpected: scores.flatMap(
+      ({ system, score }) => describeUnexpected(systemNamed(systems, system).expectedVerdict, score.verdict) ?? [],
+    ),
+    planned,
+    finished: tally.finished,
+    settings,
+    systems: scores,
+    failures: kept.groups,
+    broken,
+    canary: canaryReport,
+    report,
+    lastRun: lastRun === undefined || directory === null ? null : await writeRunPage(systems, lastRun),
+  };
+}
+
+/** Writes the page of a saved run into its folder. */
+async function writeRunPage(
+  systems: readonly System[],
+  { run, result }: CheckedRun,
+): Promise<CampaignSummary['lastRun']> {
+  const { directory } = result;
+  if (directory === undefined) return null;
+  const { writeCasePage } = await import('../html/write-report.ts');
+  const caseFile = join(directory, CASE_FILE);
+  const system = systemNamed(systems, result.system);
+  const failure = { caseFile, codeVersion: codeVersion(system), run, result };
+  return { directory, page: writeCasePage(caseFile, failure, system) };
+}
+
+/** With slow services, a diagnosis takes minutes. */
+const DIAGNOSIS_PROGRESS_MILLIS = 15_000;
+
+function diagnose(
+  { systems, onProgress }: Finished,
+  groups: readonly FailureGroup[],
+  signal: AbortSignal,
+): Promise<readonly DiagnosedGroup[]> {
+  let printedAt = performance.now();
+  const necessaryOf = (group: FailureGroup) =>
+    necessaryFaults(systemNamed(systems, group.signature.system), group, signal, () => {
+      if (performance.now() - printedAt < DIAGNOSIS_PROGRESS_MILLIS) return;
+      printedAt = performance.now();
+      const position = `failure ${groups.indexOf(group) + 1} of ${groups.length}`;
+      onProgress?.(`finding the faults that seed ${group.fastest.seed} needs (${position}); Ctrl-C skips this`);
+    });
+  return diagnoseGroups(groups, necessaryOf, signal);
+}
+
+function undiagnosed(group: FailureGroup): DiagnosedGroup {
+  return { ...group, necessary: null };
+}
+
+function scoreSetting(
+  system: System,
+  setting: Setting,
+  tally: SettingTally,
+  score: Score,
+  kept: readonly KeptGroup[],
+  unreplayable: ReadonlyMap<string, string>,
+): SettingScore {
+  return {
+    setting,
+    seeds: tally.seeds,
+    score,
+    marks: tally.marks(),
+    failures: tally.failures.map(({ seed, guarantees }) => {
+      const request = { ...setting, seed };
+      const group = kept.find(({ fastest }) => fastest.seed === seed && nameSetting(fastest) === nameSetting(setting));
+      const caseFile = group?.caseFile ?? unreplayable.get(caseName(request)) ?? null;
+      const reproduce = caseFile === null ? replayCommand(system, request) : caseCommand(system, 'replay', caseFile);
+      return { seed, guarantees, caseFile, reproduce };
+    }),
+  };
+}
+
+function reportCanary({ setting, guarantee, runs, caught }: CanaryTally, [kept]: readonly KeptGroup[]): CanaryReport {
+  return { setting, guarantee, runs, caught, caseFile: kept?.caseFile ?? null };
+}
+
+function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummary): number {
+  if (broken.length > 0) return broken.every(({ isInvalidTest }) => isInvalidTest) ? EXIT_USAGE : EXIT_INTERNAL;
+  if (ended === 'interrupted') return EXIT_INTERRUPTED;
+  if (canary !== null && canary.caseFile === null) return EXIT_INTERNAL;
+  return exitCodeOf(verdict, unexpected.length > 0);
+}
+
+/** Reports all other problems on standard error, and returns the exit code. */
+export function reportProblems(summary: CampaignSummary, terminal: Terminal): number {
+  const { broken, canary, ended, planned, finished } = summary;
+  for (const { request, message, reproduce } of broken)
+    terminal.err(`capcheck: ${nameSetting(request)}, seed ${request.seed}: ${message}\nreproduce: ${reproduce}\n`);
+  if (canary !== null && canary.caseFile === null)
+    terminal.err(
+      `capcheck: the canary ${nameSetting(canary.setting)} was not detected in ${canary.runs} runs, so other failures may have been missed too.\n`,
+    );
+  const because: Readonly<Record<StopReason, string>> = {
+    complete: '',
+    interrupted: 'interrupted after',
+    'time-limit': 'time limit reached after',
+    bail: 'failure limit reached after',
+    incomplete: 'found results for only',
+  };
+  if (ended !== 'complete') terminal.err(`capcheck: ${because[ended]} ${finished} of ${planned} runs.\n`);
+  if (planned === 0) terminal.err('capcheck: this shard has no runs; use more seeds or fewer shards.\n');
+  return exitCode(summary);
+}
+
+/**
+ * Writes the report and returns the path of its index. The report code is loaded lazily, since passing runs do not need
+ * it.
+ */
+async function writePages(
+  directory: string,
+  systems: readonly System[],
+  results: readonly RunResult[],
+  cases: readonly FailureCase[],
+  incomplete: string | undefined,
+): Promise<string> {
+  const { writeReport } = await import('../html/write-report.ts');
+  return (await writeReport(directory, systems, results, cases, { incomplete })).index;
+}

@@ -1,0 +1,41 @@
+import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { isExact } from '../../definition/systems/look-up.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { isEdited } from '../../search/cases/case-file.ts';
+import { codeVersion } from '../../search/cases/code-version.ts';
+import { confirmFailure } from '../../search/cases/confirm-failure.ts';
+import { type OpenedCase, runCase } from '../../search/cases/recorded-case.ts';
+import { fileBeside, readSavedRun } from '../../search/cases/saved-run.ts';
+import { type Explanation, explanationBeside } from '../../search/explain/explanation.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
+import { findAnomaly } from '../../search/shrink/signature.ts';
+import type { FailureCase } from '../html/report-view.ts';
+
+/**
+ * Collects all data for the page of a case: runs it again with a trace, or reads the run that was saved with it. Omits a
+ * stored explanation if it belongs to an older version of the case or the code.
+ */
+export async function loadFailureCase(
+  opened: Omit<OpenedCase, 'catalog'>,
+  { explanation }: { readonly explanation?: Explanation } = explanationBeside(opened.path),
+): Promise<FailureCase & CheckedRun> {
+  const { system, path: caseFile, recorded } = opened;
+  const hasOriginal =
+    capabilitiesOf(system).mayDiverge && isEdited(recorded) === false && existsSync(fileBeside(caseFile, 'run.json'));
+  const { run, result } = await (isExact(system) && !hasOriginal
+    ? runCase(opened, { trace: true })
+    : confirmFailure(system, await readSavedRun(system, caseFile, recorded.plan), { trace: true }));
+  const { shrunk } = recorded;
+  const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);
+  return {
+    caseFile,
+    codeVersion: codeVersion(system),
+    result,
+    run,
+    ...(shrunk === undefined ? {} : { shrunk }),
+    ...(explanation !== undefined && isDeepStrictEqual(explanation.anomaly.operations, anomaly?.operations)
+      ? { explanation }
+      : {}),
+  };
+}

@@ -1,0 +1,82 @@
+import { join } from 'node:path';
+import { isExact } from '../../definition/systems/look-up.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { systemsOf } from '../../search/campaign/choose-settings.ts';
+import type { Results } from '../../search/campaign/memory-results.ts';
+import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
+import { chooseQueue, chooseWorkers, type EngineOptions, localEngine } from '../../search/engine/choose-engine.ts';
+import { inPlaceEngine, tuneV8 } from '../../search/engine/engine.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
+import { narrateRuns } from '../progress.ts';
+import type { Terminal } from '../terminal.ts';
+import type { Finished } from './finish.ts';
+import { type Limits, runWithProgress } from './run-with-progress.ts';
+
+/** The default numbers of seeds: in general, and for slow runners. */
+export const DEFAULT_SEEDS = 30;
+export const DEFAULT_SLOW_SEEDS = 10;
+
+/** Options of `performRuns`. */
+export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBroken'> {
+  /** Whether each run is saved when it happens. Runs in real time always are. */
+  readonly save?: boolean;
+  /** The directory of results. */
+  readonly out?: string;
+}
+
+/**
+ * Performs the missing runs: here if they are saved, otherwise on threads or through a queue. `finish` takes the result.
+ *
+ * @throws UsageError for options that do not suit the systems
+ */
+export async function performRuns(
+  catalog: Catalog,
+  results: Results,
+  options: PerformOptions,
+  terminal: Terminal,
+): Promise<Finished> {
+  const { head, numbers } = results;
+  const { out: directory = DEFAULT_DIRECTORY, queue = 'local', workers = 1, guarantee } = options;
+  const systems = systemsOf(catalog, head.settings);
+  const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
+  const isRealTime = !systems.every(isExact);
+  const limits = { ...options, stopsIfBroken: mayBlock || isRealTime };
+  const isReportWanted = options.out !== undefined;
+  const finished = { systems: catalog.systems, results, directory, isReportWanted, ...(guarantee && { guarantee }) };
+  tuneV8();
+  if (!isRealTime && options.save !== true) {
+    const url = chooseQueue(options);
+    const runs = numbers.countInShard(head.shard) - results.count;
+    const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
+    const engine =
+      url === undefined
+        ? localEngine(catalog, chooseWorkers(options), runs)
+        : await bullmqEngine(url, head.codeVersion, note);
+    return { ...finished, ended: await runWithProgress(results, engine, limits, terminal) };
+  }
+  if (queue !== 'local') throw new UsageError('--queue cannot be used for runs that are saved or take real time.');
+  if (isRealTime && workers !== 1) throw new UsageError('--workers must be 1, since runs in real time never overlap.');
+  prepareDirectory(directory);
+  const { signal } = terminal;
+  // A handler of Ctrl-C would have to wait for the end of a blocked run.
+  if (mayBlock && !signal.aborted) terminal.releaseSignal?.();
+  let lastRun: CheckedRun | undefined;
+  const engine = inPlaceEngine(catalog.systems, {
+    directory: join(directory, RUNS_FOLDER),
+    signal,
+    ...(isRealTime && narrateRuns(terminal)),
+    onSaved: (checked) => void (lastRun = checked),
+  });
+  // A progress bar would overwrite the lines about each run.
+  const ended = await runWithProgress(
+    results,
+    engine,
+    limits,
+    isRealTime ? { ...terminal, isInteractive: false } : terminal,
+  );
+  return { ...finished, ended, lastRun };
+}

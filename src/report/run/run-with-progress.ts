@@ -1,0 +1,77 @@
+import type { PlanRequest } from '../../definition/plan.ts';
+import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
+import type { Results } from '../../search/campaign/memory-results.ts';
+import { ResultsFile } from '../../search/campaign/results-file.ts';
+import type { ResultsHead } from '../../search/campaign/results-line.ts';
+import { runCampaign } from '../../search/campaign/run-campaign.ts';
+import type { StopReason } from '../../search/campaign/summary.ts';
+import type { Engine } from '../../search/engine/engine.ts';
+import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch.ts';
+import { settingKey, settingOf } from '../../search/plans/setting.ts';
+import { startProgress } from '../progress.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** The conditions under which a campaign ends early. */
+export interface Limits {
+  /** Real time, in milliseconds. */
+  readonly maxTime?: number;
+  /** Number of failing runs. */
+  readonly bail?: number;
+  /** The guarantees whose violations count. Default: all. */
+  readonly guarantee?: readonly string[];
+  /** Whether a run without a verdict ends it. A program that hangs would take its time limit in every run. */
+  readonly stopsIfBroken?: boolean;
+}
+
+/**
+ * Performs the runs that have no result yet, with progress on standard error, until they are finished or a limit is
+ * reached. Closes the engine.
+ */
+export async function runWithProgress(
+  results: Results,
+  engine: Engine,
+  limits: Limits,
+  terminal: Terminal,
+): Promise<StopReason> {
+  const { maxTime, bail = Infinity } = limits;
+  const total = results.numbers.countInShard(results.head.shard);
+  const bailing = new AbortController();
+  const signals = [terminal.signal, bailing.signal, ...(maxTime === undefined ? [] : [AbortSignal.timeout(maxTime)])];
+  const progress = startProgress(terminal, total, results.count);
+  let failures = 0;
+  let isCutShort = false;
+  const onOutcome = (outcome: RunOutcome): void => {
+    // A run in real time ends at an interruption. If it found nothing, `--resume` must repeat it.
+    const isStopped = terminal.signal.aborted && 'result' in outcome && outcome.result.directory !== undefined;
+    isCutShort ||= isStopped;
+    const isFailure = !isCanary(results.head, outcome) && hasFailed(narrowOutcome(outcome, limits.guarantee));
+    if ((isStopped && !isFailure && results instanceof ResultsFile) || !results.append(outcome)) return;
+    if (isFailure) failures++;
+    progress.advance(1, isFailure ? 1 : 0);
+    if (failures >= bail || (limits.stopsIfBroken === true && 'broken' in outcome)) bailing.abort();
+  };
+  try {
+    await runCampaign(missingRequests(results), { engine, signal: AbortSignal.any(signals), onOutcome });
+  } finally {
+    progress.stop();
+    await engine.close();
+  }
+  if (results.count === total && !isCutShort) return 'complete';
+  if (terminal.signal.aborted) return 'interrupted';
+  if (bailing.signal.aborted) return 'bail';
+  return signals.some(({ aborted }) => aborted) ? 'time-limit' : 'incomplete';
+}
+
+function* missingRequests(results: Results): Generator<PlanRequest> {
+  const { numbers, head } = results;
+  for (let number = 0; number < numbers.total; number++)
+    if (numbers.isInShard(number, head.shard) && !results.has(number)) yield numbers.requestOf(number);
+}
+
+function isCanary({ canary }: ResultsHead, outcome: RunOutcome): boolean {
+  return canary !== null && settingKey(settingOf(requestOfOutcome(outcome))) === settingKey(canary);
+}
+
+function hasFailed(outcome: RunOutcome): boolean {
+  return !('result' in outcome) || outcome.result.claimResult.verdict === 'violated';
+}

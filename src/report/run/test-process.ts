@@ -1,0 +1,53 @@
+// The process in which `runTest` runs a test. It reads a `TestJob` from standard input.
+import { json } from 'node:stream/consumers';
+import { faultListName } from '../../nemesis/fault-separator.ts';
+import { loadCatalog } from '../../runners/catalog.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
+import { composeHead } from '../../search/campaign/compose-head.ts';
+import { MemoryResults } from '../../search/campaign/memory-results.ts';
+import { entryFile } from '../../support/package-files.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { placeInUserCode } from '../../support/stack-frames.ts';
+import { guardExitCode } from '../guard-exit-code.ts';
+import type { ChosenReporter } from '../reporters/run-reporters.ts';
+import { EXIT_USAGE, processTerminal, type Terminal } from '../terminal.ts';
+import { findModules, isSourceFile } from './find-modules.ts';
+import { finish } from './finish.ts';
+import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from './perform-runs.ts';
+import type { TestJob } from './run-test.ts';
+
+async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
+  const { name, resultFile, live = false, seeds, faults, timeLimitMillis, ...options } = job;
+  const code = { bundled: entryFile('models/index'), file: isSourceFile(name) ? name : undefined, names: [name] };
+  const modules = findModules(code, {
+    isLive: live,
+    overrides: timeLimitMillis === undefined ? {} : { timeLimitMillis },
+    options: { ...(live && { live }), ...(timeLimitMillis !== undefined && { timeLimit: `${timeLimitMillis}ms` }) },
+  });
+  const catalog = await loadCatalog(modules);
+  if (options.out !== undefined) prepareDirectory(options.out);
+  const first = seeds?.[0] ?? 1;
+  const preset = faults && { faults: faultListName(faults.join() || 'none') };
+  const settings = chooseSettings(catalog, [name], { ...options, ...preset }, first);
+  const isSlow = systemsOf(catalog, settings).some((system) => capabilitiesOf(system).isSlow);
+  const last = seeds?.[1] ?? (live ? first : isSlow ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS);
+  const results = new MemoryResults(composeHead(catalog, settings, { first, last }));
+  const finished = await performRuns(catalog, results, { ...options, bail: 1 }, terminal);
+  const reporters: readonly ChosenReporter[] = [
+    { name: 'console', file: undefined, isVerbose: false },
+    { name: 'json', file: resultFile, isVerbose: false },
+  ];
+  return (await finish(finished, reporters, terminal)).code;
+}
+
+process.setSourceMapsEnabled(true);
+const terminal = processTerminal();
+await guardExitCode(terminal, [], async () => {
+  try {
+    return await runJob((await json(process.stdin)) as TestJob, terminal);
+  } catch (error) {
+    terminal.err(`capcheck: ${error instanceof Error ? error.message : String(error)}${placeInUserCode(error)}\n`);
+    return EXIT_USAGE;
+  }
+});

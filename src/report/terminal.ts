@@ -1,0 +1,106 @@
+import type { VerdictKind } from '../checkers/core/verdict.ts';
+import { causeOfFailure } from '../support/write-atomically.ts';
+import { renderPaint } from './reporters/text/paint.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
+
+/** Output streams and interruption of a command. */
+export interface Terminal {
+  /** Standard output, for results only. */
+  readonly out: (text: string) => void;
+  /** Standard error, for progress, notes and errors. */
+  readonly err: (text: string) => void;
+  /** Standard output for GitHub's workflow commands. In `out` and `err`, such commands are escaped. */
+  readonly annotate: (text: string) => void;
+  /** Whether standard error is a terminal. */
+  readonly isInteractive: boolean;
+  /** Width of standard output in characters; undefined if it is not a terminal. */
+  readonly columns?: number | undefined;
+  /** Aborted by Ctrl-C and SIGTERM. */
+  readonly signal: AbortSignal;
+  /** Lets Ctrl-C end the command immediately again. Blocking work would otherwise ignore it. */
+  readonly releaseSignal?: () => void;
+}
+
+/**
+ * The terminal of the process. Ctrl-C ends a command immediately, unless the command has read `signal` to shut down
+ * gracefully. A second Ctrl-C or SIGTERM always ends it immediately.
+ *
+ * If the reader of standard output closes it, as `head` does, the command continues without output, and its exit code
+ * is unchanged. Any other write error changes the exit code to `EXIT_USAGE`.
+ */
+export function processTerminal(): Terminal {
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  let isListening = false;
+  process.stderr.on('error', () => undefined);
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code === 'EPIPE') return;
+    process.stderr.write(`capcheck: cannot write to standard output: ${causeOfFailure(error) ?? error.message}.\n`);
+    process.once('exit', () => {
+      process.exitCode = EXIT_USAGE;
+    });
+  });
+  const write = (stream: NodeJS.WriteStream, text: string): void => {
+    if (stream.writable) stream.write(text);
+  };
+  return {
+    out: (text) => {
+      write(process.stdout, withoutCommands(withoutControls(text)));
+    },
+    err: (text) => {
+      write(process.stderr, withoutCommands(withoutControls(text)));
+    },
+    annotate: (text) => {
+      write(process.stdout, withoutControls(text));
+    },
+    isInteractive: process.stderr.isTTY,
+    columns: process.stdout.isTTY ? process.stdout.columns : undefined,
+    get signal() {
+      if (!isListening) for (const name of SIGNALS) process.once(name, abort);
+      isListening = true;
+      return controller.signal;
+    },
+    releaseSignal() {
+      for (const name of SIGNALS) process.off(name, abort);
+    },
+  };
+}
+
+/** C0 except tab and newline, DEL, C1, and Unicode's direction marks and line separators. */
+const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
+
+/**
+ * Escapes control characters, so that text from files cannot manipulate the terminal. In a JSON document, the escapes
+ * have the same meaning. Only words marked by `paint` are coloured.
+ */
+export function withoutControls(text: string): string {
+  return renderPaint(text, (plain) => plain.replace(CONTROL, escapeCharacter));
+}
+
+/** Escapes GitHub's workflow commands, which begin a line with `::`, or contain `##[`. */
+export function withoutCommands(text: string): string {
+  return text.replace(/^[^\S\n]*:(?=:)|#(?=#\[)/gm, (found) => found.slice(0, -1) + escapeCharacter(found.slice(-1)));
+}
+
+function escapeCharacter(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+/** Invalid usage or input; nothing was checked. */
+export const EXIT_USAGE = 254;
+
+/** The harness or the code under test failed, or a run was not reproducible. */
+export const EXIT_INTERNAL = 255;
+
+/** Ended by Ctrl-C, after a report on the finished runs. */
+export const EXIT_INTERRUPTED = 130;
+
+/** No violation, but some runs are missing, so the result is unknown. */
+export const EXIT_INCOMPLETE = 2;
+
+/** 0 holds, 1 violated, 2 unknown or vacuous, like Jepsen's tools. A pass of a test that expects a violation is also 2. */
+export function exitCodeOf(verdict: VerdictKind, isUnexpected = false): number {
+  if (verdict === 'holds' && !isUnexpected) return 0;
+  return verdict === 'violated' ? 1 : 2;
+}

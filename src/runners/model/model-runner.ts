@@ -1,0 +1,35 @@
+import type { Plan } from '../../definition/plan.ts';
+import { withOverrides } from '../../definition/systems/overrides.ts';
+import type { Runner } from '../../definition/systems/system.ts';
+import { supportsInSimulation } from '../../nemesis/faults/catalogue.ts';
+import { withGuards } from '../../simulation/guards.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { runPhases } from '../run-phases.ts';
+
+/** @throws UnknownNameError for an operation that no client would perform */
+function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
+  const clients = topology.clients.map(({ name }) => name);
+  // A model may add clients of its own, and a service adds those of the topology only after its setup.
+  const known = new Set([...clients, ...nodes.map(({ name }) => name)]);
+  const stray = operations.find(({ client }) => !known.has(client));
+  if (stray !== undefined) throw new UnknownNameError('client', stray.client, clients);
+}
+
+/** The runner of systems whose nodes are handlers and tasks on the kernel. */
+export const MODEL_RUNNER: Runner = {
+  replay: 'exact',
+  capabilities: { usesKernelNetwork: true, canInspect: true },
+  supports: supportsInSimulation,
+  run: (plan, context) =>
+    runPhases(plan, context, (simulation, phases) => {
+      const run = (): void => {
+        simulation.swapsCode = context.system.upgrade?.by === 'hot-swap';
+        context.system.build(simulation, plan);
+        checkClients(plan, simulation);
+        phases();
+      };
+      const overrides = context.system.overridesOf?.(plan.variant) ?? [];
+      withOverrides(overrides, () => withGuards(run, () => simulation.kernel.digest.events));
+    }),
+};

@@ -1,0 +1,243 @@
+import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
+import {
+  findNamed,
+  isSupported,
+  presetNamed,
+  presetsOf,
+  supportedPresets,
+  systemNamed,
+  variantNamed,
+  whyUnsupported,
+} from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { flagOf } from '../../history/text/plain-text.ts';
+import { type Catalog, selectSystems } from '../../runners/catalog.ts';
+import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { ModuleError } from '../../support/module-error.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import { ScenarioFile } from '../plans/scenario-file.ts';
+import type { Setting } from '../plans/setting.ts';
+
+/** The choices that define a plan, without its seed. Error messages name them by their flags. */
+export interface PlanOptions {
+  readonly variant?: string;
+  /** The name of a preset, or of a list of faults. */
+  readonly faults?: string;
+  readonly scenario?: string;
+  readonly ops?: number;
+  /** `true` if no name is given: the first fault listed outside the system's fault model. */
+  readonly pastContract?: string | true;
+}
+
+/**
+ * The settings to run: for each system, its presets or one fault outside its fault model. Tries out each system once.
+ *
+ * @throws UnknownNameError, UsageError or ScenarioError for invalid options
+ */
+export function chooseSettings(
+  catalog: Catalog,
+  given: readonly string[],
+  flags: PlanOptions,
+  firstSeed?: number,
+): readonly Setting[] {
+  const file = readScenario(catalog.systems, flags);
+  const [names, options] = selectExport(catalog, given, flags);
+  const settings =
+    file === undefined ? settingsOfPresets(catalog, names, options) : settingsOfFile(catalog, file, names, options);
+  for (const [name, [setting]] of groupBy(settings, ({ system }) => system)) {
+    const system = systemNamed(catalog.systems, name);
+    refuseUnreadFlags(system, flags);
+    const runner = runnerOf(system);
+    const { operations } = system.defaults ?? setting!;
+    const drawFirst = firstSeed === undefined ? undefined : () => drawPlan(system, { ...setting!, seed: firstSeed });
+    const trial = drawPlan(system, { seed: 0, preset: 'none', operations });
+    const returned: unknown = runner.tryOut?.(trial, { system }, drawFirst);
+    if (returned instanceof Promise) {
+      returned.catch(() => undefined);
+      throw new ModuleError(`the runner of ${name} has an asynchronous tryOut(); it must be synchronous.`);
+    }
+  }
+  return settings;
+}
+
+/** Replaces `--variant` by a system's name, if it names an export of the test file. */
+function selectExport(
+  catalog: Catalog,
+  names: readonly string[],
+  flags: PlanOptions,
+): readonly [readonly string[], PlanOptions] {
+  const { variant, ...others } = flags;
+  if (variant === undefined) return [names, flags];
+  const systems = selectSystems(catalog, names);
+  const exported = [...catalog.variants.values()];
+  if (!systems.every((system) => exported.includes(system))) return [names, flags];
+  const injected = systems.flatMap(({ variants }) => variants.map(({ name }) => name));
+  if (injected.includes(variant)) return [names, flags];
+  const selected = catalog.variants.get(variant);
+  if (selected === undefined) throw new UnknownNameError('variant', variant, [...catalog.variants.keys(), ...injected]);
+  return [[selected.name], others];
+}
+
+function refuseUnreadFlags(system: System, { ops }: PlanOptions): void {
+  const { name, options, source, turns } = system;
+  if (source?.options['live'] === true && !capabilitiesOf(system).isLive)
+    throw new UsageError(`${name} has no live form: only tests of node(), command() and stores have one.`);
+  const [unread] = Object.keys(source?.options ?? {});
+  if (unread !== undefined && options === undefined)
+    throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
+  if (ops !== undefined && turns !== undefined)
+    throw new UsageError('--ops does not apply to live runs; use --time-limit and --pace.');
+}
+
+function settingsOfPresets(catalog: Catalog, names: readonly string[], options: PlanOptions): readonly Setting[] {
+  const [systems, past] = separatePastContract(catalog, names, options.pastContract);
+  const candidates = systemsWith(catalog, systems, options.variant);
+  const faults = presetOrScenario(candidates, options, past !== undefined);
+  // Without names, the faults select among the reference systems.
+  const having =
+    faults === undefined || systems.length > 0
+      ? []
+      : candidates.filter((system) => whyRefused(system, faults) === undefined);
+  return (having.length > 0 ? having : candidates).flatMap((system): readonly Setting[] => {
+    const variant = options.variant === undefined ? null : variantNamed(system, options.variant).name;
+    const common = {
+      system: system.name,
+      variant,
+      operations: options.ops ?? system.defaults?.operations ?? DEFAULT_OPERATIONS,
+    };
+    if (past !== undefined) return [{ ...common, preset: 'none', pastContract: pastContractOf(system, past) }];
+    return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, pastContract: null }));
+  });
+}
+
+/** Why a system cannot run under `--faults`. A preset needs one possible kind; in a list, each kind must be possible. */
+function whyRefused(system: System, faults: string): Error | undefined {
+  try {
+    const preset = presetNamed(system, faults);
+    if (preset.steps !== undefined) return undefined;
+    if (presetsOf(system).some(({ name }) => name === faults))
+      return isSupported(system, preset)
+        ? undefined
+        : new UsageError(`${system.name} can have no fault of the preset "${faults}".`);
+    const kind = preset.kinds.find((one) => whyUnsupported(system, one) !== undefined);
+    return kind && new UsageError(`cannot inject ${kind}: ${whyUnsupported(system, kind)}.`);
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+/** Reads the file of `--scenario`; undefined if there is none. @throws ScenarioError for an invalid file */
+function readScenario(
+  systems: readonly System[],
+  { scenario, faults, pastContract }: PlanOptions,
+): ScenarioFile | undefined {
+  if (!isScenarioFile(scenario)) return undefined;
+  for (const [flag, given] of Object.entries({ '--faults': faults, '--past-contract': pastContract }))
+    if (given !== undefined) throw new UsageError(`${flag} and --scenario are mutually exclusive.`);
+  return ScenarioFile.read(systems, scenario);
+}
+
+/** Built-in scenarios have names without dots and slashes; anything else is a path. */
+function isScenarioFile(scenario: string | undefined): scenario is string {
+  return scenario !== undefined && /[./\\]/.test(scenario);
+}
+
+/**
+ * The settings for a scenario file. Options take precedence over the file. Draws one plan for each setting, to report
+ * errors of the file before the first run.
+ */
+function settingsOfFile(
+  catalog: Catalog,
+  file: ScenarioFile,
+  names: readonly string[],
+  options: PlanOptions,
+): readonly Setting[] {
+  const { scenario } = file;
+  const named = names.length > 0 || scenario.system === undefined ? names : [scenario.system];
+  const wanted = options.variant ?? (named.includes(scenario.system ?? '') ? scenario.variant : undefined);
+  const chosen = systemsWith(catalog, named, wanted);
+  return chosen.map((system): Setting => {
+    if (scenario.workload?.operations !== undefined && system.turns !== undefined)
+      throw file.errorAt('/workload/operations', 'does not apply to live runs; use --time-limit and --pace.');
+    const operations =
+      options.ops ?? scenario.workload?.operations ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
+    const variant = wanted === undefined ? null : variantNamed(system, wanted).name;
+    const request = { system: system.name, variant, preset: 'none', pastContract: null, scenario, operations } as const;
+    try {
+      drawPlan(system, { ...request, seed: 1 });
+    } catch (error) {
+      throw file.locate(error);
+    }
+    return request;
+  });
+}
+
+/** The selected preset or scenario, if any. */
+function presetOrScenario(
+  systems: readonly System[],
+  { faults, scenario }: PlanOptions,
+  isPast: boolean,
+): string | undefined {
+  if (isPast && (faults ?? scenario) !== undefined)
+    throw new UsageError(
+      `--past-contract selects its own faults; remove --${faults === undefined ? 'scenario' : 'faults'}.`,
+    );
+  if (scenario === undefined) return faults;
+  if (faults !== undefined) throw new UsageError('--faults and --scenario are mutually exclusive.');
+  const what = systems.length === 1 ? `${systems[0]!.name} scenario` : 'scenario';
+  return findNamed(
+    what,
+    systems.flatMap(({ incidents = [] }) => incidents),
+    scenario,
+  ).name;
+}
+
+/** A value of `--past-contract` that names a system is a positional argument, not a fault. */
+function separatePastContract(
+  { systems }: Catalog,
+  names: readonly string[],
+  past: string | true | undefined,
+): readonly [systems: readonly string[], past: string | true | undefined] {
+  if (typeof past !== 'string' || !systems.some(({ name }) => name === past)) return [names, past];
+  return [[...names, past], true];
+}
+
+/** The named systems. Without names: the default ones, or those of them that have the variant. */
+function systemsWith(catalog: Catalog, names: readonly string[], variant: string | undefined): readonly System[] {
+  const systems = selectSystems(catalog, names);
+  if (variant === undefined || names.length > 0) return systems;
+  const having = systems.filter(({ variants }) => variants.some(({ name }) => name === variant));
+  if (having.length > 0) return having;
+  const known = systems.flatMap(({ variants }) => variants.map(({ name }) => name));
+  throw new UnknownNameError('variant', variant, known);
+}
+
+function pastContractOf({ name: system, claim }: System, past: string | true): string {
+  const known = claim.pastContract.map(({ name }) => name);
+  const chosen = past === true ? known[0] : known.find((name) => name === past);
+  if (chosen !== undefined) return chosen;
+  if (past === true) throw new UsageError(`${system} lists no faults outside its fault model.`);
+  throw new UnknownNameError('--past-contract fault', past, known);
+}
+
+function presetsFor(system: System, variant: string | null, faults: string | undefined): readonly string[] {
+  if (faults !== undefined) {
+    const problem = whyRefused(system, faults);
+    if (problem !== undefined) throw problem;
+    return [faults];
+  }
+  if (variant !== null) return [variantNamed(system, variant).preset];
+  if (system.defaults !== undefined) return [system.defaults.preset];
+  // Fault-free runs provide the baseline. `core-heal` tests a different property, and must be selected by name.
+  return supportedPresets(system)
+    .filter(({ healsCoreOnly }) => healsCoreOnly !== true)
+    .map(({ name }) => name);
+}
+
+/** The system of each setting. */
+export function systemsOf({ systems }: Catalog, settings: readonly Setting[]): readonly System[] {
+  return settings.map(({ system }) => systemNamed(systems, system));
+}

@@ -1,0 +1,57 @@
+import type { Catalog } from '../../runners/catalog.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { codeVersion } from '../cases/code-version.ts';
+import { type SeedRange, type Setting, settingKey } from '../plans/setting.ts';
+import type { Shard } from './campaign.ts';
+import type { ResultsHead } from './results-line.ts';
+
+/** The description of a campaign under the running code. */
+export function composeHead(
+  catalog: Catalog,
+  settings: readonly Setting[],
+  seeds: SeedRange,
+  { canary, shard }: { readonly canary?: string; readonly shard?: Shard } = {},
+): ResultsHead {
+  return {
+    kind: 'campaign',
+    format: 'capcheck-campaign/1',
+    codeVersion: codeVersion(catalog),
+    settings,
+    seeds,
+    canary: canary === undefined ? null : findCanary(catalog, canary, settings),
+    shard: shard ?? null,
+  };
+}
+
+/**
+ * The setting of the canary: its variant under the preset that reveals its bug, with as many operations as the other
+ * settings.
+ */
+function findCanary({ defaults, variants: exported }: Catalog, given: string, settings: readonly Setting[]): Setting {
+  if (exported.has(given))
+    throw new UsageError(
+      `--canary needs an injected bug, which names the guarantee that it breaks; run the export with --variant ${given}.`,
+    );
+  const candidates = defaults.flatMap(({ name: system, variants }) =>
+    variants.map(({ name, preset }) => ({ system, name, preset })),
+  );
+  const found = candidates.filter(({ system, name }) => name === given || `${system}/${name}` === given);
+  const [only, ...others] = found;
+  if (only === undefined)
+    throw new UnknownNameError(
+      'variant',
+      given,
+      candidates.map(({ name }) => name),
+    );
+  if (others.length > 0)
+    throw new UsageError(
+      `--canary "${given}" is ambiguous; use one of ${found.map(({ system, name }) => `${system}/${name}`).join(', ')}.`,
+    );
+  const { preset } = only;
+  const operations = settings[0]?.operations ?? 0;
+  const canary: Setting = { system: only.system, variant: only.name, preset, pastContract: null, operations };
+  if (settings.some((setting) => settingKey(setting) === settingKey(canary)))
+    throw new UsageError(`--canary "${given}" is already part of the campaign; remove it, or choose another variant.`);
+  return canary;
+}

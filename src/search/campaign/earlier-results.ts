@@ -1,0 +1,65 @@
+// Results that an earlier command wrote. They count only if the same code gives the same runs.
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { requestOf } from '../../definition/plan.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { codeVersion, withoutTestIdentity } from '../cases/code-version.ts';
+import { drawPlan } from '../plans/draw-plan.ts';
+import { execute } from '../plans/run-plan.ts';
+import { ResultsFile } from './results-file.ts';
+
+export function resultsPath(directory: string): string {
+  return join(directory, 'campaign.jsonl');
+}
+
+/** The results file at a path, which may also be the path of its folder. */
+export function findResults(given: string): string {
+  return existsSync(given) && statSync(given).isDirectory() ? resultsPath(given) : given;
+}
+
+/**
+ * Opens a results file for reading.
+ *
+ * @throws UsageError for results of another code version; ResultsFileError for an invalid file
+ */
+export function readResultsFile(catalog: Catalog, path: string): ResultsFile {
+  return ofThisCode(catalog, ResultsFile.read(path));
+}
+
+/** Returns the file. @throws UsageError, after closing it, if it has results of another code version */
+export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
+  const version = codeVersion(catalog);
+  if (file.head.codeVersion === version) return file;
+  file.close();
+  if (withoutTestIdentity(file.head.codeVersion) === withoutTestIdentity(version))
+    throw new UsageError(
+      `${file.path} has results of another program or test. Repeat the flags that defined or changed that campaign's test, such as --bin or --time-limit; if the program has changed, start again with a different --out.`,
+    );
+  throw new UsageError(
+    `${file.path} has results from code version ${file.head.codeVersion}, but this is ${version}, so runs may differ. Start again with a different --out.`,
+  );
+}
+
+/**
+ * Repeats one stored run of each exact system that is not a model. The code version misses some of what its runs depend
+ * on, such as the environment, or the modules that a Python program imports.
+ *
+ * @throws UsageError if a run differs
+ */
+export async function confirmResults({ systems }: Catalog, file: ResultsFile): Promise<void> {
+  const names = new Set(file.head.settings.map(({ system }) => system));
+  const unconfirmed = new Set(systems.filter((one) => names.has(one.name) && one.runner?.replay === 'exact'));
+  for (const outcome of file.outcomes()) {
+    if (unconfirmed.size === 0) return;
+    if (!('result' in outcome) || outcome.result.original?.isReplayable === false) continue;
+    const { result } = outcome;
+    const system = systemNamed(systems, result.system);
+    if (!unconfirmed.delete(system)) continue;
+    if ((await execute(system, drawPlan(system, requestOf(result)))).digest !== result.digest)
+      throw new UsageError(
+        `${file.path} is out of date: seed ${result.seed} of ${system.name} now gives another run. Start again with a different --out.`,
+      );
+  }
+}

@@ -1,0 +1,41 @@
+import { availableParallelism } from 'node:os';
+import type { System } from '../../definition/systems/system.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
+import { parseRedisUrl } from './bullmq/redis.ts';
+import type { LocalEngine } from './engine.ts';
+import { inPlaceEngine, threadEngine } from './engine.ts';
+
+/** Where runs are executed. */
+export interface EngineOptions {
+  /** The URL of a Redis server, or `local`. */
+  readonly queue?: string;
+  /** Maximum number of threads. Default: one per core. */
+  readonly workers?: number;
+}
+
+/**
+ * The address of the job queue; undefined for `local`. The default is an environment variable, since other users of the
+ * machine can see a password on the command line.
+ *
+ * @throws EngineError for an invalid address
+ */
+export function chooseQueue({ queue = process.env['CAPCHECK_QUEUE'] ?? 'local' }: EngineOptions): URL | undefined {
+  return queue === 'local' ? undefined : parseRedisUrl(queue);
+}
+
+export function chooseWorkers({ workers = availableParallelism() }: EngineOptions): number {
+  return workers;
+}
+
+/** An engine on threads of this process or, for one thread or one run, in the calling thread. */
+export function localEngine({ systems, modules }: Catalog, workers: number, runs: number): LocalEngine {
+  const threads = Math.min(workers, runs);
+  return threads > 1 ? threadEngine(modules, threads) : inPlaceEngine(systems);
+}
+
+/** A prober for exact runs: on threads or, for one thread, in the calling thread. */
+export function chooseProber({ modules }: Catalog, system: System, options: EngineOptions): Prober {
+  const workers = chooseWorkers(options);
+  return workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
+}

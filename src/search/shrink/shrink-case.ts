@@ -1,0 +1,94 @@
+import type { Plan } from '../../definition/plan.ts';
+import { isExact } from '../../definition/systems/look-up.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { writeCase } from '../cases/case-file.ts';
+import { codeVersion } from '../cases/code-version.ts';
+import type { OpenedCase } from '../cases/recorded-case.ts';
+import { saveRun } from '../cases/saved-run.ts';
+import { chooseProber, type EngineOptions } from '../engine/choose-engine.ts';
+import type { CheckedRun } from '../plans/check-run.ts';
+import { runPlan } from '../plans/run-plan.ts';
+import { Journal } from './journal.ts';
+import { repeatingProber } from './prober.ts';
+import { shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
+import { type Shrunk, type ShrunkFrom, shrunkFrom } from './shrunk-from.ts';
+import { findAnomaly, type Signature, signatureOf } from './signature.ts';
+
+/** The default of `maxTime` for runs that take real time. */
+const REAL_TIME_MILLIS = 600_000;
+
+/** Options of `shrinkCase`. */
+export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'> {
+  readonly signature: Signature;
+  /** Path of the smaller case. */
+  readonly caseFile: string;
+  readonly maxRuns: number;
+  /** Real time, in milliseconds. */
+  readonly maxTime?: number;
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: ShrinkProgress) => void;
+  /** For runs in real time: the number of attempts for each plan, and the folder in which they are saved. */
+  readonly attempts: number;
+  readonly directory: string;
+  readonly onStart: (plan: Plan) => void;
+  readonly onAttempt: (checked: CheckedRun, attempt: number) => void;
+}
+
+/**
+ * Searches for a smaller plan, and keeps the smallest case so far in `caseFile`. With exact runs, it resumes from a
+ * journal. Undefined if the original plan, or the smallest one, does not fail again.
+ */
+export async function shrinkCase(
+  { system, catalog, recorded: { plan } }: OpenedCase,
+  options: ShrinkCaseOptions,
+): Promise<ShrunkFrom | undefined> {
+  const { signature, caseFile, directory, onStart } = options;
+  const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = options;
+  // `AbortSignal.any` does not keep a timeout from being collected, so it must stay referenced until the end.
+  const timeout = maxTime === undefined ? undefined : AbortSignal.timeout(maxTime);
+  const signal = AbortSignal.any([options.signal, ...(timeout ? [timeout] : [])]);
+  /** For runs that cannot be repeated: that of the smallest plan so far. */
+  let failing: CheckedRun | undefined;
+  const save = async (shrunk: Shrunk): Promise<ShrunkFrom | undefined> => {
+    const checked = failing ?? (await runPlan(system, shrunk.plan));
+    const found = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);
+    if (findAnomaly(checked.result.claimResult, found ?? signature) === undefined) return undefined;
+    const how = shrunkFrom(plan, shrunk, found ?? signature);
+    await saveRun(system, caseFile, checked, how);
+    return how;
+  };
+  const journal = isExact(system)
+    ? new Journal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature, codeVersion(system))
+    : undefined;
+  const prober = isExact(system)
+    ? chooseProber(catalog, system, options)
+    : repeatingProber(system, {
+        attempts,
+        signal,
+        directory,
+        onStart,
+        onAttempt(checked, attempt, isFailing) {
+          options.onAttempt(checked, attempt);
+          if (isFailing) failing = checked;
+        },
+      });
+  try {
+    const shrunk = await shrinkPlan(system, plan, {
+      ...{ signature, budget, prober, signal },
+      ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
+      async onDecision(progress, isSmaller) {
+        options.onProgress(progress);
+        if (!isSmaller) return;
+        // A recording would take another slow run.
+        if (journal && capabilitiesOf(system).isSlow)
+          writeCase(caseFile, { format: 'capcheck-case/1', plan: progress.plan, expected: signature });
+        else await save({ ...progress, end: 'interrupted' });
+      },
+    });
+    if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();
+    const isOutOfTime = shrunk?.end === 'interrupted' && timeout?.aborted === true && !options.signal.aborted;
+    return shrunk && (await save(isOutOfTime ? { ...shrunk, end: 'budget' } : shrunk));
+  } finally {
+    await prober.close();
+  }
+}

@@ -1,0 +1,40 @@
+import { describe, expect, test } from 'vitest';
+import { chooseSettings } from '../../../../src/search/campaign/choose-settings.ts';
+import { CATALOG, SYSTEMS } from '../../../helpers/bundled.ts';
+
+const OPS = { ops: 200 };
+
+describe('selection of runs', () => {
+  test('defaults to every system, under each preset that its fault model allows', () => {
+    const settings = chooseSettings(CATALOG, [], OPS);
+    expect([...new Set(settings.map(({ system }) => system))]).toEqual(SYSTEMS.map(({ name }) => name));
+    const presets = settings.filter(({ system }) => system === 'dynamo').map(({ preset }) => preset);
+    expect(presets).toContain('everything');
+    expect(presets).toContain('split-brain');
+    expect(presets).toContain('none');
+    expect(presets).not.toContain('core-heal');
+  });
+
+  test('a variant runs on its system, under the preset that reveals it', () => {
+    expect(chooseSettings(CATALOG, [], { ...OPS, variant: 'strict-quorum' })).toEqual([
+      { system: 'dynamo', variant: 'strict-quorum', operations: 200, preset: 'flapping', pastContract: null },
+    ]);
+  });
+
+  test('--past-contract selects the first listed fault, or the named one', () => {
+    const [first] = chooseSettings(CATALOG, ['spanner'], { ...OPS, pastContract: true });
+    expect(first).toMatchObject({ preset: 'none', pastContract: 'clock-beyond-uncertainty' });
+    const [named] = chooseSettings(CATALOG, ['spanner'], { ...OPS, pastContract: 'majority-disk-loss' });
+    expect(named).toMatchObject({ pastContract: 'majority-disk-loss' });
+  });
+
+  test('a system’s name after --past-contract is a system', () => {
+    expect(chooseSettings(CATALOG, [], { ...OPS, pastContract: 'spanner' })).toEqual(
+      chooseSettings(CATALOG, ['spanner'], { ...OPS, pastContract: true }),
+    );
+  });
+
+  test('a system named twice runs once', () => {
+    expect(chooseSettings(CATALOG, ['dynamo', 'dynamo'], { ...OPS, faults: 'none' })).toHaveLength(1);
+  });
+});
