@@ -5,7 +5,7 @@ import { durationText } from '../src/history/text/plain-text.ts';
 import { STARTUP_MICROS } from '../src/nemesis/draw-faults.ts';
 import type { Fault } from '../src/nemesis/faults/catalogue.ts';
 import { partitionOff } from '../src/nemesis/follow-script.ts';
-import { keepWithinFaultModel } from '../src/nemesis/within-contract.ts';
+import { keepWithinFaultModel } from '../src/nemesis/within-fault-model.ts';
 import { drawPlan } from '../src/search/plans/draw-plan.ts';
 import { MICROS_PER_MILLI } from '../src/support/units.ts';
 import { parseName } from '../src/support/unknown-name-error.ts';
@@ -30,8 +30,8 @@ export function planOf(system: System, request: RunRequest): { readonly drawn: P
   const faults = [...kept, ...added].sort((a, b) => a.atMicros - b.atMicros);
   // Otherwise the page would report an expected violation as a bug of the system.
   const excess = (some: readonly Fault[]): number =>
-    some.length - keepWithinFaultModel(some, system.claim.contract).length;
-  if (request.pastContract === null && excess(faults) > excess(kept))
+    some.length - keepWithinFaultModel(some, system.claim.faultModel).length;
+  if (request.outsideFaultModel === null && excess(faults) > excess(kept))
     throw new UsageError(
       `${system.name} does not tolerate a partition this close to disk damage. Move it, or remove the disk fault.`,
     );
@@ -44,7 +44,7 @@ function faultOf(
   { side, fromMillis, toMillis }: AddedPartition,
   id: number,
 ): Fault {
-  if (!system.claim.contract.faults.includes('partition'))
+  if (!system.claim.faultModel.faults.includes('partition'))
     throw new UsageError(`partitions are outside the fault model of ${system.name}.`);
   const servers = topology.servers.map(({ name }) => name);
   if (side !== 'primaries') {

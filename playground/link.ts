@@ -34,7 +34,7 @@ const FIELDS = [
   'system',
   'variant',
   'faults',
-  'past-contract',
+  'outside-fault-model',
   'seed',
   'ops',
   'remove',
@@ -45,11 +45,11 @@ const PARTITION = /^([^,@]+(?:,[^,@]+)*)@(\d{1,9})-(\d{1,9})$/;
 
 /** Such as `#system=dynamo&faults=none&seed=1&ops=200&partition=n1,n2@1000-3000`. */
 export function formatLink({ request, digest }: Link): string {
-  const { system, variant, preset, pastContract, seed, operations, removed, added } = request;
+  const { system, variant, preset, outsideFaultModel, seed, operations, removed, added } = request;
   const fields = new URLSearchParams({ system });
   if (variant !== null) fields.set('variant', variant);
-  if (pastContract === null) fields.set('faults', preset);
-  else fields.set('past-contract', pastContract);
+  if (outsideFaultModel === null) fields.set('faults', preset);
+  else fields.set('outside-fault-model', outsideFaultModel);
   fields.set('seed', String(seed));
   fields.set('ops', String(operations));
   if (removed.length > 0) fields.set('remove', removed.join(','));
@@ -71,10 +71,14 @@ export function parseLink(fragment: string): Link | undefined {
   for (const name of fields.keys())
     if (parseName('field', name, FIELDS) !== 'partition' && fields.getAll(name).length > 1)
       throw new UsageError(`field "${name}" occurs more than once.`);
-  const [system, pastContract, digest] = [fields.get('system'), fields.get('past-contract'), fields.get('digest')];
+  const [system, outsideFaultModel, digest] = [
+    fields.get('system'),
+    fields.get('outside-fault-model'),
+    fields.get('digest'),
+  ];
   if (system === null) throw new UsageError('missing field "system".');
-  if (pastContract !== null && fields.has('faults'))
-    throw new UsageError('the fields "faults" and "past-contract" are mutually exclusive.');
+  if (outsideFaultModel !== null && fields.has('faults'))
+    throw new UsageError('the fields "faults" and "outside-fault-model" are mutually exclusive.');
   if (digest !== null && !/^[0-9a-f]{16}$/.test(digest))
     throw new UsageError(`invalid digest ${show(digest)}: expected 16 hexadecimal digits.`);
   const partitions = fields.getAll('partition');
@@ -82,8 +86,8 @@ export function parseLink(fragment: string): Link | undefined {
   const request: RunRequest = {
     system,
     variant: fields.get('variant'),
-    preset: fields.get('faults') ?? (pastContract === null ? 'everything' : 'none'),
-    pastContract,
+    preset: fields.get('faults') ?? (outsideFaultModel === null ? 'everything' : 'none'),
+    outsideFaultModel,
     seed: parseSeed('seed', fields.get('seed') ?? '1'),
     operations: parseCount('ops', fields.get('ops') ?? String(DEFAULT_OPERATIONS), MAX_OPERATIONS),
     removed: (fields.get('remove')?.split(',') ?? []).map((id) => parseSeed('fault id', id)),

@@ -40,7 +40,7 @@ export interface SystemChoice {
   readonly variants: readonly Pick<Variant, 'name' | 'bug' | 'preset'>[];
   readonly presets: readonly Described[];
   readonly incidents: readonly Described[];
-  readonly pastContract: readonly Described[];
+  readonly outsideFaultModel: readonly Described[];
   readonly defaults: Pick<RunRequest, 'preset' | 'operations'>;
 }
 

@@ -23,8 +23,12 @@ export function claimTables({ claim, variants }: System): string {
     ),
     ...section(
       'Outside the fault model',
-      ['`--past-contract`', 'fault', 'breaks'],
-      claim.pastContract.map(({ name, description, breaks }) => [`\`${name}\``, escaped(description), `\`${breaks}\``]),
+      ['`--outside-fault-model`', 'fault', 'breaks'],
+      claim.outsideFaultModel.map(({ name, description, breaks }) => [
+        `\`${name}\``,
+        escaped(description),
+        `\`${breaks}\``,
+      ]),
     ),
   ].join('\n\n');
 }

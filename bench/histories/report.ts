@@ -25,7 +25,12 @@ const VIEWPORT = { width: 1440, height: 900 };
 
 /** A synthetic register run with some operations of every outcome, combined with the faults of a real run. */
 function largeCase(hasTopology: boolean): FailureCase {
-  const request = { system: SYSTEMS[0]?.name ?? '', variant: null, preset: 'everything', pastContract: null } as const;
+  const request = {
+    system: SYSTEMS[0]?.name ?? '',
+    variant: null,
+    preset: 'everything',
+    outsideFaultModel: null,
+  } as const;
   const plan = drawPlan({ ...request, seed: 1, operations: 50 });
   const { run, result } = simulatePlan(plan, { trace: true });
   const lines: Operation[] = [];

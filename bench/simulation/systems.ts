@@ -67,7 +67,7 @@ for (const system of (named.length > 0 ? named : SYSTEMS).map(crowded)) {
     variant: null,
     seed: 1,
     preset: 'latency-monkey',
-    pastContract: null,
+    outsideFaultModel: null,
   } as const;
   const plan = drawPlan(system, { ...request, operations: OPERATIONS });
   measureRound(plan, system);

@@ -115,7 +115,7 @@ function isComplete({ spec, isolation, workload, claim }: HistoryOptions): boole
 
 /** The variant and the user's changes do not influence what a seed draws. */
 function drawsSamePlan(one: RunRequest, other: RunRequest): boolean {
-  const fields = ['system', 'seed', 'preset', 'pastContract', 'operations'] as const;
+  const fields = ['system', 'seed', 'preset', 'outsideFaultModel', 'operations'] as const;
   return fields.every((field) => one[field] === other[field]);
 }
 

@@ -6,7 +6,7 @@ export const DEFAULT_RUN: RunRequest = {
   system: 'kafka',
   variant: 'acks-one',
   preset: 'split-brain',
-  pastContract: null,
+  outsideFaultModel: null,
   seed: 4,
   operations: 200,
   removed: [],

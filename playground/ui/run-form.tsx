@@ -16,26 +16,27 @@ const UNEDITED = { removed: [], added: [] };
 /** Selects the run. Each change starts it. */
 export function RunForm({ systems, request, onChange, onSearch }: Props): VNode {
   const system = systems.find(({ name }) => name === request.system);
-  const { variants = [], presets = [], incidents = [], pastContract = [] } = system ?? {};
+  const { variants = [], presets = [], incidents = [], outsideFaultModel = [] } = system ?? {};
   const faults =
-    request.pastContract === null
+    request.outsideFaultModel === null
       ? [...presets, ...incidents].find(({ name }) => name === request.preset)
-      : pastContract.find(({ name }) => name === request.pastContract);
+      : outsideFaultModel.find(({ name }) => name === request.outsideFaultModel);
 
   const selectSystem = (name: string): void => {
     const { defaults } = systems.find((known) => known.name === name)!;
-    onChange({ system: name, variant: null, pastContract: null, seed: 1, ...defaults, ...UNEDITED });
+    onChange({ system: name, variant: null, outsideFaultModel: null, seed: 1, ...defaults, ...UNEDITED });
   };
   // The correct system keeps the plan, for a comparison. A variant selects the faults that reveal its bug.
   const selectVariant = (name: string): void => {
     const variant = variants.find((known) => known.name === name);
     if (variant === undefined) onChange({ ...request, variant: null });
     else if (variant.preset === request.preset || request.added.length > 0) onChange({ ...request, variant: name });
-    else onChange({ ...request, variant: name, preset: variant.preset, pastContract: null, ...UNEDITED });
+    else onChange({ ...request, variant: name, preset: variant.preset, outsideFaultModel: null, ...UNEDITED });
   };
   const selectFaults = (value: string): void => {
     const [kind, name = ''] = value.split(':');
-    const chosen = kind === 'past' ? { preset: 'none', pastContract: name } : { preset: name, pastContract: null };
+    const chosen =
+      kind === 'past' ? { preset: 'none', outsideFaultModel: name } : { preset: name, outsideFaultModel: null };
     onChange({ ...request, ...chosen, ...UNEDITED });
   };
   const submit = (form: HTMLFormElement, isSearch: boolean): void => {
@@ -74,13 +75,13 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
       </Select>
       <Select
         label="Faults"
-        value={request.pastContract === null ? `preset:${request.preset}` : `past:${request.pastContract}`}
+        value={request.outsideFaultModel === null ? `preset:${request.preset}` : `past:${request.outsideFaultModel}`}
         help={faults && sentence(faults.description)}
         onChange={selectFaults}
       >
         <OptionGroup label="Presets" kind="preset" names={namesOf(presets)} />
         <OptionGroup label="Incidents" kind="preset" names={namesOf(incidents)} />
-        <OptionGroup label="Outside the fault model" kind="past" names={namesOf(pastContract)} />
+        <OptionGroup label="Outside the fault model" kind="past" names={namesOf(outsideFaultModel)} />
       </Select>
       <div class="row">
         <NumberField label="Seed" name="seed" initial={request.seed} min={0} max={1e15} />

@@ -40,7 +40,7 @@ function choiceOf(system: System): SystemChoice {
     variants: variants.map(({ name, bug, preset }) => ({ name, bug, preset })),
     presets: supportedPresets(system).map(described),
     incidents: incidents.map(described),
-    pastContract: claim.pastContract.map(described),
+    outsideFaultModel: claim.outsideFaultModel.map(described),
     defaults: defaults ?? { preset: 'everything', operations: DEFAULT_OPERATIONS },
   };
 }

@@ -70,7 +70,7 @@ const SPLITS: readonly PartitionShape[] = ['halves', 'bisect', 'random-node', 'm
 
 function whereOf(fault: Fault, serverCount: number): string {
   if (fault.kind === 'partition') {
-    const sides = Object.values(fault.deaf).sort((a, b) => a.length - b.length);
+    const sides = Object.values(fault.grudge).sort((a, b) => a.length - b.length);
     const [smaller = []] = sides;
     return SPLITS.includes(fault.shape) && smaller.length > 0
       ? `${smaller.toSorted().join(', ')} cut off`

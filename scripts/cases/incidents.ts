@@ -68,7 +68,7 @@ export function findIncidentCase(incident: Incident): CaseFile | undefined {
   const { preset, system, variant, operations = OPERATIONS, firstSeed = 1 } = incident;
   const { guarantee } = variantNamed(systemNamed(system), variant);
   for (let seed = firstSeed; seed <= SEEDS; seed++) {
-    const plan = drawPlan({ system, variant, seed, preset, pastContract: null, operations });
+    const plan = drawPlan({ system, variant, seed, preset, outsideFaultModel: null, operations });
     const expected = signatureOf(simulatePlan(plan).result.claimResult, systemNamed(system), variant, guarantee);
     if (expected !== undefined) return { format: 'capcheck-case/1', plan, expected };
   }

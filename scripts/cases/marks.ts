@@ -14,7 +14,7 @@ const expected = isWriting ? {} : (JSON.parse(readFileSync(EXPECTED, 'utf8')) as
 const met: Record<string, readonly string[]> = {};
 for (const { name: system } of SYSTEMS) {
   const runs = Array.from({ length: SEEDS }, (_, i) => {
-    const request = { system, variant: null, seed: i + 1, preset: 'everything', pastContract: null } as const;
+    const request = { system, variant: null, seed: i + 1, preset: 'everything', outsideFaultModel: null } as const;
     return simulate(drawPlan({ ...request, operations: 200 }));
   });
   console.log(`${system}  workload: ${describeVariety(runs.map(({ history }) => measureVariety(history)))}`);

@@ -21,7 +21,7 @@ interface Found extends Shrunk {
 }
 
 async function shrinkSeed(system: System, { name: variant, preset, guarantee }: Variant, seed: number) {
-  const request = { system: system.name, variant, seed, preset, pastContract: null, operations: OPERATIONS };
+  const request = { system: system.name, variant, seed, preset, outsideFaultModel: null, operations: OPERATIONS };
   const plan: Plan = drawPlan(request);
   const signature = signatureOf(simulatePlan(plan).result.claimResult, system, variant, guarantee);
   if (signature === undefined) return undefined;

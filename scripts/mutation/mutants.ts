@@ -125,7 +125,7 @@ function requestsOf({ name: system, variants }: System): readonly PlanRequest[] 
   const presets = [...new Set(variants.map(({ preset }) => preset))].filter((preset) => preset !== 'everything');
   return Array.from({ length: seeds }, (_, at) => {
     const preset = at % 2 === 0 ? 'everything' : (presets[(at >> 1) % presets.length] ?? 'everything');
-    return { system, variant: null, seed: at + 1, preset, pastContract: null, operations: OPERATIONS };
+    return { system, variant: null, seed: at + 1, preset, outsideFaultModel: null, operations: OPERATIONS };
   });
 }
 

@@ -39,7 +39,7 @@ async function tryBug(listed: ListedBug, worker: number): Promise<Trial> {
   let seed = 0;
   while (seed < seeds && detections.length === 0) {
     const requests = Array.from({ length: Math.min(BATCH, seeds - seed) }, (_, at): PlanRequest => {
-      return { system, variant, seed: seed + at + 1, preset: 'everything', pastContract: null, operations: 200 };
+      return { system, variant, seed: seed + at + 1, preset: 'everything', outsideFaultModel: null, operations: 200 };
     });
     for (const outcome of await tryMutant(mutant, requests, `listed-${worker}`, MAX_SECONDS, until)) {
       seed++;

@@ -11,7 +11,7 @@ export { command, type CommandOptions } from '../definition/nodes/command.ts';
 export { library } from '../definition/nodes/library.ts';
 export { node, type NodeOptions } from '../definition/nodes/node.ts';
 export { paymentProvider, type PaymentProviderOptions } from '../definition/nodes/payment-provider.ts';
-export { program, type ProgramNodeOptions } from '../definition/nodes/program.ts';
+export { maelstromNode, type MaelstromNodeOptions } from '../definition/nodes/maelstrom-node.ts';
 export type { ClientContext, OperationMessages, TestDefinition } from '../definition/tests/test-definition.ts';
 
 // Stores

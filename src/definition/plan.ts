@@ -20,7 +20,7 @@ export interface Plan {
   /** The preset from which the faults were drawn. For information only: a replay uses `faults`. */
   readonly preset: string;
   /** The fault outside the fault model for which the plan was drawn. */
-  readonly pastContract: string | null;
+  readonly outsideFaultModel: string | null;
   /** The user's scenario that the faults follow. `preset` is then `none`. */
   readonly scenario?: Scenario;
   readonly topology: Topology;
@@ -64,7 +64,7 @@ export interface PlanRequest {
   readonly variant: string | null;
   readonly seed: number;
   readonly preset: string;
-  readonly pastContract: string | null;
+  readonly outsideFaultModel: string | null;
   /** A script that replaces the preset. */
   readonly scenario?: Scenario;
   /** Approximate number of client operations before the heal. */
@@ -82,13 +82,13 @@ export type PartialRequest = Pick<PlanRequest, 'system' | 'seed'> & Partial<Plan
 
 /** Applies the defaults: the correct system, 200 operations, and the preset `everything` unless other faults are given. */
 export function completeRequest(request: PartialRequest): PlanRequest {
-  const { variant = null, pastContract = null, operations = DEFAULT_OPERATIONS } = request;
-  const { preset = pastContract === null && request.scenario === undefined ? 'everything' : 'none' } = request;
-  return { ...request, variant, preset, pastContract, operations };
+  const { variant = null, outsideFaultModel = null, operations = DEFAULT_OPERATIONS } = request;
+  const { preset = outsideFaultModel === null && request.scenario === undefined ? 'everything' : 'none' } = request;
+  return { ...request, variant, preset, outsideFaultModel, operations };
 }
 
 /** Picks the fields of a `PlanRequest`. */
 export function requestOf(within: PlanRequest): PlanRequest {
-  const { system, variant, seed, preset, pastContract, operations, scenario } = within;
-  return { system, variant, seed, preset, pastContract, operations, ...(scenario !== undefined && { scenario }) };
+  const { system, variant, seed, preset, outsideFaultModel, operations, scenario } = within;
+  return { system, variant, seed, preset, outsideFaultModel, operations, ...(scenario !== undefined && { scenario }) };
 }

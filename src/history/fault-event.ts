@@ -18,3 +18,10 @@ export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
   const { fault, targets }: { readonly fault?: unknown; readonly targets?: unknown } = value ?? {};
   return { isStart: verb === 'start', kind, key: `${kind} ${String(fault)} ${String(targets)}` };
 }
+
+/** The grudge in the value of a `start-partition`: for each node, the nodes from which it receives nothing. */
+export function recordedGrudge(value: unknown): unknown {
+  // Histories of version 0.2 name the field `deaf`.
+  const { grudge, deaf } = Object(value) as Readonly<Record<string, unknown>>;
+  return grudge ?? deaf;
+}

@@ -35,10 +35,10 @@ export function drawMajority(random: Random, { servers }: Topology, include: str
 export function drawLastingFaults(
   random: Random,
   core: readonly string[],
-  { contract, topology, healMicros }: FaultField,
+  { faultModel, topology, healMicros }: FaultField,
 ): readonly Fault[] {
   const names = topology.servers.map(({ name }) => name);
-  const allowed = LASTING.filter((kind) => contract.faults.includes(kind));
+  const allowed = LASTING.filter((kind) => faultModel.faults.includes(kind));
   if (allowed.length === 0) return [];
   return names
     .filter((name) => !core.includes(name))
@@ -53,8 +53,8 @@ export function drawLastingFaults(
           return { kind, ...interval, targets };
         case 'partition': {
           const others = names.filter((other) => other !== name);
-          const deaf = { [name]: others, ...Object.fromEntries(others.map((other) => [other, [name]])) };
-          return { kind, ...interval, shape: 'random-node', deaf };
+          const grudge = { [name]: others, ...Object.fromEntries(others.map((other) => [other, [name]])) };
+          return { kind, ...interval, shape: 'random-node', grudge };
         }
       }
     });
@@ -69,8 +69,8 @@ export function drawLastingFaults(
 export function outsideCore(fault: Fault, resolved: Effect['resolved'], core: ReadonlySet<string>): Fault | undefined {
   const id = STAYING + fault.id;
   if (fault.kind === 'partition') {
-    const deaf = cutsOutside(resolved['deaf'] as Grudge, core);
-    return Object.keys(deaf).length === 0 ? undefined : { ...fault, id, shape: 'halves', deaf };
+    const grudge = cutsOutside(resolved['grudge'] as Grudge, core);
+    return Object.keys(grudge).length === 0 ? undefined : { ...fault, id, shape: 'halves', grudge };
   }
   const serverState = resolved['serverState'] ?? definitionOf(fault.kind).serverState;
   const targets = (resolved['targets'] as readonly string[]).filter((name) => !core.has(name));

@@ -1,7 +1,7 @@
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
-import type { Contract } from './contract.ts';
 import type { Interval } from './fault-definition.ts';
+import type { FaultModel } from './fault-model.ts';
 import { behaviorOf, definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
 import type { CustomFaultDefinition } from './faults/custom.ts';
 import { drawSwizzle } from './faults/partition.ts';
@@ -23,7 +23,7 @@ export interface Turns {
 
 /** The cluster and the fault model for which faults are drawn. */
 export interface FaultField {
-  readonly contract: Contract;
+  readonly faultModel: FaultModel;
   readonly topology: Topology;
   /** End of the faults: none begins at or after this time. */
   readonly healMicros: number;
@@ -48,15 +48,15 @@ export interface FaultField {
 export function whyNotDrawable(kind: FaultKind, field: FaultField): string | undefined {
   const support = field.supports?.(kind) ?? true;
   if (support !== true) return support;
-  if (!field.contract.faults.includes(kind)) return 'not in the fault model';
+  if (!field.faultModel.faults.includes(kind)) return 'not in the fault model';
   return field.targetsOf(kind).length === 0 ? NO_TARGET : undefined;
 }
 
 export const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
 
 /** The number of faults of a kind that one run may have. */
-export function maxFaults(kind: FaultKind, { contract }: FaultField): number {
-  if (isDiskDamage(kind)) return contract.disksLost;
+export function maxFaults(kind: FaultKind, { faultModel }: FaultField): number {
+  if (isDiskDamage(kind)) return faultModel.disksLost;
   return definitionOf(kind).isOnce === true ? 1 : Infinity;
 }
 
@@ -73,7 +73,7 @@ export function drawFault(
   { scopes, shapes }: Pick<Preset, 'scopes' | 'shapes'>,
   field: FaultField,
 ): Fault {
-  const { contract, topology } = field;
+  const { faultModel, topology } = field;
   const eligible = field.targetsOf(kind);
   const targets = (): Targets => {
     const drawn = drawTargets(random, scopes, topology, eligible);
@@ -86,7 +86,7 @@ export function drawFault(
   };
   const { durationMicros } = interval;
   const fields = behaviorOf(kind, field.customFaults).draw({
-    ...{ random, contract, topology, durationMicros, shapes, eligible },
+    ...{ random, faultModel, topology, durationMicros, shapes, eligible },
     targets,
     names,
   });

@@ -6,7 +6,7 @@ import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts'
 import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
 import { drawUpgrade } from './upgrade.ts';
-import { keepWithinFaultModel } from './within-contract.ts';
+import { keepWithinFaultModel } from './within-fault-model.ts';
 
 /** No fault is drawn before this time, so claims may assume that the cluster could start. */
 export const STARTUP_MICROS = 200_000;
@@ -41,11 +41,11 @@ function withoutUplinks(fault: Fault, region: FaultField, all: FaultField): Faul
   if (fault.kind !== 'partition' || fault.shape === 'replicas') return fault;
   const inside = region.topology.servers.map(({ name }) => name);
   const outside = all.topology.servers.map(({ name }) => name).filter((name) => !inside.includes(name));
-  const deaf = [
-    ...inside.map((name) => [name, [...(fault.deaf[name] ?? []), ...outside]] as const),
+  const grudge = [
+    ...inside.map((name) => [name, [...(fault.grudge[name] ?? []), ...outside]] as const),
     ...outside.map((name) => [name, inside] as const),
   ];
-  return { ...fault, deaf: Object.fromEntries(deaf) };
+  return { ...fault, grudge: Object.fromEntries(grudge) };
 }
 
 /**
@@ -88,7 +88,7 @@ function drawWithin(
   const faults = drawSchedule(random, { ...preset, kinds: [...drawn, ...rare] }, field);
   const begun = faults.filter((fault) => fault.atMicros < field.healMicros);
   begun.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id);
-  return keepWithinFaultModel(begun, field.contract);
+  return keepWithinFaultModel(begun, field.faultModel);
 }
 
 function drawSchedule(random: Random, preset: Preset, field: FaultField): readonly Fault[] {

@@ -54,8 +54,8 @@ function createDrawer(
       hasLeader && (field.turns?.firstMicros === undefined ? count++ % 2 === 0 : random.percent(LEADER_PERCENT));
     if (kind === 'partition') {
       const cut = isAtLeader && preset.shapes.includes('random-node') ? 'primaries' : nextCut();
-      if (typeof cut !== 'string') return { kind, ...interval, shape: 'link', deaf: cut };
-      return { kind, ...interval, shape: cut, deaf: drawGrudge(random, cut, field.topology) };
+      if (typeof cut !== 'string') return { kind, ...interval, shape: 'link', grudge: cut };
+      return { kind, ...interval, shape: cut, grudge: drawGrudge(random, cut, field.topology) };
     }
     const fault = {
       ...drawFault(random, kind, interval, preset, field),

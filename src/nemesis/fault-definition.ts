@@ -38,7 +38,7 @@ export type Values<F extends FaultFields> = {
 export type PlannedFault<Kind extends string, F extends FaultFields> = Interval & { readonly kind: Kind } & Values<F>;
 
 /** The limits of the faults that a claim must survive. */
-export interface ContractLimits {
+export interface FaultLimits {
   /** Maximum clock offset, in microseconds. */
   readonly clockOffsetMicros: number;
   /** Maximum clock drift, in parts per million. */
@@ -57,7 +57,7 @@ export interface ContractLimits {
 /** Input for drawing a fault: the cluster, the fault model's bounds, and the preset's scopes and shapes. */
 export interface Draw {
   readonly random: Random;
-  readonly contract: ContractLimits;
+  readonly faultModel: FaultLimits;
   readonly topology: Topology;
   readonly durationMicros: number;
   readonly shapes: readonly PartitionShape[];
@@ -93,10 +93,10 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly end: string;
   readonly family?: FaultFamily;
   /**
-   * Frequency in the preset `everything`. `past-contract` kinds appear only on request, since every fault model
+   * Frequency in the preset `everything`. `outside-fault-model` kinds appear only on request, since every fault model
    * excludes them.
    */
-  readonly frequency: 'common' | 'rare' | 'past-contract';
+  readonly frequency: 'common' | 'rare' | 'outside-fault-model';
   /** Style on timelines. `waiting` faults have no effect until their condition occurs. */
   readonly group: 'network' | 'process' | 'clock' | 'messages' | 'waiting';
   /** State of the targets during the fault: down, paused, or running intermittently. Default: running. */

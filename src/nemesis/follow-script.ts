@@ -79,7 +79,7 @@ function drawStep(
   if (kind === 'partition' && hasClients(target, field)) {
     // Without other names, the clients are cut off from all servers.
     const servers = named!.length > 0 ? named! : field.topology.servers.map(({ name }) => name);
-    return { kind, ...interval, shape: 'link', deaf: separate([[CLIENTS], servers]) };
+    return { kind, ...interval, shape: 'link', grudge: separate([[CLIENTS], servers]) };
   }
   if (hasClients(target, field)) throw inStep('target', `only a partition can have "${CLIENTS}" as a target.`);
   if (kind === 'partition' && shape === undefined) {
@@ -117,9 +117,9 @@ export function partitionOff(
   targets: Targets,
   topology: Topology,
 ): Fault {
-  if (targets === 'primaries') return { kind: 'partition', ...interval, shape: 'primaries', deaf: {} };
+  if (targets === 'primaries') return { kind: 'partition', ...interval, shape: 'primaries', grudge: {} };
   const others = topology.servers.map(({ name }) => name).filter((name) => !targets.includes(name));
-  return { kind: 'partition', ...interval, shape: 'halves', deaf: separate([targets, others]) };
+  return { kind: 'partition', ...interval, shape: 'halves', grudge: separate([targets, others]) };
 }
 
 /** The servers that a step names, directly or by role, or all servers in its rack, zone or region. */

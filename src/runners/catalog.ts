@@ -144,9 +144,9 @@ async function openTest(definition: TestDefinition, exportName: string, module: 
       : (await import('./service/service-system.ts')).serviceSystem;
     return { ...describe(asServiceTest(test)), options };
   }
-  const { programSystem } = await import('./maelstrom/maelstrom-system.ts');
+  const { maelstromSystem } = await import('./maelstrom/maelstrom-system.ts');
   const label = (setting: string): string => (module.definition ? flagOf(setting) : `"maelstrom.${setting}"`);
-  return { ...programSystem(test, label), options };
+  return { ...maelstromSystem(test, label), options };
 }
 
 /**

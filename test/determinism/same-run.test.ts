@@ -5,7 +5,7 @@ import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 
 const planOf = (system: string, seed: number, variant: string | null = null): Plan =>
-  drawPlan({ system, variant, seed, preset: 'everything', pastContract: null, operations: 60 });
+  drawPlan({ system, variant, seed, preset: 'everything', outsideFaultModel: null, operations: 60 });
 
 test.each(SYSTEMS)(
   'a run of $name depends on its plan alone: not on JSON, tracing or earlier runs',

@@ -36,7 +36,7 @@ function separately(system: System): System {
 }
 
 function digests(system: System, seed: number): readonly string[] {
-  const request = { system: system.name, variant: null, seed, preset: 'everything', pastContract: null } as const;
+  const request = { system: system.name, variant: null, seed, preset: 'everything', outsideFaultModel: null } as const;
   const plan = drawPlan(system, { ...request, operations: 80 });
   return [system, separately(system)].map((built) => simulate(built, plan).digest);
 }

@@ -66,11 +66,11 @@ describe('capcheck run', () => {
 
   test('a violation outside the fault model also exits with 1, and the document names the fault', async () => {
     const cwd = temporaryFolder();
-    const args = ['run', 'spanner', '--past-contract', '--seeds', '1..3', '--json', '--workers', '1'];
+    const args = ['run', 'spanner', '--outside-fault-model', '--seeds', '1..3', '--json', '--workers', '1'];
     const { code, out } = await runCliIn(cwd, args);
     expect(code).toBe(1);
     const [result] = (JSON.parse(out) as RunDocument).results;
-    expect(result).toMatchObject({ pastContract: 'clock-beyond-uncertainty', verdict: 'violated' });
+    expect(result).toMatchObject({ outsideFaultModel: 'clock-beyond-uncertainty', verdict: 'violated' });
     const broken = result?.guarantees.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
     expect(broken).toContain('external-consistency');
   });

@@ -13,7 +13,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 const RUNNERS = [
   { runner: 'model', file: 'model.ts', mode: [] },
   { runner: 'service', file: 'service.ts', mode: [] },
-  { runner: 'program', file: 'program.ts', mode: [] },
+  { runner: 'maelstrom', file: 'program.ts', mode: [] },
   { runner: 'live', file: 'service.ts', mode: ['--live'] },
 ];
 

@@ -29,7 +29,7 @@ export function play({ seed = 1, variant, settings, operations, faults = [] }: S
     variant: variant ?? null,
     seed,
     preset: 'none',
-    pastContract: null,
+    outsideFaultModel: null,
     topology: TOPOLOGY,
     settings: { ...DEFAULT_CONFIG, ...settings },
     operations: operations.map((operation, id) => ({ id, ...operation })),

@@ -22,7 +22,7 @@ export interface Mutation {
 
 /** The history of the correct system. */
 export function cleanHistory(system: string, preset: string, seed: number): History {
-  return simulate(drawPlan({ system, variant: null, seed, preset, pastContract: null, operations: 120 })).history;
+  return simulate(drawPlan({ system, variant: null, seed, preset, outsideFaultModel: null, operations: 120 })).history;
 }
 
 /** Tries a mutation on many of the lines that it fits. */

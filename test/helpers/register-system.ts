@@ -74,14 +74,14 @@ export const REGISTER = defineSystem({
     operations: { read: { access: 'read' }, write: { access: 'write' } },
     guarantees: [linearizableRegisters()],
     tradeoffs: [],
-    contract: {
+    faultModel: {
       faults: ['partition', 'crash', 'power-loss', 'pause'],
       clockOffsetMicros: 0,
       clockDriftPpm: 0,
       disksLost: 0,
       settleMicros: 0,
     },
-    pastContract: [],
+    outsideFaultModel: [],
     recoveryMicros: 1_000_000,
   },
   mechanisms: { isSynced: true },

@@ -23,7 +23,7 @@ export function smallPlan(operations: readonly PlannedOperation[], faults: reado
     variant: null,
     seed: 1,
     preset: 'none',
-    pastContract: null,
+    outsideFaultModel: null,
     topology: {
       servers: ['n1', 'n2', 'n3', 'n4'].map((name) => ({ name, votes: true, ...PLACE })),
       clients: ['c1', 'c2'].map((name, i) => ({ name, home: `n${i + 3}`, ...PLACE })),

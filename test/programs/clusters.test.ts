@@ -43,7 +43,7 @@ async function run(file: string, variant: string, ...steps: Step[]) {
 describe('commands', () => {
   requireProgram('python3');
 
-  test('a role starts after the setUp of the one before', async () => {
+  test('a role starts after the afterReady of the one before', async () => {
     const { results, text } = await run(MEMBERS, 'ordered');
     expect(new Set(results), text).toEqual(new Set(['prepared']));
   });
@@ -53,7 +53,7 @@ describe('commands', () => {
     ['never-ready', /n is not ready after 120 s: "ready" returns false/],
     ['daemon', /with code 0; a server must stay in the foreground/],
     ['loopback', /listens on 127.0.0.1:7000, .* make it listen on 0.0.0.0/],
-    ['failing-set-up', /"setUp" of n failed: no table/],
+    ['failing-after-ready', /"afterReady" of n failed: no table/],
     ['with-child', /child_process.execFileSync cannot be simulated/],
     ['with-data', /"ready" of n uses the data folder of n/],
   ] as const)('the test %s is invalid', async ([variant, message]) => {
@@ -100,7 +100,7 @@ describe('commands', () => {
   test('all clients reach a leader that is cut off', async () => {
     const isolation: Step = { at: '1s', for: '4s', fault: 'partition', target: 'primaries' };
     const { history, entry, results } = await run(MEMBERS, 'cluster', isolation);
-    expect(entry('start-partition').value).toMatchObject({ deaf: { n2: ['n1', 'n3'] } });
+    expect(entry('start-partition').value).toMatchObject({ grudge: { n2: ['n1', 'n3'] } });
     expect(results).toEqual(history.filter(({ type }) => type === 'invoke').map(() => 'n2'));
   });
 });

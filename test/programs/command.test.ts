@@ -103,7 +103,7 @@ describe('under the supervisor', () => {
       join(folder, 'ids.ts'),
       `import { defineTest, program, uniqueIds } from 'capcheck';
       export default defineTest({
-        nodes: { a: program('./echo.sh'), b: program('sh', { args: ['echo.sh'], count: 2 }) },
+        nodes: { a: maelstromNode('./echo.sh'), b: maelstromNode('sh', { args: ['echo.sh'], count: 2 }) },
         workload: uniqueIds(),
         messages: { generate: { request: () => ({ type: 'echo', echo: 'same' }), result: (reply) => reply['echo'] } },
         timeLimitMillis: 2_000,

@@ -25,7 +25,9 @@ function caseAround(plan: Plan): CaseFile {
 describe.each(SYSTEMS)('a case of $name', ({ name: system }) => {
   test.each(PRESETS)('can be read back, whatever is drawn from $name', ({ name: preset }) => {
     for (const seed of seeds(SEEDS)) {
-      const kept = caseAround(drawPlan({ system, variant: null, seed, preset, pastContract: null, operations: 20 }));
+      const kept = caseAround(
+        drawPlan({ system, variant: null, seed, preset, outsideFaultModel: null, operations: 20 }),
+      );
       expect(validateCase(ALL_SYSTEMS, 'a.case.json', JSON.parse(JSON.stringify(kept)))).toEqual(kept);
     }
   });

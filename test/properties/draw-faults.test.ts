@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Contract } from '../../src/nemesis/contract.ts';
 import type { FaultField } from '../../src/nemesis/draw-fault.ts';
 import { drawFaults } from '../../src/nemesis/draw-faults.ts';
-import { drawPastContract } from '../../src/nemesis/draw-past-contract.ts';
+import { drawOutsideFault } from '../../src/nemesis/draw-outside-fault.ts';
+import type { FaultModel } from '../../src/nemesis/fault-model.ts';
 import type { Fault, FaultKind } from '../../src/nemesis/faults/catalogue.ts';
 import { PRESETS } from '../../src/nemesis/preset.ts';
 import { Random } from '../../src/workloads/random.ts';
@@ -14,7 +14,7 @@ import { topologyOf } from '../helpers/topology.ts';
 const KINDS = presetNamed('everything').kinds;
 const HEAL_MICROS = 20_000_000;
 
-const anyContract: fc.Arbitrary<Contract> = fc.record({
+const anyFaultModel: fc.Arbitrary<FaultModel> = fc.record({
   faults: fc.subarray([...KINDS]),
   clockOffsetMicros: fc.nat({ max: 10_000 }),
   clockDriftPpm: fc.nat({ max: 500 }),
@@ -23,21 +23,21 @@ const anyContract: fc.Arbitrary<Contract> = fc.record({
 });
 
 const anyDraw = fc.record({
-  contract: anyContract,
+  faultModel: anyFaultModel,
   preset: fc.constantFrom(...PRESETS),
   servers: fc.integer({ min: 3, max: 7 }),
   seed: fc.nat(),
 });
 
-function fieldOf(contract: Contract, servers: number): FaultField {
+function fieldOf(faultModel: FaultModel, servers: number): FaultField {
   const topology = topologyOf(servers);
   const names = topology.servers.map(({ name }) => name);
   // Clock faults hit the first two servers only, as they would time masters.
   const targetsOf = (kind: FaultKind): readonly string[] => (kind.startsWith('clock') ? names.slice(0, 2) : names);
-  return { contract, topology, healMicros: HEAL_MICROS, targetsOf };
+  return { faultModel, topology, healMicros: HEAL_MICROS, targetsOf };
 }
 
-const EVERYTHING: Contract = {
+const EVERYTHING: FaultModel = {
   faults: KINDS,
   clockOffsetMicros: 1_000,
   clockDriftPpm: 200,
@@ -45,18 +45,18 @@ const EVERYTHING: Contract = {
   settleMicros: 1_000_000,
 };
 
-function drawn(seed: number, contract = EVERYTHING): readonly Fault[] {
-  return drawFaults(new Random(`${seed}`), presetNamed('everything'), fieldOf(contract, 5));
+function drawn(seed: number, faultModel = EVERYTHING): readonly Fault[] {
+  return drawFaults(new Random(`${seed}`), presetNamed('everything'), fieldOf(faultModel, 5));
 }
 
 describe('drawFaults', () => {
-  test('keeps to the preset and the contract', () => {
+  test('keeps to the preset and the fault model', () => {
     fc.assert(
-      fc.property(anyDraw, ({ contract, preset, servers, seed }) => {
-        const field = fieldOf(contract, servers);
+      fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
+        const field = fieldOf(faultModel, servers);
         const faults = drawFaults(new Random(`${seed}`), preset, field);
         for (const fault of faults) {
-          expect(contract.faults).toContain(fault.kind);
+          expect(faultModel.faults).toContain(fault.kind);
           expect(preset.kinds).toContain(fault.kind);
           expect(fault.atMicros).toBeGreaterThan(0);
           expect(fault.atMicros).toBeLessThan(HEAL_MICROS);
@@ -65,7 +65,8 @@ describe('drawFaults', () => {
             expect(fault.targets.length).toBeGreaterThan(0);
             expect(field.targetsOf(fault.kind)).toEqual(expect.arrayContaining([...fault.targets]));
           }
-          if (fault.kind === 'clock-drift') expect(Math.abs(fault.amount)).toBeLessThanOrEqual(contract.clockDriftPpm);
+          if (fault.kind === 'clock-drift')
+            expect(Math.abs(fault.amount)).toBeLessThanOrEqual(faultModel.clockDriftPpm);
           if ('perMillion' in fault) expect(fault.perMillion).toBeLessThanOrEqual(1_000_000);
         }
         expect(new Set(faults.map(({ id }) => id)).size).toBe(faults.length);
@@ -76,8 +77,8 @@ describe('drawFaults', () => {
 
   test("no clock ever exceeds the fault model's bound, however faults add up", () => {
     fc.assert(
-      fc.property(anyDraw, ({ contract, preset, servers, seed }) => {
-        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(contract, servers));
+      fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
+        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers));
         const shifts = faults.flatMap((fault) => {
           if (fault.kind !== 'clock-offset' && fault.kind !== 'clock-jump') return [];
           const begin = { micros: fault.atMicros, targets: fault.targets, by: fault.amount };
@@ -88,7 +89,7 @@ describe('drawFaults', () => {
         for (const { targets, by } of shifts.sort((a, b) => a.micros - b.micros))
           for (const name of targets) {
             off.set(name, (off.get(name) ?? 0) + by);
-            expect(Math.abs(off.get(name) ?? 0)).toBeLessThanOrEqual(contract.clockOffsetMicros);
+            expect(Math.abs(off.get(name) ?? 0)).toBeLessThanOrEqual(faultModel.clockOffsetMicros);
           }
       }),
       { numRuns: scaled(300) },
@@ -97,16 +98,16 @@ describe('drawFaults', () => {
 
   test('lost disks are few, one at a time, and far from every other fault', () => {
     fc.assert(
-      fc.property(anyDraw, ({ contract, preset, servers, seed }) => {
-        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(contract, servers));
+      fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
+        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers));
         const losses = faults.filter(({ kind }) => kind === 'disk-loss');
-        expect(losses.length).toBeLessThanOrEqual(contract.disksLost);
+        expect(losses.length).toBeLessThanOrEqual(faultModel.disksLost);
         for (const loss of losses) {
           expect(loss).toHaveProperty('targets.length', 1);
           for (const other of faults) {
             if (other === loss) continue;
             const [first, second] = other.atMicros < loss.atMicros ? [other, loss] : [loss, other];
-            expect(second.atMicros - first.atMicros - first.durationMicros).toBeGreaterThan(contract.settleMicros);
+            expect(second.atMicros - first.atMicros - first.durationMicros).toBeGreaterThan(faultModel.settleMicros);
           }
         }
       }),
@@ -122,8 +123,8 @@ describe('drawFaults', () => {
   test('swarm: each kind is there in about half of the runs, and any two together in about a quarter', () => {
     // Without lost disks, near which other faults are left out.
     const kinds = KINDS.filter((kind) => kind !== 'disk-loss');
-    const contract = { ...EVERYTHING, faults: kinds };
-    const runs = Array.from({ length: 400 }, (_, seed) => new Set(drawn(seed, contract).map(({ kind }) => kind)));
+    const faultModel = { ...EVERYTHING, faults: kinds };
+    const runs = Array.from({ length: 400 }, (_, seed) => new Set(drawn(seed, faultModel).map(({ kind }) => kind)));
     const share = (...wanted: FaultKind[]): number =>
       runs.filter((run) => wanted.every((kind) => run.has(kind))).length / runs.length;
     for (const kind of kinds) {
@@ -147,10 +148,10 @@ describe('drawFaults', () => {
       const names = faults.flatMap((fault) => {
         if (fault.kind === 'partition') {
           // Cuts between regions affect neither of them.
-          const split = Object.entries(fault.deaf).filter(([to, from]) =>
+          const split = Object.entries(fault.grudge).filter(([to, from]) =>
             from.some((one) => regionOf(one) === regionOf(to)),
           );
-          return Object.keys(fault.deaf).length === 0 ? ['s1', 's3'] : split.map(([to]) => to);
+          return Object.keys(fault.grudge).length === 0 ? ['s1', 's3'] : split.map(([to]) => to);
         }
         return 'targets' in fault ? (fault.targets === 'primaries' ? ['s1', 's3'] : fault.targets) : [];
       });
@@ -168,19 +169,20 @@ describe('drawFaults', () => {
       faults.flatMap((fault) => (fault.kind === 'pause' ? [{ ...fault, id: 0 }] : []));
     const all = { ...EVERYTHING, faults: ['pause', 'crash', 'loss'] as const };
     const gameday = presetNamed('gameday');
-    const drawFor = (contract: Contract): unknown[] => only(drawFaults(new Random('5'), gameday, fieldOf(contract, 5)));
+    const drawFor = (faultModel: FaultModel): unknown[] =>
+      only(drawFaults(new Random('5'), gameday, fieldOf(faultModel, 5)));
     expect(drawFor(all).length).toBeGreaterThan(0);
     expect(drawFor({ ...all, faults: ['pause'] })).toEqual(drawFor(all));
   });
 });
 
-describe('drawPastContract', () => {
+describe('drawOutsideFault', () => {
   const past = { name: 'past', description: '', breaks: 'convergence' } as const;
 
   test('sets clocks off by more than half of the amount, either way, again and again', () => {
     const step = { ...past, kind: 'clock-jump', amount: 50_000 } as const;
     const field = fieldOf(EVERYTHING, 5);
-    const jumps = drawPastContract(new Random('1'), step, field).flatMap((fault) =>
+    const jumps = drawOutsideFault(new Random('1'), step, field).flatMap((fault) =>
       fault.kind === 'clock-jump' ? [fault] : [],
     );
     expect(jumps).toHaveLength(HEAL_MICROS / 1_000_000);
@@ -195,14 +197,14 @@ describe('drawPastContract', () => {
 
   test('loses the given number of disks at once', () => {
     const step = { ...past, kind: 'disk-loss', amount: 3 } as const;
-    const faults = drawPastContract(new Random('1'), step, fieldOf(EVERYTHING, 5));
+    const faults = drawOutsideFault(new Random('1'), step, fieldOf(EVERYTHING, 5));
     expect(faults).toHaveLength(1);
     expect(faults[0]).toHaveProperty('targets.length', 3);
   });
 
   test('rejects an unsupported kind', () => {
     const step = { ...past, kind: 'loss', amount: 1 } as const;
-    expect(() => drawPastContract(new Random('1'), step, fieldOf(EVERYTHING, 5))).toThrow(
+    expect(() => drawOutsideFault(new Random('1'), step, fieldOf(EVERYTHING, 5))).toThrow(
       'cannot generate a run outside the fault model for loss',
     );
   });

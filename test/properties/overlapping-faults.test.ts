@@ -18,7 +18,7 @@ const END_MICROS = 2_000_000;
 const SCOPES = { scopes: ['node', 'minority', 'all', 'zone'], shapes: ['halves', 'one-way', 'bridge'] } as const;
 
 const field: FaultField = {
-  contract: { faults: KINDS, clockOffsetMicros: 5_000, clockDriftPpm: 0, disksLost: 9, settleMicros: 0 },
+  faultModel: { faults: KINDS, clockOffsetMicros: 5_000, clockDriftPpm: 0, disksLost: 9, settleMicros: 0 },
   topology: topologyOf(3),
   healMicros: END_MICROS,
   targetsOf: (kind: FaultKind) => (kind === 'clock-drift' || kind === 'clock-rates' ? ['s3'] : SERVERS),

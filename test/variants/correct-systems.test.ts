@@ -14,7 +14,7 @@ test.each(SYSTEMS)('$name keeps every guarantee under all faults of its fault mo
       variant: null,
       seed,
       preset: 'everything',
-      pastContract: null,
+      outsideFaultModel: null,
       operations: OPERATIONS,
     });
     const failed = checkClaim(simulate(plan).history, claim)

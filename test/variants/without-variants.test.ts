@@ -38,7 +38,7 @@ test('the correct systems have the same digests with empty variants as after a r
     variant: null,
     seed: 1,
     preset: 'everything',
-    pastContract: null,
+    outsideFaultModel: null,
     operations: 100,
   }));
   const output = execFileSync(process.execPath, [outfile, JSON.stringify(requests)], { encoding: 'utf8' });

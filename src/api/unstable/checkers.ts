@@ -9,7 +9,7 @@ export type {
   TradeoffMeasure,
 } from '../../checkers/core/claims/claim-result.ts';
 export type { Claim } from '../../definition/systems/claim.ts';
-export type { Contract } from '../../nemesis/contract.ts';
+export type { FaultModel } from '../../nemesis/fault-model.ts';
 export type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
 export { groupBy } from '../../support/group-by.ts';
 export { canonicalText, identityOf, sameValue } from '../../history/canonical.ts';

@@ -19,7 +19,7 @@ export class MinoritySide {
   has(invocation: Invocation, leaseNanos: number): boolean {
     const client = this.#cluster.clientOf(invocation);
     if (this.#reads.has(invocation))
-      return this.#cluster.isDeaf(client, this.#cluster.statesDuring(invocation, leaseNanos));
+      return this.#cluster.hearsOnlyMinority(client, this.#cluster.statesDuring(invocation, leaseNanos));
     return this.#cluster.isCutOff(client, this.#cluster.statesDuring(invocation));
   }
 }

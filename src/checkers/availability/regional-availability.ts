@@ -1,4 +1,4 @@
-import { faultEventOf } from '../../history/fault-event.ts';
+import { faultEventOf, recordedGrudge } from '../../history/fault-event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
@@ -90,15 +90,10 @@ function readOutages(history: History, topology: RecordedTopology): readonly Out
 
 /** The regions that a fault affects. A fault without a list of servers may affect all of them. */
 function regionsAffected({ value }: Operation, { servers }: RecordedTopology): Outage['regions'] {
-  const {
-    targets,
-    deaf,
-  }: {
-    targets?: readonly string[];
-    deaf?: Readonly<Record<string, readonly string[]>>;
-  } = value ?? {};
+  const { targets }: { targets?: readonly string[] } = value ?? {};
+  const grudge = recordedGrudge(value) as Readonly<Record<string, readonly string[]>> | undefined;
   const regionOf = (name: string): string | undefined => servers.find((server) => server.name === name)?.quorum;
-  if (deaf === undefined) return targets && new Set(targets.map(regionOf));
-  const cut = Object.entries(deaf).filter(([to, unheard]) => unheard.some((from) => regionOf(from) === regionOf(to)));
+  if (grudge === undefined) return targets && new Set(targets.map(regionOf));
+  const cut = Object.entries(grudge).filter(([to, unheard]) => unheard.some((from) => regionOf(from) === regionOf(to)));
   return new Set(cut.map(([to]) => regionOf(to)));
 }

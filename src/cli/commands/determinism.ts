@@ -38,7 +38,7 @@ async function prove(input: CommandInput<'seeds'>): Promise<number> {
   const { args, flags, load, terminal } = input;
   const catalog = await load();
   const hasFaults =
-    (flags.scenario ?? flags.pastContract ?? flags.variant ?? catalog.defaults[0]?.defaults) !== undefined;
+    (flags.scenario ?? flags.outsideFaultModel ?? flags.variant ?? catalog.defaults[0]?.defaults) !== undefined;
   const settings = chooseSettings(catalog, args, hasFaults ? flags : { faults: 'everything', ...flags });
   const inexact = settings.find(({ system }) => !isExact(systemNamed(catalog.systems, system)));
   if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);

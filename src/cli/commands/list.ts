@@ -105,7 +105,7 @@ function formatDetails(systems: readonly System[], name: string, columns = Infin
 
 function formatSystem(system: System, columns: number): readonly string[] {
   const { name, title, claim, variants } = system;
-  const tolerated = claim.contract.faults.filter((kind) => whyUnsupported(system, kind) === undefined);
+  const tolerated = claim.faultModel.faults.filter((kind) => whyUnsupported(system, kind) === undefined);
   const section = (heading: string, rows: readonly (readonly string[])[]): readonly string[] =>
     rows.length === 0 ? [] : ['', ...wrapLine(`  ${heading}`, columns, 2), ...formatTable(rows, '    ', columns)];
   return [
@@ -124,8 +124,8 @@ function formatSystem(system: System, columns: number): readonly string[] {
       variants.map(({ name: variant, bug, guarantee }) => [variant, `${bug} (${guarantee})`]),
     ),
     ...section(
-      'Outside the fault model (--past-contract): faults it does not tolerate, and the guarantees they break',
-      claim.pastContract.map((step) => [step.name, `${step.description} (${step.breaks})`]),
+      'Outside the fault model (--outside-fault-model): faults it does not tolerate, and the guarantees they break',
+      claim.outsideFaultModel.map((step) => [step.name, `${step.description} (${step.breaks})`]),
     ),
     ...section('Tolerated faults', [[tolerated.join(', ')]]),
   ];

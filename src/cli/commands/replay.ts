@@ -108,7 +108,7 @@ async function fromSeed({ args, flags, load }: CommandInput, seed: number): Prom
   const catalog = await load();
   const [setting, ...others] = chooseSettings(catalog, args, flags);
   if (setting === undefined || others.length > 0)
-    throw new UsageError('replaying a seed requires --faults (see `capcheck list`) or --past-contract.');
+    throw new UsageError('replaying a seed requires --faults (see `capcheck list`) or --outside-fault-model.');
   const system = systemNamed(catalog.systems, setting.system);
   return { system, plan: drawPlan(system, { ...setting, seed }) };
 }
@@ -153,8 +153,8 @@ export interface ReplayDocument {
 
 function formatDocument(subject: Subject, { runs, shown: { run, result }, isSame }: Replayed, score: Score): string {
   const { digest, events } = run;
-  const { system, variant, preset, pastContract, seed } = result;
-  const setting = { system, variant, preset, pastContract, seeds: { first: seed, last: seed } };
+  const { system, variant, preset, outsideFaultModel, seed } = result;
+  const setting = { system, variant, preset, outsideFaultModel, seeds: { first: seed, last: seed } };
   const results = [{ ...setting, ...score, marks: countMarks(runs), failures: [] }];
   const document: ReplayDocument = {
     verdict: score.verdict,

@@ -93,7 +93,7 @@ function chooseTourSettings(catalog: Catalog): readonly Setting[] {
   return chooseSettings(catalog, [], {})
     .filter(({ preset }) => preset === 'everything')
     .flatMap((setting) => {
-      const { faults } = systemNamed(catalog.systems, setting.system).claim.contract;
+      const { faults } = systemNamed(catalog.systems, setting.system).claim.faultModel;
       return faults.includes('partition')
         ? [{ ...setting, preset: 'none', scenario: LONG_PARTITION }, setting]
         : [setting];
@@ -157,7 +157,7 @@ async function scoreSetting(
   signal: AbortSignal,
 ): Promise<Score | undefined> {
   const requests = Array.from({ length: SPLIT_SEEDS }, (_, i): PlanRequest => {
-    return { ...setting, seed: i + 1, variant: null, preset: 'none', pastContract: null, operations: OPERATIONS };
+    return { ...setting, seed: i + 1, variant: null, preset: 'none', outsideFaultModel: null, operations: OPERATIONS };
   });
   const results: SeedResult[] = [];
   await runCampaign(requests, {

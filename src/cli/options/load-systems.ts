@@ -1,7 +1,7 @@
 // Translates the flags that name, change or define a test into the modules of a catalog.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { program } from '../../definition/nodes/program.ts';
+import { maelstromNode } from '../../definition/nodes/maelstrom-node.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
 import type { TestDefinition, TestOverrides } from '../../definition/tests/test-definition.ts';
 import { variantName } from '../../definition/tests/test-names.ts';
@@ -137,7 +137,7 @@ function defineProgramTest(flags: Flags, bin: string, args: readonly string[]): 
   const settings = PROGRAM_NAMES.filter((name) => name !== 'workload' && !name.startsWith('node') && name in flags);
   return {
     name: `maelstrom-${variantName(workload)}`,
-    nodes: { program: program(bin, { ids, args }) },
+    nodes: { program: maelstromNode(bin, { ids, args }) },
     workload,
     faults: [],
     maelstrom: Object.fromEntries(settings.map((name) => [name, flags[name]])),

@@ -31,9 +31,9 @@ export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
     'number of operations planned during faults; blocked clients perform fewer',
     MAX_OPERATIONS,
   ),
-  pastContract: optional(
+  outsideFaultModel: optional(
     text(
-      '--past-contract [name]',
+      '--outside-fault-model [name]',
       "inject only a fault outside the system's fault model (default: the first in `capcheck list SYSTEM`)",
     ),
     true as const,

@@ -35,7 +35,7 @@ export interface CommandOptions extends RoleHooks {
 const OPTIONS = {
   ...{ count: undefined, env: undefined, files: undefined, cwd: ['test', 'data'], refusesRoot: undefined },
   ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
-  ...{ prepare: undefined, ready: undefined, setUp: undefined, leader: undefined, promote: undefined },
+  ...{ prepare: undefined, ready: undefined, afterReady: undefined, leader: undefined, promote: undefined },
 };
 
 /**

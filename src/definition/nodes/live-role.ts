@@ -56,7 +56,7 @@ export interface ProcessCommand {
   readonly refusesRoot?: boolean;
 }
 
-/** The steps in the life of a role's hosts. The order is `prepare`, start, `ready`, `setUp`; then the next role begins. */
+/** The steps in the life of a role's hosts. The order is `prepare`, start, `ready`, `afterReady`; then the next role begins. */
 export interface RoleHooks {
   /** Programs and packages that must be installed, including those that the clients import. */
   readonly requires?: readonly Requirement[];
@@ -70,7 +70,7 @@ export interface RoleHooks {
    */
   ready?(context: HostContext): unknown;
   /** Called once, when all hosts of the role are ready: to form a cluster, await an election, or create tables. */
-  setUp?(context: RoleContext): unknown;
+  afterReady?(context: RoleContext): unknown;
   /** Name of the current leader; undefined if there is none. With it, most faults target the leader. */
   leader?(context: RoleContext): Promise<string | undefined> | string | undefined;
   /** Promotes one of `hosts` after the fault `fail-over` has removed the leader, as an operator would. */

@@ -3,7 +3,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { StoreSessions } from '../../simulation/operating-system.ts';
 import type { LiveRole } from './live-role.ts';
 
-/** An entry of a test file's `nodes`: the result of `node()`, `command()`, `program()`, or a store such as `redis()`. */
+/** An entry of a test file's `nodes`: the result of `node()`, `command()`, `maelstromNode()`, or a store such as `redis()`. */
 export interface NodeDefinition {
   /** Number of hosts. Role `api` gives the host `api` if this is 1, and `api1`, `api2` and so on otherwise. */
   readonly count: number;

@@ -3,7 +3,7 @@ import { describeError, isClientBug } from '../clients/client-errors.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { isDependency, type Test } from '../tests/test-definition.ts';
 
-/** Timeout for a host to become ready, and for `prepare`, `setUp` and `promote`. */
+/** Timeout for a host to become ready, and for `prepare`, `afterReady` and `promote`. */
 export const READY_MILLIS = 120_000;
 /** Timeout for one call of `ready` or `leader`. */
 export const PROBE_MILLIS = 5_000;

@@ -1,5 +1,5 @@
 import { INVARIANTS } from '../../checkers/core/invariants.ts';
-import type { Contract } from '../../nemesis/contract.ts';
+import type { FaultModel } from '../../nemesis/fault-model.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { type Preset, PRESETS } from '../../nemesis/preset.ts';
@@ -24,7 +24,7 @@ import { findNamed, presetNamed } from './look-up.ts';
 import { checkOverride, membersOf } from './overrides.ts';
 import type { System, SystemPlan } from './system.ts';
 
-const DEFAULT_CONTRACT: Contract = {
+const DEFAULT_FAULT_MODEL: FaultModel = {
   faults: ['partition', 'crash', 'power-loss', 'pause', 'loss', 'duplication', 'reordering', 'delay'],
   clockOffsetMicros: 0,
   clockDriftPpm: 0,
@@ -33,7 +33,7 @@ const DEFAULT_CONTRACT: Contract = {
 };
 
 /** For systems with a runner of their own, which states the faults that it supports. */
-const OPEN_CONTRACT: Contract = {
+const OPEN_FAULT_MODEL: FaultModel = {
   faults: FAULTS.map(({ kind }) => kind),
   clockOffsetMicros: 500_000,
   clockDriftPpm: 10_000,
@@ -96,14 +96,17 @@ function claimOf<Mechanisms>(definition: SystemDefinition<Mechanisms>): Claim {
   const { faults = [], upgrade } = definition;
   const added = [...faults.map(({ kind }) => kind), ...(upgrade === undefined ? [] : (['rolling-upgrade'] as const))];
   const claim = 'workload' in definition ? withWorkload(definition.claim ?? {}, definition.workload) : definition.claim;
-  const contract = { ...(definition.runner === undefined ? DEFAULT_CONTRACT : OPEN_CONTRACT), ...claim.contract };
+  const faultModel = {
+    ...(definition.runner === undefined ? DEFAULT_FAULT_MODEL : OPEN_FAULT_MODEL),
+    ...claim.faultModel,
+  };
   return {
     statement: claim.guarantees.map(({ promise }) => promise).join(' '),
     tradeoffs: [],
-    pastContract: [],
+    outsideFaultModel: [],
     recoveryMicros: 1_000_000,
     ...claim,
-    contract: { ...contract, faults: [...new Set([...contract.faults, ...added])] },
+    faultModel: { ...faultModel, faults: [...new Set([...faultModel.faults, ...added])] },
   };
 }
 
@@ -215,7 +218,7 @@ function checkReferences(system: System): void {
     presetNamed(system, preset);
   }
   const known = [...FAULTS, ...faults].map(({ kind }) => kind);
-  const used = [...claim.contract.faults, ...presets.flatMap(({ kinds, rareKinds }) => [...kinds, ...rareKinds])];
+  const used = [...claim.faultModel.faults, ...presets.flatMap(({ kinds, rareKinds }) => [...kinds, ...rareKinds])];
   const unknown = used.find((kind) => !known.includes(kind));
   if (unknown !== undefined) throw new UnknownNameError('fault', unknown, known);
 }

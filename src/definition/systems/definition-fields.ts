@@ -19,7 +19,7 @@ const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
   ...(['definition', 'mechanismsOf', 'overridesOf'] as const),
 ]);
 const CLAIM = keysOf<ClaimDefinition>()([
-  ...(['cap', 'scope', 'statement', 'caveats', 'guarantees', 'tradeoffs', 'contract', 'pastContract'] as const),
+  ...(['cap', 'scope', 'statement', 'caveats', 'guarantees', 'tradeoffs', 'faultModel', 'outsideFaultModel'] as const),
   ...(['recoveryMicros', 'operations', 'observations', 'units'] as const),
 ]);
 const VARIANT = keysOf<VariantDefinition>()([

@@ -1,4 +1,4 @@
-import type { Contract } from '../../nemesis/contract.ts';
+import type { FaultModel } from '../../nemesis/fault-model.ts';
 import type { Preset } from '../../nemesis/preset.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
@@ -13,15 +13,15 @@ import type { Override } from './overrides.ts';
 import type { Runner, System, SystemPlan, Variant } from './system.ts';
 
 /**
- * A claim with defaults: no trade-offs, no `pastContract` faults, and one second to recover. The default fault model
+ * A claim with defaults: no trade-offs, no `outsideFaultModel` faults, and one second to recover. The default fault model
  * allows partitions, crashes, power losses, pauses, and lost, duplicated, reordered and delayed messages; clocks are
  * exact and disks survive. That of a system with a `runner` allows whatever the runner supports.
  */
 export interface ClaimDefinition
   extends
     Pick<Claim, 'cap' | 'guarantees' | 'operations'>,
-    Partial<Omit<Claim, 'cap' | 'guarantees' | 'operations' | 'contract'>> {
-  readonly contract?: Partial<Contract>;
+    Partial<Omit<Claim, 'cap' | 'guarantees' | 'operations' | 'faultModel'>> {
+  readonly faultModel?: Partial<FaultModel>;
 }
 
 /** The system with one bug. By default, it must violate the claim's first guarantee under the preset `everything`. */

@@ -58,7 +58,7 @@ function runnerSupports({ runner }: System, kind: FaultKind): true | string {
 export function whyUnsupported(system: System, kind: FaultKind): string | undefined {
   const support = runnerSupports(system, kind);
   if (support !== true) return support;
-  return system.claim.contract.faults.includes(kind) ? undefined : `not in the fault model of ${system.name}`;
+  return system.claim.faultModel.faults.includes(kind) ? undefined : `not in the fault model of ${system.name}`;
 }
 
 /** Whether a preset has no faults, or some that the system can have. */
@@ -88,7 +88,7 @@ export function presetNamed(system: System, name: string): Preset {
 export function faultFieldOf(system: System, topology: Topology): FaultField {
   const everyServer = topology.servers.map(({ name }) => name);
   return {
-    contract: system.claim.contract,
+    faultModel: system.claim.faultModel,
     topology,
     healMicros: system.phases.healMicros,
     customFaults: system.faults,

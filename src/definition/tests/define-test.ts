@@ -67,12 +67,14 @@ function checkNodes(definition: TestDefinition): void {
       throw new TypeError(`invalid role "${role}": a role is a host name; use lowercase letters, digits and hyphens.`);
     if (typeof nodes[role]?.count !== 'number')
       throw new TypeError(
-        `"nodes.${role}" must be the result of node(), command(), program(), or a store such as redis().`,
+        `"nodes.${role}" must be the result of node(), command(), maelstromNode(), or a store such as redis().`,
       );
   }
   const other = hasPrograms(definition) ? roles.find((role) => nodes[role]!.program === undefined) : undefined;
   if (other !== undefined)
-    throw new TypeError(`"nodes.${other}" cannot share a test with program(), since programs have no TCP network.`);
+    throw new TypeError(
+      `"nodes.${other}" cannot share a test with maelstromNode(), since programs have no TCP network.`,
+    );
   const hosts = allHosts(definition);
   const taken = hosts.find((host, i) => hosts.indexOf(host) < i || /^(c\d+|clients|nemesis|localhost)$/.test(host));
   if (taken !== undefined) throw new TypeError(`the host name "${taken}" is already in use; rename it or its role.`);
@@ -155,7 +157,7 @@ function checkNumbers(options: object, minima: Readonly<Record<string, number>>,
 
 function refuseOptions(definition: TestDefinition, options: readonly string[], relation: string): void {
   const given = options.find((option) => option in definition);
-  if (given !== undefined) throw new TypeError(`"${given}" ${relation} tests of program() nodes; remove it.`);
+  if (given !== undefined) throw new TypeError(`"${given}" ${relation} tests of maelstromNode(); remove it.`);
 }
 
 function requireKnown(what: string, name: string, known: readonly string[]): void {

@@ -30,7 +30,7 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [RESURRECTED_ITEMS, STALE_OWN_READS, LOST_SINGLE_COPIES],
-  contract: {
+  faultModel: {
     faults: [
       ...EVERYDAY_FAULTS,
       ...faultsOf('disk-damage'),
@@ -45,7 +45,7 @@ export const CLAIM: Claim = {
     disksLost: 1,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'disks-of-all-replicas',
       description: 'Five of six servers lose their disks at once, including all replicas of some keys.',

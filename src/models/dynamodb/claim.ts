@@ -58,14 +58,14 @@ export const CLAIM: Claim = {
     resurrectedEntries(ITEM_OPERATIONS),
     sessionAnomalies(ITEM_OPERATIONS),
   ],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'all-disks-lost',
       description: 'All disks in all regions are lost at once.',

@@ -37,14 +37,14 @@ export const CLAIM: Claim = {
     resurrectedEntries(CACHE_OPERATIONS),
     sessionAnomalies(CACHE_OPERATIONS),
   ],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'clocks-of-writers',
       description: 'The clocks of servers and clients jump by up to five seconds.',

@@ -44,14 +44,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [missedDrivers({ report: 'locate', lookup: 'nearby' }), DEGRADED_ANSWERS],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 1_000_000,
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'all-disks-lost',
       description: 'The disks of all servers are lost at once.',

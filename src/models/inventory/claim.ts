@@ -45,14 +45,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [],
-  contract: {
+  faultModel: {
     faults: EVERYDAY_FAULTS,
     clockOffsetMicros: 12_000,
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'store-disks-lost',
       description: 'All three disks of the store are lost at once.',

@@ -27,7 +27,7 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [],
-  contract: {
+  faultModel: {
     faults: [
       'partition',
       'crash',
@@ -46,7 +46,7 @@ export const CLAIM: Claim = {
     powerLossesAtOnce: 1,
     settleMicros: 6_000_000,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'power-of-all-replicas',
       description: 'All servers lose power at once, along with all records that were not yet synced to disk.',

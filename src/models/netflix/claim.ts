@@ -49,14 +49,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [STALE_HOME_PAGES, DEGRADED_ANSWERS],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 1_000_000,
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'all-disks-lost',
       description: 'The disks of all servers are lost at once.',

@@ -24,14 +24,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [LOWER_QUALITY, REBUFFERING, OUTDATED_STREAMS],
-  contract: {
+  faultModel: {
     faults: EVERYDAY_FAULTS,
     clockOffsetMicros: 1_000_000,
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'all-disks-lost',
       description: 'The disks of the origin and of all appliances are lost at once.',

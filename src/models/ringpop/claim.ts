@@ -42,14 +42,14 @@ export const CLAIM: Claim = {
     MATCH_LATENCY,
     ...SLOW_MATCHES,
   ],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key', 'membership-change'],
     clockOffsetMicros: 1_000_000,
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'store-disks-lost',
       description: 'All three disks of the trip store are lost at once.',

@@ -37,14 +37,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [OVERRULED_WRITES],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hung-disk', 'disk-loss', 'clock-freeze', 'clock-strobe'],
     clockOffsetMicros: 60 * SECOND_MICROS,
     clockDriftPpm: 50_000,
     disksLost: 1,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'all-disks-lost',
       description: 'The disks of all storage servers are lost at once.',

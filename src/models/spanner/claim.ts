@@ -43,7 +43,7 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [],
-  contract: {
+  faultModel: {
     faults: [
       'partition',
       'crash',
@@ -63,7 +63,7 @@ export const CLAIM: Claim = {
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'clock-beyond-uncertainty',
       description: 'Server clocks jump by up to 300 ms, far more than the error that TrueTime reports.',

@@ -62,14 +62,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'slow-dependency'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'database-disks-lost',
       description: 'All three disks of the database are lost at once.',

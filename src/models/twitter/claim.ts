@@ -33,14 +33,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [STALE_TIMELINES, RESURRECTED_TWEETS],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 400_000,
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'all-disks-lost',
       description: 'The disks of all servers are lost at once.',

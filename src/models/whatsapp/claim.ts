@@ -38,14 +38,14 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   tradeoffs: [],
-  contract: {
+  faultModel: {
     faults: [...EVERYDAY_FAULTS, 'slow-dependency'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
   },
-  pastContract: [
+  outsideFaultModel: [
     {
       name: 'shard-disks-lost',
       description: 'The disks of all servers in all shards are lost at once.',

@@ -11,8 +11,8 @@ const SMEAR_PPM = 12;
 
 type ClockFields = { readonly targets: 'names'; readonly amount: 'signed' };
 
-const drawOffset = ({ random, contract: { clockOffsetMicros: max } }: Draw): number => random.between(-max, max);
-const drawRate = ({ random, contract: { clockDriftPpm: max } }: Draw): number => random.between(-max, max);
+const drawOffset = ({ random, faultModel: { clockOffsetMicros: max } }: Draw): number => random.between(-max, max);
+const drawRate = ({ random, faultModel: { clockDriftPpm: max } }: Draw): number => random.between(-max, max);
 
 export const CLOCK_OFFSET: FaultDefinition<'clock-offset', ClockFields> = {
   kind: 'clock-offset',
@@ -172,7 +172,7 @@ export const CLOCK_UNCERTAINTY: FaultDefinition<'clock-uncertainty', ClockFields
   nouns: ['understated clock uncertainty', 'understated clock uncertainties'],
   effect: 'servers under-report the uncertainty of their clocks by `amount` millionths',
   end: 'they report the full uncertainty',
-  frequency: 'past-contract',
+  frequency: 'outside-fault-model',
   group: 'clock',
   fields: { targets: 'names', amount: 'signed' },
   draw: ({ eligible }) => ({ targets: eligible, amount: MILLION }),

@@ -14,7 +14,7 @@ export const FAIL_OVER: FaultDefinition<'fail-over', OnTargets> = {
   nouns: ['failover', 'failovers'],
   effect: 'the leader is cut off and lost permanently, and a standby is promoted (roles with `promote` only)',
   end: 'nothing',
-  frequency: 'past-contract',
+  frequency: 'outside-fault-model',
   group: 'process',
   isForServices: true,
   isOnce: true,

@@ -10,7 +10,7 @@ export const SYNC_ERROR: FaultDefinition<'sync-error', OnTargets> = {
   nouns: ['sync error', 'sync errors'],
   effect: 'each sync fails with an I/O error (live runs only)',
   end: 'syncs work again',
-  frequency: 'past-contract',
+  frequency: 'outside-fault-model',
   group: 'process',
   isLiveOnly: true,
   fields: { targets: 'targets' },

@@ -1,37 +1,38 @@
+import { recordedGrudge } from '../../history/fault-event.ts';
 import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { FaultDefinition, RecordedFault } from '../fault-definition.ts';
-import { clientsOf, namesOf, primariesOf } from '../targets.ts';
 import { CLIENTS, type Grudge, type PartitionShape } from '../partition-shapes.ts';
+import { clientsOf, namesOf, primariesOf } from '../targets.ts';
 
 /**
- * Some servers receive nothing from some others; clients are cut off together with their local server. `deaf` is the
- * grudge. It is empty for `primaries`, which are found and isolated when the fault begins. For `swizzle` it has one
+ * Some servers receive nothing from some others; clients are cut off together with their local server. The
+ * grudge is empty for `primaries`, which are found and isolated when the fault begins. For `swizzle` it has one
  * link of one server, and at the start the first primary takes the place of this server. `replicas` cuts off one server
  * of a quorum from the others, a primary if there is one; everybody else reaches both sides. `link` cuts one link
  * between two voters, in one direction or both.
  */
-export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; deaf: 'grudge' }> = {
+export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; grudge: 'grudge' }> = {
   kind: 'partition',
   nouns: ['partition', 'partitions'],
   effect: 'some servers receive nothing from some others; clients are cut off with their local server',
   end: 'the links work again',
   frequency: 'common',
   group: 'network',
-  fields: { shape: 'shape', deaf: 'grudge' },
+  fields: { shape: 'shape', grudge: 'grudge' },
   draw({ random, shapes, topology, durationMicros }) {
     const picked = random.pick(shapes);
     // Only in systems with several quorums can others reach both sides.
     const mayBeInside = durationMicros > LONG_MICROS && topology.servers.some(({ quorum }) => quorum !== undefined);
     const isInside = mayBeInside && random.stream(`inside a quorum ${durationMicros}`).percent(INSIDE_PERCENT);
     const shape = isInside ? 'replicas' : picked;
-    return { shape, deaf: drawGrudge(random, shape, topology) };
+    return { shape, grudge: drawGrudge(random, shape, topology) };
   },
-  begin(simulation, { shape, deaf: planned }) {
+  begin(simulation, { shape, grudge: planned }) {
     const grudge = resolveGrudge(simulation, shape, planned);
-    return { resolved: { shape, deaf: grudge }, heal: cutLinks(simulation, grudge) };
+    return { resolved: { shape, grudge }, heal: cutLinks(simulation, grudge) };
   },
   describe: (fault) => `Partition (${String(fault.resolved['shape'])}): ${grudgeText(fault)}.`,
 };
@@ -146,7 +147,7 @@ export function drawSwizzle<F extends { id: number; atMicros: number }>(
   random: Random,
   fault: F,
   topology: Topology,
-): (F & { readonly durationMicros: number; readonly deaf: Grudge })[] {
+): (F & { readonly durationMicros: number; readonly grudge: Grudge })[] {
   const [victim, ...others] = random.shuffle(topology.servers.map(({ name }) => name));
   if (victim === undefined) return [];
   const stepMicros = random.between(200_000, 1_000_000);
@@ -160,7 +161,7 @@ export function drawSwizzle<F extends { id: number; atMicros: number }>(
       id: fault.id + i,
       atMicros: fault.atMicros + lateMicros,
       durationMicros,
-      deaf: { [victim]: [other], [other]: [victim] },
+      grudge: { [victim]: [other], [other]: [victim] },
     };
   });
 }
@@ -214,7 +215,7 @@ function withClients(simulation: Simulation, server: string): readonly string[] 
 
 /** The grudge as text. Servers that are cut off from the same senders are listed together. */
 function grudgeText({ resolved, servers, serverCount }: RecordedFault): string {
-  const entries: readonly (readonly [string, unknown])[] = Object.entries(resolved['deaf'] ?? {});
+  const entries: readonly (readonly [string, unknown])[] = Object.entries(recordedGrudge(resolved) ?? {});
   const grudge = entries.toSorted(([a], [b]) => (a < b ? -1 : 1));
   const receiversBySenders = new Map<string, string[]>();
   for (const [server, unheard] of grudge) {

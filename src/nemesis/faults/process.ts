@@ -119,7 +119,7 @@ export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> 
   nouns: ['bad configuration', 'bad configurations'],
   effect: 'an operator job pushes bad data to running servers, in systems that support it',
   end: 'the job ends; its damage may persist',
-  frequency: 'past-contract',
+  frequency: 'outside-fault-model',
   group: 'process',
   takesEffect: { mark: APPLIED, otherwise: 'no running target has a configuration' },
   fields: { targets: 'targets' },

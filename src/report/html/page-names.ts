@@ -13,8 +13,8 @@ export function systemPageName(system: string): string {
 
 /** File name of a failing run's page. Valid on all file systems and in links. */
 export function casePageName(result: RunResult): string {
-  const { system, variant, pastContract, seed } = result;
-  const faults = pastContract === null ? faultsName(result) : `past-${pastContract}`;
+  const { system, variant, outsideFaultModel, seed } = result;
+  const faults = outsideFaultModel === null ? faultsName(result) : `outside-${outsideFaultModel}`;
   const parts = [system, ...(variant === null ? [] : [variant]), faults].map(safePart);
   return `case-${parts.join('-')}-${seed}.html`;
 }

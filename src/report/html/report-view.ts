@@ -112,14 +112,16 @@ export interface RunGroups {
   /** Runs of variants, which must violate a guarantee. */
   readonly variants: readonly RunResult[];
   /** Runs of the correct system outside its fault model, which must violate a guarantee. */
-  readonly pastContract: readonly RunResult[];
+  readonly outsideFaultModel: readonly RunResult[];
 }
 
 export function groupRuns(results: readonly RunResult[]): RunGroups {
   return {
-    correct: results.filter(({ variant, pastContract }) => variant === null && pastContract === null),
+    correct: results.filter(({ variant, outsideFaultModel }) => variant === null && outsideFaultModel === null),
     variants: results.filter(({ variant }) => variant !== null),
-    pastContract: results.filter(({ variant, pastContract }) => variant === null && pastContract !== null),
+    outsideFaultModel: results.filter(
+      ({ variant, outsideFaultModel }) => variant === null && outsideFaultModel !== null,
+    ),
   };
 }
 

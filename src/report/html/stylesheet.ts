@@ -72,8 +72,8 @@ button.link { border: 0; padding: 0; background: none; color: var(--link); text-
 summary { cursor: pointer; padding: .35rem 0; color: var(--link); }
 .standing { border-left: 4px solid var(--quiet); background: var(--raised); padding: .6rem .9rem; }
 .standing.bug { border-color: var(--bad); background: var(--bad-ground); }
-.standing.past-contract { border-color: var(--info); }
-.standing.past-contract strong { color: var(--info); }
+.standing.outside-fault-model { border-color: var(--info); }
+.standing.outside-fault-model strong { color: var(--info); }
 .reproduce { max-width: none; display: flex; flex-wrap: wrap; align-items: center; gap: .5rem .75rem; }
 .reproduce code { background: var(--raised); border: 1px solid var(--rule); border-radius: 4px; padding: .4rem .8rem; user-select: all; -webkit-user-select: all; }
 .reproduce span:first-child { font-size: .875rem; color: var(--quiet); }

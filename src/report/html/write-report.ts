@@ -137,7 +137,7 @@ function sortResults<T>(
   const texts = (result: RunResult): readonly string[] => [
     result.system,
     result.variant ?? '',
-    result.pastContract ?? '',
+    result.outsideFaultModel ?? '',
     result.preset,
   ];
   return items.toSorted((one, other) => {

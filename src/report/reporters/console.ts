@@ -41,19 +41,21 @@ function describeLastRun({ lastRun, failures }: CampaignSummary): readonly strin
     : [`page of the last run: ${page}`, `its history and logs: ${directory}`];
 }
 
-type Subject = Pick<SystemScore, 'system' | 'variant' | 'pastContract'>;
+type Subject = Pick<SystemScore, 'system' | 'variant' | 'outsideFaultModel'>;
 
 function isOf(one: Subject, other: Subject): boolean {
-  return one.system === other.system && one.variant === other.variant && one.pastContract === other.pastContract;
+  return (
+    one.system === other.system && one.variant === other.variant && one.outsideFaultModel === other.outsideFaultModel
+  );
 }
 
 function nameOf({ system, variant, cap }: SystemScore): string {
   return withCap(variant === null ? system : `${system}/${variant}`, cap);
 }
 
-function scopeOf({ seeds: { first, last }, pastContract, presets }: SystemScore, maxPresets = Infinity): string {
+function scopeOf({ seeds: { first, last }, outsideFaultModel, presets }: SystemScore, maxPresets = Infinity): string {
   const inside = presets.length > maxPresets ? count(presets.length, 'fault preset') : presets.join(', ');
-  const faults = pastContract === null ? inside : `OUTSIDE ITS FAULT MODEL: ${pastContract}`;
+  const faults = outsideFaultModel === null ? inside : `OUTSIDE ITS FAULT MODEL: ${outsideFaultModel}`;
   return `${first === last ? `seed ${first}` : `seeds ${first}..${last}`}, ${faults}`;
 }
 

@@ -15,7 +15,7 @@ import type { SeedRange } from '../../search/plans/setting.ts';
 
 /** The results of one system, variant and preset. */
 export interface ResultEntry
-  extends Pick<RunResult, 'system' | 'variant' | 'preset' | 'pastContract' | 'scenario'>, Score {
+  extends Pick<RunResult, 'system' | 'variant' | 'preset' | 'outsideFaultModel' | 'scenario'>, Score {
   readonly seeds: SeedRange;
   readonly marks: readonly MarkCount[];
   readonly failures: readonly FailingSeed[];

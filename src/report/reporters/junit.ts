@@ -112,8 +112,10 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
 }
 
 function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
-  const { system, variant, pastContract } = setting;
-  return signature.system === system && signature.variant === variant && signature.pastContract === pastContract;
+  const { system, variant, outsideFaultModel } = setting;
+  return (
+    signature.system === system && signature.variant === variant && signature.outsideFaultModel === outsideFaultModel
+  );
 }
 
 function composeBroken({ request, message, reproduce }: ReportedError): Case {

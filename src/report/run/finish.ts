@@ -129,10 +129,10 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
       unreplayable,
     ),
   );
-  const scores = tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
+  const scores = tally.systems.map(({ of: { system, variant, outsideFaultModel }, presets, tally: own }) => {
     const { cap } = systemNamed(systems, system).claim;
     const score = addNotes(partialScore(own.score(), incomplete), system);
-    return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score };
+    return { system, cap, variant, outsideFaultModel, presets: [...presets], seeds: own.seeds, score };
   });
   const [expected = null, another] = new Set(
     scores.map(({ system }) => systemNamed(systems, system).expectedVerdict ?? null),

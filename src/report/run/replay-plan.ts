@@ -88,7 +88,7 @@ async function replayExactly(
   const { digest, events, isSimulated } = shown.run;
   if (breakpoint !== undefined && !isSimulated) throw new UsageError('--inspect applies only to simulated runs.');
   const divergence = findDivergence(expected, shown.run);
-  const past = plan.pastContract === null ? '' : " This run is outside the system's fault model.";
+  const past = plan.outsideFaultModel === null ? '' : " This run is outside the system's fault model.";
   const same = divergence === undefined ? 'identical to the previous run' : 'different from the previous run';
   const conclusion = `${same}: ${events} events, digest ${digest}.${past}`;
   const replayed = { runs: [shown.result], shown, isSame: divergence === undefined, conclusion };

@@ -39,7 +39,7 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
     ...basics,
     defaults: { ...basics.defaults, operations: 0 },
     workload: withAllGuarantees(test),
-    claim: { recoveryMicros, contract: { clockOffsetMicros: 60 * MICROS_PER_SECOND } },
+    claim: { recoveryMicros, faultModel: { clockOffsetMicros: 60 * MICROS_PER_SECOND } },
     phases: phasesOf({ faultsMicros, loadAfterHealMicros: 0, recoveryMicros }),
     roles: { ...basics.roles, [CLIENTS]: [] },
     faultTargets: (kind) =>

@@ -38,7 +38,7 @@ interface OpenedProgram extends EngineChoice {
  * @param open finds a program and chooses its engine
  * @throws ModuleError or UnknownNameError for an invalid test, or a program that cannot run
  */
-export function programSystem(
+export function maelstromSystem(
   test: Test,
   label: (option: string) => string,
   open: typeof openProgram = openProgram,
@@ -60,7 +60,7 @@ export function programSystem(
       statement: workload.guarantees.map(({ promise }) => promise).join(' '),
       tradeoffs,
       observations: { [MISBEHAVIOR]: MISBEHAVIOR_DECLARATION },
-      contract: { faults: NEMESIS_KINDS, disksLost: 0 },
+      faultModel: { faults: NEMESIS_KINDS, disksLost: 0 },
       recoveryMicros,
     },
     phases: phasesOf({
@@ -72,7 +72,7 @@ export function programSystem(
     defaults: { ...basics.defaults, operations },
     faultStyle: maelstromStyle(microsOf(options.nemesisInterval)),
     codeHash: programs.map(({ hash }) => hash).join(),
-    runner: programRunner(test, programs, { options, workload: chosen }),
+    runner: maelstromRunner(test, programs, { options, workload: chosen }),
   });
   return {
     ...system,
@@ -106,7 +106,7 @@ function chooseWorkload(
   return programWorkload({ workload, sessions: singleRequests(messages!), availability: options.availability });
 }
 
-function programRunner(
+function maelstromRunner(
   test: Test,
   programs: readonly OpenedProgram[],
   definition: Pick<ClusterDefinition, 'options' | 'workload'>,
@@ -134,7 +134,7 @@ function programRunner(
     }
   };
   return {
-    name: 'program',
+    name: 'maelstrom',
     capabilities: {
       usesKernelNetwork: true,
       mayBlock: true,

@@ -8,9 +8,9 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { describeHost, roleContext } from './commands/role-context.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
 
-type Hook = 'ready' | 'leader' | 'setUp' | 'promote';
+type Hook = 'ready' | 'leader' | 'afterReady' | 'promote';
 
-const TIMEOUT_MILLIS = { ready: PROBE_MILLIS, leader: PROBE_MILLIS, setUp: READY_MILLIS, promote: READY_MILLIS };
+const TIMEOUT_MILLIS = { ready: PROBE_MILLIS, leader: PROBE_MILLIS, afterReady: READY_MILLIS, promote: READY_MILLIS };
 
 /** Calls the hooks of supervised roles, in a simulated process that loads the test file. */
 export class HookProcess {

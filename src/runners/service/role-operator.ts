@@ -77,7 +77,7 @@ export class RoleOperator implements Operator {
   }
 
   /**
-   * Simulates the start of one role after the other. The measured time is that of the slowest role, without `setUp`.
+   * Simulates the start of one role after the other. The measured time is that of the slowest role, without `afterReady`.
    *
    * @param listeners the hosts that listen once they are ready, if that is known
    * @throws ServiceError if a host does not become ready, or a hook fails
@@ -137,7 +137,7 @@ export class RoleOperator implements Operator {
     const failure = yield* this.#awaitRole(role);
     if (failure !== undefined) throw new ServiceError(failure.message);
     const micros = this.#host.now() - startedAt;
-    yield* this.#call(role, 'setUp');
+    yield* this.#call(role, 'afterReady');
     return micros;
   }
 
@@ -219,7 +219,7 @@ export class RoleOperator implements Operator {
     this.#simulation.recorder.observe('nemesis', 'caveats', [caveat]);
   }
 
-  *#call(role: string, hook: 'setUp' | 'promote'): Task<void> {
+  *#call(role: string, hook: 'afterReady' | 'promote'): Task<void> {
     const outcome = yield* this.#hooks.call(role, hook);
     if (outcome.status === 'rejected')
       throw hookFailure(role, hook, outcome.reason, this.#output.of(...this.#remaining(role)));

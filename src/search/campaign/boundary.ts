@@ -23,9 +23,9 @@ export async function measureBoundary(
   operations: number,
 ): Promise<readonly BoundaryRow[]> {
   const requests = systems.flatMap(({ name: system, claim }) =>
-    [null, ...claim.pastContract.map(({ name }) => name)].flatMap((pastContract) =>
+    [null, ...claim.outsideFaultModel.map(({ name }) => name)].flatMap((outsideFaultModel) =>
       Array.from({ length: seeds.last - seeds.first + 1 }, (_, i): PlanRequest => {
-        return completeRequest({ system, seed: seeds.first + i, pastContract, operations });
+        return completeRequest({ system, seed: seeds.first + i, outsideFaultModel, operations });
       }),
     ),
   );
@@ -37,7 +37,7 @@ export async function measureBoundary(
   return systems.flatMap((system) => {
     const own = results.filter((result) => result.system === system.name);
     const inside = rowOf(system, own, null, 'any fault within the fault model', null);
-    const past = system.claim.pastContract.map(({ name, description, breaks }) =>
+    const past = system.claim.outsideFaultModel.map(({ name, description, breaks }) =>
       rowOf(system, own, name, description, breaks),
     );
     return [inside, ...past];
@@ -51,7 +51,7 @@ function rowOf(
   description: string,
   expected: string | null,
 ): BoundaryRow {
-  const own = results.filter(({ pastContract }) => pastContract === fault);
+  const own = results.filter(({ outsideFaultModel }) => outsideFaultModel === fault);
   const violated = claim.guarantees.map(({ name: guarantee }) => {
     const breaking = own.filter(({ claimResult }) =>
       claimResult.guarantees.some((it) => it.name === guarantee && it.verdict.verdict === 'violated'),

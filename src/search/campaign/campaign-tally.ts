@@ -51,8 +51,8 @@ export class CampaignTally {
   #count(result: SeedResult): void {
     const setting = settingOf(requestOf(result));
     this.#settings.get(settingKey(setting))?.tally.add(result);
-    const { system, variant, pastContract } = result;
-    const key = JSON.stringify([system, variant, pastContract]);
+    const { system, variant, outsideFaultModel } = result;
+    const key = JSON.stringify([system, variant, outsideFaultModel]);
     const known = this.#systems.get(key) ?? { presets: new Set(), tally: new SettingTally(), of: setting };
     this.#systems.set(key, known);
     known.presets.add(faultsName(result));

@@ -29,7 +29,7 @@ export interface PlanOptions {
   readonly scenario?: string;
   readonly ops?: number;
   /** `true` if no name is given: the first fault listed outside the system's fault model. */
-  readonly pastContract?: string | true;
+  readonly outsideFaultModel?: string | true;
 }
 
 /**
@@ -93,7 +93,7 @@ function refuseUnreadFlags(system: System, { ops }: PlanOptions): void {
 }
 
 function settingsOfPresets(catalog: Catalog, names: readonly string[], options: PlanOptions): readonly Setting[] {
-  const [systems, past] = separatePastContract(catalog, names, options.pastContract);
+  const [systems, past] = separateOutsideFault(catalog, names, options.outsideFaultModel);
   const candidates = systemsWith(catalog, systems, options.variant);
   const faults = presetOrScenario(candidates, options, past !== undefined);
   // Without names, the faults select among the reference systems.
@@ -108,8 +108,8 @@ function settingsOfPresets(catalog: Catalog, names: readonly string[], options: 
       variant,
       operations: options.ops ?? system.defaults?.operations ?? DEFAULT_OPERATIONS,
     };
-    if (past !== undefined) return [{ ...common, preset: 'none', pastContract: pastContractOf(system, past) }];
-    return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, pastContract: null }));
+    if (past !== undefined) return [{ ...common, preset: 'none', outsideFaultModel: outsideFaultOf(system, past) }];
+    return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, outsideFaultModel: null }));
   });
 }
 
@@ -132,10 +132,10 @@ function whyRefused(system: System, faults: string): Error | undefined {
 /** Reads the file of `--scenario`; undefined if there is none. @throws ScenarioError for an invalid file */
 function readScenario(
   systems: readonly System[],
-  { scenario, faults, pastContract }: PlanOptions,
+  { scenario, faults, outsideFaultModel }: PlanOptions,
 ): ScenarioFile | undefined {
   if (!isScenarioFile(scenario)) return undefined;
-  for (const [flag, given] of Object.entries({ '--faults': faults, '--past-contract': pastContract }))
+  for (const [flag, given] of Object.entries({ '--faults': faults, '--outside-fault-model': outsideFaultModel }))
     if (given !== undefined) throw new UsageError(`${flag} and --scenario are mutually exclusive.`);
   return ScenarioFile.read(systems, scenario);
 }
@@ -165,7 +165,14 @@ function settingsOfFile(
     const operations =
       options.ops ?? scenario.workload?.operations ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
     const variant = wanted === undefined ? null : variantNamed(system, wanted).name;
-    const request = { system: system.name, variant, preset: 'none', pastContract: null, scenario, operations } as const;
+    const request = {
+      system: system.name,
+      variant,
+      preset: 'none',
+      outsideFaultModel: null,
+      scenario,
+      operations,
+    } as const;
     try {
       drawPlan(system, { ...request, seed: 1 });
     } catch (error) {
@@ -183,7 +190,7 @@ function presetOrScenario(
 ): string | undefined {
   if (isPast && (faults ?? scenario) !== undefined)
     throw new UsageError(
-      `--past-contract selects its own faults; remove --${faults === undefined ? 'scenario' : 'faults'}.`,
+      `--outside-fault-model selects its own faults; remove --${faults === undefined ? 'scenario' : 'faults'}.`,
     );
   if (scenario === undefined) return faults;
   if (faults !== undefined) throw new UsageError('--faults and --scenario are mutually exclusive.');
@@ -195,8 +202,8 @@ function presetOrScenario(
   ).name;
 }
 
-/** A value of `--past-contract` that names a system is a positional argument, not a fault. */
-function separatePastContract(
+/** A value of `--outside-fault-model` that names a system is a positional argument, not a fault. */
+function separateOutsideFault(
   { systems }: Catalog,
   names: readonly string[],
   past: string | true | undefined,
@@ -215,12 +222,12 @@ function systemsWith(catalog: Catalog, names: readonly string[], variant: string
   throw new UnknownNameError('variant', variant, known);
 }
 
-function pastContractOf({ name: system, claim }: System, past: string | true): string {
-  const known = claim.pastContract.map(({ name }) => name);
+function outsideFaultOf({ name: system, claim }: System, past: string | true): string {
+  const known = claim.outsideFaultModel.map(({ name }) => name);
   const chosen = past === true ? known[0] : known.find((name) => name === past);
   if (chosen !== undefined) return chosen;
   if (past === true) throw new UsageError(`${system} lists no faults outside its fault model.`);
-  throw new UnknownNameError('--past-contract fault', past, known);
+  throw new UnknownNameError('--outside-fault-model fault', past, known);
 }
 
 function presetsFor(system: System, variant: string | null, faults: string | undefined): readonly string[] {

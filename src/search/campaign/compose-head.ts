@@ -50,7 +50,7 @@ function findCanary({ defaults, variants: exported }: Catalog, given: string, se
     );
   const { preset } = only;
   const operations = settings[0]?.operations ?? 0;
-  const canary: Setting = { system: only.system, variant: only.name, preset, pastContract: null, operations };
+  const canary: Setting = { system: only.system, variant: only.name, preset, outsideFaultModel: null, operations };
   if (settings.some((setting) => settingKey(setting) === settingKey(canary)))
     throw new UsageError(`--canary "${given}" is already part of the campaign; remove it, or choose another variant.`);
   return canary;

@@ -83,7 +83,7 @@ function optionsOf({ deviable }: SmallWorkload): SimulateOptions {
 }
 
 function planOf(system: System, variant: string | null, { topology, settings, operations }: SmallWorkload): Plan {
-  const drawn = { system: system.name, variant, seed: SEED, preset: 'none', pastContract: null } as const;
+  const drawn = { system: system.name, variant, seed: SEED, preset: 'none', outsideFaultModel: null } as const;
   return { format: 'capcheck-plan/1', ...drawn, topology, settings, operations, faults: [], deviations: [] };
 }
 

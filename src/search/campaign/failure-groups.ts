@@ -42,8 +42,8 @@ export class FailureGroups {
   /** Adds a run. Runs must come in the order of the campaign, since the first of several equally short runs is kept. */
   add(result: SeedResult): void {
     for (const violation of violationsOf(result)) {
-      const { system, variant, pastContract } = result;
-      const key = JSON.stringify([system, variant, pastContract, violation.guarantee, violation.anomaly.kind]);
+      const { system, variant, outsideFaultModel } = result;
+      const key = JSON.stringify([system, variant, outsideFaultModel, violation.guarantee, violation.anomaly.kind]);
       let alike = this.#clusters.get(key);
       if (alike === undefined) this.#clusters.set(key, (alike = new Map()));
       addTo(alike, violation, result);
@@ -100,9 +100,9 @@ function mergeByCommonFaults(clusters: readonly Cluster[]): readonly FailureGrou
     else join(nearest.draft, nearest.common, cluster);
   }
   return drafts.map(({ first, common, runs, fastest, message }) => {
-    const { system, variant, pastContract } = fastest;
+    const { system, variant, outsideFaultModel } = fastest;
     const { guarantee, anomaly } = first.violation;
-    const signature = { system, variant, pastContract, guarantee, anomaly: anomaly.kind, faults: common };
+    const signature = { system, variant, outsideFaultModel, guarantee, anomaly: anomaly.kind, faults: common };
     return { signature, runs, fastest, message };
   });
 }
@@ -122,7 +122,7 @@ export interface Violation {
 }
 
 /** The common properties of failures with one cause. */
-export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'pastContract'> {
+export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
   readonly guarantee: string;
   /** Kind of the anomaly. */
   readonly anomaly: string;
@@ -167,8 +167,8 @@ export async function diagnoseGroups(
 
 /** Groups without a diagnosis keep their own keys, since their signatures differ. */
 function keyOf({ signature, necessary }: DiagnosedGroup): string {
-  const { faults, system, variant, pastContract, guarantee, anomaly } = signature;
-  return JSON.stringify([system, variant, pastContract, guarantee, anomaly, necessary ?? { faults }]);
+  const { faults, system, variant, outsideFaultModel, guarantee, anomaly } = signature;
+  return JSON.stringify([system, variant, outsideFaultModel, guarantee, anomaly, necessary ?? { faults }]);
 }
 
 function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { ValidateFunction } from 'ajv';
 import { compileSchema } from '../../support/schemas.ts';
+import { upgradeResultsLine } from '../cases/former-names.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../engine/run-batch.ts';
 import type { Campaign, Shard } from './campaign.ts';
 
@@ -71,7 +72,8 @@ export function parseResultsLine(text: string): ResultsLine | { readonly problem
 }
 
 /** Validates a line that is parsed already, without its checksum. */
-export function validateResultsLine(content: unknown): ResultsLine | { readonly problem: string } {
+export function validateResultsLine(given: unknown): ResultsLine | { readonly problem: string } {
+  const content = upgradeResultsLine(given);
   compiled ??= compileSchema<ResultsLine>('campaign');
   if (compiled(content)) return content;
   const [error] = compiled.errors ?? [];

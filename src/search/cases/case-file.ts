@@ -7,6 +7,7 @@ import type { HasSource } from '../../definition/systems/code-source.ts';
 import { presetNamed, systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
+import { isFields } from '../../history/text/values.ts';
 import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { whyNoRollback } from '../../nemesis/upgrade.ts';
@@ -19,6 +20,7 @@ import type { CheckedRun } from '../plans/check-run.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import type { Signature } from '../shrink/signature.ts';
 import { codeVersion } from './code-version.ts';
+import { upgradePlan } from './former-names.ts';
 
 /** The verdict on one guarantee when the case was written. */
 export interface CaseGuarantee {
@@ -91,7 +93,7 @@ export function caseOf(system: HasSource, { run, result }: CheckedRun): CaseFile
   };
 }
 
-function hashOf(plan: Plan): string {
+function hashOf(plan: unknown): string {
   return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 16);
 }
 
@@ -166,7 +168,15 @@ export class CaseError extends Error {
 
 let compiled: ValidateFunction<CaseFile> | undefined;
 
-function validateSchema(path: string, content: unknown): CaseFile {
+/** The same case with the current names of fields. That does not count as an edit of its plan. */
+function upgradeCase(content: unknown): unknown {
+  if (!isFields(content) || content['plan'] === undefined) return content;
+  const plan = upgradePlan(content['plan']);
+  return { ...content, plan, ...(content['planHash'] === hashOf(content['plan']) && { planHash: hashOf(plan) }) };
+}
+
+function validateSchema(path: string, given: unknown): CaseFile {
+  const content = upgradeCase(given);
   compiled ??= compileSchema<CaseFile>('case', 'scenario');
   if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
   return content;
@@ -288,7 +298,7 @@ function checkReferences(
   for (const { from, to } of priorities?.changes ?? [])
     for (const name of [from, to]) expect('a priority change', name, nodes);
   for (const fault of faults) {
-    const named = fault.kind === 'partition' ? Object.entries(fault.deaf).flat(2) : fault.targets;
+    const named = fault.kind === 'partition' ? Object.entries(fault.grudge).flat(2) : fault.targets;
     // A clock can jump at a client, too.
     const known =
       fault.kind === 'clock-jump'

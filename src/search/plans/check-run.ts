@@ -23,7 +23,7 @@ export interface CheckedRun {
 /** Checks a run against its system's claim, however it ended. */
 export function checkRun(system: System, run: Run): CheckedRun {
   const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending, whyUntested } = run;
-  const { variant, preset, pastContract, seed, scenario } = plan;
+  const { variant, preset, outsideFaultModel, seed, scenario } = plan;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
   const checked = withWaits(withSources(checkClaim(run.history, claimFor(system, run)), run), run);
   const caveats = [
@@ -42,7 +42,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
     run,
     result: {
       system: plan.system,
-      ...{ variant, preset, pastContract, seed, digest, checkpoints, events, faults, coverage, claimResult },
+      ...{ variant, preset, outsideFaultModel, seed, digest, checkpoints, events, faults, coverage, claimResult },
       ...(scenario !== undefined && { scenario }),
     },
   };

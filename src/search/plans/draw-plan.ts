@@ -16,7 +16,7 @@ import type { System, Timing } from '../../definition/systems/system.ts';
 import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import { drawFaults } from '../../nemesis/draw-faults.ts';
-import { drawPastContract } from '../../nemesis/draw-past-contract.ts';
+import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
 import { definitionOf, type Fault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
@@ -44,7 +44,7 @@ export type DrawOptions = Omit<PartialRequest, 'system'>;
  * testing, Groce et al., ISSTA 2012). The variant doesn't influence the plan, so the correct system and its variants
  * run the same plans.
  *
- * @throws UnknownNameError for an unknown variant, preset, setting or `pastContract` fault; StepError for a scenario
+ * @throws UnknownNameError for an unknown variant, preset, setting or `outsideFaultModel` fault; StepError for a scenario
  *   that is impossible in this cluster
  */
 export function drawPlan(system: System, given: DrawOptions): Plan {
@@ -62,14 +62,14 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const faults = drawFaultsFor(system, field, core, random.stream('faults'), request);
   const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
   const priorities = drawPriorities(system, topology, random.stream('priorities'), request);
-  const { variant, seed, preset, pastContract, scenario } = request;
+  const { variant, seed, preset, outsideFaultModel, scenario } = request;
   return {
     format: 'capcheck-plan/1',
     system: system.name,
     variant,
     seed,
     preset,
-    pastContract,
+    outsideFaultModel,
     ...(scenario !== undefined && { scenario }),
     ...(scenario?.links !== undefined && { links: scenario.links }),
     ...(runner !== undefined && { runner }),
@@ -119,12 +119,12 @@ function drawFaultsFor(
   field: FaultField,
   core: readonly string[] | undefined,
   random: Random,
-  { scenario, preset, pastContract }: PlanRequest,
+  { scenario, preset, outsideFaultModel }: PlanRequest,
 ): readonly Fault[] {
   if (scenario !== undefined) return followScript(random, scenario.steps, field);
-  if (pastContract !== null) {
-    const past = findNamed('pastContract fault', system.claim.pastContract, pastContract);
-    return drawPastContract(random, past, field);
+  if (outsideFaultModel !== null) {
+    const past = findNamed('outsideFaultModel fault', system.claim.outsideFaultModel, outsideFaultModel);
+    return drawOutsideFault(random, past, field);
   }
   const faults = drawFaults(random, presetNamed(system, preset), field);
   return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
@@ -138,11 +138,11 @@ function drawPriorities(
   system: System,
   { servers, clients }: Topology,
   random: Random,
-  { scenario, preset, pastContract }: PlanRequest,
+  { scenario, preset, outsideFaultModel }: PlanRequest,
 ): PriorityPlan | undefined {
   const { phases } = system;
   const { kinds, steps } = presetNamed(system, preset);
-  const isDrawn = scenario === undefined && pastContract === null && steps === undefined && kinds.length > 0;
+  const isDrawn = scenario === undefined && outsideFaultModel === null && steps === undefined && kinds.length > 0;
   const allowsDelays =
     system.runner === undefined || (capabilitiesOf(system).usesKernelNetwork && kinds.includes('delay'));
   if (!isDrawn || !allowsDelays || whyUnsupported(system, 'delay') !== undefined || !random.percent(PRIORITIES_PERCENT))
@@ -180,9 +180,9 @@ function drawCoreFor(
   topology: Topology,
   operations: readonly PlannedOperation[],
   random: Random,
-  { preset, pastContract }: PlanRequest,
+  { preset, outsideFaultModel }: PlanRequest,
 ): readonly string[] | undefined {
-  if (pastContract !== null || presetNamed(system, preset).healsCoreOnly !== true) return undefined;
+  if (outsideFaultModel !== null || presetNamed(system, preset).healsCoreOnly !== true) return undefined;
   if (system.drawCore !== undefined) return system.drawCore(random, topology);
   const finalClients = topology.clients.filter(({ name }) =>
     operations.some(({ client, phase }) => client === name && phase === 'final'),

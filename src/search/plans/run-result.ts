@@ -7,7 +7,7 @@ export interface RunResult {
   readonly system: string;
   readonly variant: string | null;
   readonly preset: string;
-  readonly pastContract: string | null;
+  readonly outsideFaultModel: string | null;
   readonly seed: number;
   /** The user's scenario that the run followed. */
   readonly scenario?: Scenario;

@@ -3,6 +3,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import { presetNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { recordedGrudge } from '../../history/fault-event.ts';
 import { isFields } from '../../history/text/values.ts';
 import { NO_TARGET } from '../../nemesis/draw-fault.ts';
 import { definitionOf, type Fault, type FaultKind, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
@@ -27,7 +28,7 @@ export interface FaultAccount {
 export function accountForFaults(system: System, run: Run): FaultAccount {
   const { plan } = run;
   const { kinds, rareKinds } = presetNamed(system, plan.preset);
-  const isDrawn = plan.scenario === undefined && plan.pastContract === null;
+  const isDrawn = plan.scenario === undefined && plan.outsideFaultModel === null;
   const listed = isDrawn ? [...kinds, ...rareKinds] : (plan.scenario?.steps.map(({ fault }) => fault) ?? []);
   const planned = plan.faults.map(({ kind }) => kind);
   const requested = [...new Set([...(isAnyMix(plan) ? [] : listed), ...planned])];
@@ -81,7 +82,7 @@ function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
 }
 
 function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): string {
-  if (isDiskDamage(kind) && system.claim.contract.disksLost === 0)
+  if (isDiskDamage(kind) && system.claim.faultModel.disksLost === 0)
     return `the fault model of ${system.name} allows no damaged disk (\`disksLost\` is 0)`;
   if (system.faultTargets?.(kind, topology).length === 0) return definitionOf(kind).withoutTarget ?? NO_TARGET;
   if (system.turns !== undefined) return 'the time limit is too short for one fault of each kind';
@@ -102,9 +103,10 @@ function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
     return (coverage[takesEffect.mark] ?? 0) > 0 ? undefined : takesEffect.otherwise;
   if (kind !== 'partition') return undefined;
   // A runner of the user's may record only the id of a fault.
-  const plannedGrudge = (id: unknown) => begun.flatMap((one) => (one.id === id && 'deaf' in one ? [one.deaf] : []))[0];
-  const grudges = starts.map(({ deaf, fault }) => deaf ?? plannedGrudge(fault));
-  if (grudges.some((deaf) => Object.values(Object(deaf) as object).flat().length > 0)) return undefined;
+  const plannedGrudge = (id: unknown) =>
+    begun.flatMap((one) => (one.id === id && 'grudge' in one ? [one.grudge] : []))[0];
+  const grudges = starts.map((start) => recordedGrudge(start) ?? plannedGrudge(start['fault']));
+  if (grudges.some((grudge) => Object.values(Object(grudge) as object).flat().length > 0)) return undefined;
   return plan.topology.servers.length === 1
     ? 'a single server has no links to other servers'
     : 'no link was cut, since all servers were on one side';

@@ -1,4 +1,5 @@
 import type { Plan } from '../../definition/plan.ts';
+import { recordedGrudge } from '../../history/fault-event.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
@@ -177,8 +178,8 @@ function concreteFaults(
   const [first] = strikes;
   if (first === undefined) return [];
   if (fault.kind === 'partition' && AIMED_SHAPES.includes(fault.shape)) {
-    const deaf = first.resolved['deaf'] as Grudge;
-    return [[{ ...fault, shape: 'random-node', deaf }]];
+    const grudge = recordedGrudge(first.resolved) as Grudge;
+    return [[{ ...fault, shape: 'random-node', grudge }]];
   }
   if ('targets' in fault && fault.targets === 'primaries')
     return [[{ ...fault, targets: first.resolved['targets'] as readonly string[] }]];

@@ -51,7 +51,7 @@ export async function probe(system: System, { plan, signature, isControlled }: P
  * minutes on a history with many unknown outcomes. An unknown verdict is not a pass.
  */
 async function passesWithoutBug(system: System, plan: Plan, { guarantee }: Signature): Promise<boolean> {
-  if (plan.variant === null || plan.pastContract !== null) return true;
+  if (plan.variant === null || plan.outsideFaultModel !== null) return true;
   const run = await execute(system, { ...plan, variant: null }).catch(() => undefined);
   if (run === undefined) return false;
   const { verdict } = checkOne(system, run, guarantee);

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Plan } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { keepWithinFaultModel } from '../../nemesis/within-contract.ts';
+import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { Random } from '../../workloads/random.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
@@ -71,7 +71,7 @@ class Search {
   readonly #system: System;
   readonly #original: Plan;
   readonly #options: SearchOptions;
-  readonly #isWithinContract: (plan: Plan) => boolean;
+  readonly #isWithinFaultModel: (plan: Plan) => boolean;
   readonly #decided = new Set<string>();
   readonly #detours = new Set<string>();
   readonly #ahead = new Map<string, Promise<Probe>>();
@@ -81,9 +81,9 @@ class Search {
     this.#system = system;
     this.#original = plan;
     this.#options = options;
-    const { contract } = system.claim;
-    const keeps = ({ faults }: Plan): boolean => keepWithinFaultModel(faults, contract).length === faults.length;
-    this.#isWithinContract = keeps(plan) ? keeps : () => true;
+    const { faultModel } = system.claim;
+    const keeps = ({ faults }: Plan): boolean => keepWithinFaultModel(faults, faultModel).length === faults.length;
+    this.#isWithinFaultModel = keeps(plan) ? keeps : () => true;
   }
 
   async run(): Promise<Shrunk | undefined> {
@@ -110,7 +110,7 @@ class Search {
   async #takeDetour(best: Best): Promise<Best> {
     for (const start of detoursOf(this.#system, best.plan, this.#original)) {
       if (this.#isOver) break;
-      if (this.#detours.has(keyOf(start)) || !this.#isWithinContract(start)) continue;
+      if (this.#detours.has(keyOf(start)) || !this.#isWithinFaultModel(start)) continue;
       this.#detours.add(keyOf(start));
       let found = bestOf(start, await this.#probe(start));
       this.#runs++;
@@ -165,7 +165,7 @@ class Search {
     let trial = from;
     while (
       trial !== undefined &&
-      (this.#decided.has(keyOf(trial.candidate)) || !this.#isWithinContract(trial.candidate))
+      (this.#decided.has(keyOf(trial.candidate)) || !this.#isWithinFaultModel(trial.candidate))
     )
       trial = trial.onFailure();
     return trial;

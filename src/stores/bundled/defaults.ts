@@ -46,10 +46,10 @@ export function withSetUp(
   ...packages: Requirement[]
 ): NodeDefinition {
   const live = store.live!;
-  const setUp: typeof live.setUp = async (context) => {
-    await live.setUp?.(context);
+  const afterReady: typeof live.afterReady = async (context) => {
+    await live.afterReady?.(context);
     // A new cluster may refuse requests until its nodes know each other.
     await waitUntil('the tables are created', () => create(context.hosts[0]!.address));
   };
-  return { ...store, live: { ...live, setUp, requires: [...(live.requires ?? []), ...packages] } };
+  return { ...store, live: { ...live, afterReady, requires: [...(live.requires ?? []), ...packages] } };
 }

@@ -37,7 +37,7 @@ export function mongodb(options: StoreOptions = {}): NodeDefinition {
       const { isreplicaset: isUninitiated, primary, secondary, isWritablePrimary } = await run(host.name, { hello: 1 });
       return isUninitiated === true || (primary !== undefined && (secondary === true || isWritablePrimary === true));
     },
-    setUp: initiate,
+    afterReady: initiate,
     leader: ({ hosts }) => findHost(hosts, isPrimary),
   });
 }

@@ -103,7 +103,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
       { argv: [...nodeArgv(fileURLToPath(entryFile(PROGRAMS.postgresFront))), host.bind], env: {}, cwd: 'data' },
     ],
     ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
-    async setUp({ hosts, directory }) {
+    async afterReady({ hosts, directory }) {
       for (const file of readSchema(schema, directory))
         await query(hosts[0]!.address, file.sql).catch((error: unknown) => failIn(file, error));
     },

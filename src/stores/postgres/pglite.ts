@@ -95,7 +95,7 @@ interface Imports {
 }
 
 /** PostgreSQL compiled to WebAssembly, with one session that all connections share. */
-export async function embeddedPostgres(directory: string, setUp: (query: Query) => void): Promise<PostgresEngine> {
+export async function embeddedPostgres(directory: string, initialize: (query: Query) => void): Promise<PostgresEngine> {
   const require = requireFrom(PGLITE, directory);
   const { PGlite } = require(PGLITE.name) as typeof Library;
   const environment = new Environment();
@@ -124,7 +124,7 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
   for (const library of ['plpgsql', 'dict_snowball', ...Object.values(EXTENSIONS)]) query(`load '${library}'`);
   query('select setseed(0)');
   const schema: string[] = [];
-  setUp((sql) => {
+  initialize((sql) => {
     schema.push(sql);
     refuseUnsupported(sql, 'schema');
     return query(sql);

@@ -62,12 +62,12 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     async prepare({ directory }) {
       const files = readSchema(schema, directory);
       const roles = new Set<string>();
-      const setUp = (query: Query): void => {
+      const initialize = (query: Query): void => {
         applySchema(files, query);
         for (const [name] of query('select rolname from pg_roles')) roles.add(String(name));
       };
       const isReal = usesServer(options.engine, 'CAPCHECK_POSTGRES', hasRealPostgres);
-      const engine = isReal ? realPostgres(setUp) : await embeddedPostgres(directory, setUp);
+      const engine = isReal ? realPostgres(initialize) : await embeddedPostgres(directory, initialize);
       return {
         engine: engine.name,
         caveats: isReal ? [] : [standInCaveat(engine.name, 'postgres'), NO_RACES],

@@ -46,7 +46,7 @@ export function hasRealPostgres(): boolean {
 }
 
 /** The installed PostgreSQL in lockstep. Each run gets a copy of the initial data, and each boot a new server. */
-export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
+export function realPostgres(initialize: (query: Query) => void): PostgresEngine {
   const workspace = new Workspace(serverProgram());
   const { program } = serverProgram();
   const version = /\d[\w.]*/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
@@ -75,7 +75,7 @@ export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
   initdb(data);
   const templates = withServer((server) => {
     const query = connect(server);
-    setUp(query);
+    initialize(query);
     return query('select oid from pg_database where datistemplate');
   });
   // They are two thirds of the files that each run would copy.

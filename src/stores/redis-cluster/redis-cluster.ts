@@ -63,7 +63,7 @@ export function redisCluster(options: Pick<StoreOptions, 'settings'> = {}): Node
       const isAlone = /cluster_known_nodes:1\s/.test(await call(name, PORT, 'CLUSTER', 'INFO'));
       return isAlone || isHealthy(name);
     },
-    setUp: formCluster,
+    afterReady: formCluster,
     leader: ({ hosts }) => findMaster(hosts, findFirstMaster),
   });
 }

@@ -37,7 +37,7 @@ export const SENTINEL_HOOKS: RoleHooks = {
     await call(host.name, PORT, 'PING');
     return new Set(await Promise.all(hosts.map(({ name }) => askSentinel(name)))).size === 1;
   },
-  async setUp({ hosts }) {
+  async afterReady({ hosts }) {
     for (const { name } of hosts)
       await waitUntil(`${name} can take part in a failover`, async () => {
         const others = await call<unknown[]>(name, SENTINEL_PORT, 'SENTINEL', 'sentinels', GROUP);

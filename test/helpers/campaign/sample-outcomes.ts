@@ -10,7 +10,7 @@ export const SPANNER: Setting = {
   system: 'spanner',
   variant: null,
   preset: 'everything',
-  pastContract: null,
+  outsideFaultModel: null,
   operations: 200,
 };
 

@@ -19,7 +19,7 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
     finished: 2,
     settings: [{ setting: SPANNER, seeds, score, marks: [], failures: [] }],
     systems: [
-      { system: 'spanner', cap: 'CP', variant: null, pastContract: null, presets: ['everything'], seeds, score },
+      { system: 'spanner', cap: 'CP', variant: null, outsideFaultModel: null, presets: ['everything'], seeds, score },
     ],
     failures: [],
     broken: [],
@@ -36,7 +36,7 @@ export function sampleGroup(given: Partial<KeptGroup> = {}): KeptGroup {
   const fastest = violatedResult({ seed: 7, events: 900, faults: ['clock-offset'] });
   const anomaly = { guarantee: 'external-consistency', anomaly: 'stale-order' } as const;
   return {
-    signature: { system: 'spanner', variant: null, pastContract: null, faults: ['clock-offset'], ...anomaly },
+    signature: { system: 'spanner', variant: null, outsideFaultModel: null, faults: ['clock-offset'], ...anomaly },
     necessary: null,
     runs: 3,
     fastest,
@@ -76,7 +76,7 @@ export function failedSummary(): CampaignSummary {
         system: 'spanner',
         cap: 'CP',
         variant: null,
-        pastContract: null,
+        outsideFaultModel: null,
         presets: ['everything'],
         seeds: failed.seeds,
         score,

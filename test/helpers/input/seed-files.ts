@@ -65,7 +65,7 @@ export async function readCorpus(corpora?: string): Promise<Corpus> {
 }
 
 function runOf(system: string): LongFile {
-  const request = { system, variant: null, seed: 3, preset: 'everything', pastContract: null } as const;
+  const request = { system, variant: null, seed: 3, preset: 'everything', outsideFaultModel: null } as const;
   const { history } = simulate(drawPlan({ ...request, operations: RUN_OPERATIONS }));
   return { name: `a run of ${system}`, bytes: jsonLinesOf(history), system, history };
 }

@@ -23,7 +23,7 @@ const PRESET: Preset = { ...presetNamed('everything'), kinds: KINDS };
 export function drawLogFaults(seed: number, servers: number, healMicros: number): readonly Fault[] {
   const topology = topologyOf(servers);
   const names = topology.servers.map(({ name }) => name);
-  const contract = { faults: KINDS, clockOffsetMicros: 0, clockDriftPpm: 0, disksLost: 0, settleMicros: 0 };
-  const field = { contract, topology, healMicros, targetsOf: () => names };
+  const faultModel = { faults: KINDS, clockOffsetMicros: 0, clockDriftPpm: 0, disksLost: 0, settleMicros: 0 };
+  const field = { faultModel, topology, healMicros, targetsOf: () => names };
   return drawFaults(new Random(`log faults ${seed}`), PRESET, field);
 }

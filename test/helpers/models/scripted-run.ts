@@ -13,7 +13,7 @@ export function planOf(
   steps: readonly Step[],
   faults: readonly Fault[] = [],
 ): Plan {
-  const plan = drawPlan({ system, variant: null, seed: 1, preset: 'none', pastContract: null, operations: 0 });
+  const plan = drawPlan({ system, variant: null, seed: 1, preset: 'none', outsideFaultModel: null, operations: 0 });
   const operations = steps.map(([client, think, f, value], id): PlannedOperation => {
     const [phase, thinkMicros] = think === 'final' ? (['final', 1_000] as const) : (['chaos', think] as const);
     return { id, client, phase, thinkMicros, f, value };

@@ -20,7 +20,7 @@ export function hostilePages(): readonly Page[] {
     .topology({ servers: [{ ...named, votes: true }], clients: [{ ...named, home: EVERYTHING }] })
     .fault(1, `x-${EVERYTHING}`, 5, 30, { targets: [EVERYTHING] })
     .fault(2, 'crash', 6, 31, { targets: [EVERYTHING] })
-    .fault(3, 'partition', 6, 31, { shape: EVERYTHING, deaf: { [EVERYTHING]: [EVERYTHING, SCRIPT] } })
+    .fault(3, 'partition', 6, 31, { shape: EVERYTHING, grudge: { [EVERYTHING]: [EVERYTHING, SCRIPT] } })
     .operation(10, 5, 0, EVERYTHING, [EVERYTHING, LONG], 'ok', [EVERYTHING, { [EVERYTHING]: EVERYTHING }], {
       [SCRIPT]: SCRIPT,
     })
@@ -50,7 +50,7 @@ export function hostilePages(): readonly Page[] {
   const result = sampleResult({
     system: EVERYTHING,
     variant: EVERYTHING,
-    pastContract: EVERYTHING,
+    outsideFaultModel: EVERYTHING,
     digest: EVERYTHING,
     coverage: { [EVERYTHING]: 0 },
   });

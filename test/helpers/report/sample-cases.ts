@@ -25,7 +25,7 @@ function staleReadHistory(): History {
     .fault(1000, 'crash', 900, 1400, { targets: ['n4'] })
     .fault(2000, 'partition', 2900, 4300, {
       shape: 'halves',
-      deaf: { n1: ['n3', 'n4', 'n5'], n2: ['n3', 'n4', 'n5'], n3: ['n1', 'n2'], n4: ['n1', 'n2'], n5: ['n1', 'n2'] },
+      grudge: { n1: ['n3', 'n4', 'n5'], n2: ['n3', 'n4', 'n5'], n3: ['n1', 'n2'], n4: ['n1', 'n2'], n5: ['n1', 'n2'] },
     })
     .fault(3000, 'clock-offset', 3100, 5200, { targets: ['n5'], amount: -350 })
     .fault(4000, 'delay', 6100, 7000, {
@@ -85,7 +85,7 @@ export function staleReadCase(given: Partial<RunResult> = {}): FailureCase {
 export function lostAdditionCase(): FailureCase {
   const builder = new HistoryBuilder()
     .topology(SAMPLE_TOPOLOGY)
-    .fault(1000, 'partition', 1200, 5100, { shape: 'one-way', deaf: { n1: ['n2', 'n3'], n2: ['n4'] } })
+    .fault(1000, 'partition', 1200, 5100, { shape: 'one-way', grudge: { n1: ['n2', 'n3'], n2: ['n4'] } })
     .fault(2000, 'loss', 2000, 3500, { targets: ['n2'], perMillion: 210_000, micros: 0 })
     .fault(3000, 'power-loss', 2100, 2600, { targets: ['n5'] })
     .observe(8000, 'nemesis', 'heal', null)
@@ -144,7 +144,7 @@ export function caseOf(
       : checked,
   );
   const claimResult = sampleClaimResult({ ...result.claimResult, verdict: 'violated', guarantees });
-  const { system, variant, preset, pastContract, seed } = result;
+  const { system, variant, preset, outsideFaultModel, seed } = result;
   return {
     caseFile,
     result: { ...result, claimResult },
@@ -157,7 +157,7 @@ export function caseOf(
         system,
         variant,
         preset,
-        pastContract,
+        outsideFaultModel,
         seed,
         topology: SAMPLE_TOPOLOGY,
         settings: {},

@@ -28,7 +28,7 @@ const WHOLE: PlanRequest = {
   variant: 'last-writer-wins',
   preset: 'everything',
   seed: 3,
-  pastContract: null,
+  outsideFaultModel: null,
   operations: 240,
 };
 /** The index covers the correct systems with this many seeds under each of these presets. */
@@ -76,7 +76,7 @@ function correctRuns(): readonly RunResult[] {
   return SYSTEMS.flatMap(({ name: system }) =>
     CORRECT.flatMap((preset) =>
       Array.from({ length: SEEDS }, (_, i) => {
-        const request = { system, variant: null, preset, seed: i + 1, pastContract: null, operations: OPERATIONS };
+        const request = { system, variant: null, preset, seed: i + 1, outsideFaultModel: null, operations: OPERATIONS };
         return simulatePlan(drawPlan(request)).result;
       }),
     ),

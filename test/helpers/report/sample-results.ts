@@ -19,7 +19,7 @@ export function sampleResult(given: Partial<RunResult> = {}): RunResult {
     system: 'spanner',
     variant: null,
     preset: 'everything',
-    pastContract: null,
+    outsideFaultModel: null,
     seed: 1,
     digest: '0123456789abcdef',
     checkpoints: [],

@@ -20,14 +20,14 @@ export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
         'liveness',
       ),
       tradeoffs: [],
-      contract: {
+      faultModel: {
         faults: ['partition', 'crash', 'clock-offset'],
         clockOffsetMicros: 400,
         clockDriftPpm: 1000,
         disksLost: 0,
         settleMicros: 0,
       },
-      pastContract: [
+      outsideFaultModel: [
         {
           name: 'clock-beyond-uncertainty',
           description: 'clocks of servers are set off by up to 300 ms, far more than TrueTime advertises',
@@ -63,14 +63,14 @@ export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
         'liveness',
       ),
       tradeoffs: tradeoffsNamed('resurrected-items', 'stale-reads'),
-      contract: {
+      faultModel: {
         faults: ['partition', 'crash', 'disk-loss', 'loss'],
         clockOffsetMicros: 0,
         clockDriftPpm: 0,
         disksLost: 1,
         settleMicros: 2_000_000,
       },
-      pastContract: [],
+      outsideFaultModel: [],
       recoveryMicros: 4_000_000,
     },
     variants: [

@@ -3,7 +3,7 @@ import type { History, Invocation } from '../../../src/history/history.ts';
 /** The reference implementation's state at each line of a run: which nodes were down, and which links were cut. */
 interface Moment {
   readonly down: ReadonlySet<string>;
-  readonly deaf: (to: string, from: string) => boolean;
+  readonly isCut: (to: string, from: string) => boolean;
 }
 
 /** Whether a client could not exchange words with a majority during an operation. */
@@ -31,7 +31,7 @@ function talkersOf(
 ): readonly ReportedServer[] {
   const home = homes[Number(invoke.process) % homes.length] ?? '';
   const moments = momentsOf(history).slice(invoke.index, completion?.index ?? history.operations.length);
-  const works = (from: string, to: string): boolean => from === to || moments.some(({ deaf }) => !deaf(to, from));
+  const works = (from: string, to: string): boolean => from === to || moments.some(({ isCut }) => !isCut(to, from));
   const runs = (server: string): boolean => moments.some(({ down }) => !down.has(server));
   const relays = serversOf(history).flatMap(({ name }) => (runs(name) ? [name] : []));
   return serversOf(history).filter(
@@ -65,9 +65,11 @@ function momentsOf(history: History): readonly Moment[] {
           .some((later) => later.f === event.f.replace('start', 'stop') && faultOf(later) === faultOf(event)),
     );
     const down = new Set(active.flatMap(({ value }) => (value as { targets?: string[] }).targets ?? []));
-    const deaf = (to: string, from: string): boolean =>
-      active.some(({ value }) => (value as { deaf?: Record<string, string[]> }).deaf?.[to]?.includes(from) === true);
-    return { down, deaf };
+    const isCut = (to: string, from: string): boolean =>
+      active.some(
+        ({ value }) => (value as { grudge?: Record<string, string[]> }).grudge?.[to]?.includes(from) === true,
+      );
+    return { down, isCut };
   });
 }
 

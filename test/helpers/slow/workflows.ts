@@ -56,7 +56,7 @@ function isWrongStep(events: readonly Event[], position: number): boolean {
 }
 
 /** Whether an accepted signal is missing in the last reading, is there twice, or was seen by no decision of its run. */
-export function isDeaf(history: History): boolean {
+export function hearsOnlyMinority(history: History): boolean {
   const events = eventsOf(history.of('read-history').at(-1) as Invocation);
   return history.of('signal-workflow').some(({ invoke, outcome }) => {
     const { request } = invoke.value as { readonly request: string };

@@ -35,8 +35,11 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [['run', '--ops=-5'], 'invalid --ops "-5": expected an integer from 1 to 100000.'],
     [['run', '--workers', '0'], 'invalid --workers "0": expected an integer from 1 to 256.'],
-    [['run', 'dynamo', '--past-contract', 'disk'], 'unknown --past-contract fault "disk". Available: …'],
-    [['run', '--faults', 'none', '--past-contract'], '--past-contract selects its own faults; remove --faults.'],
+    [['run', 'dynamo', '--outside-fault-model', 'disk'], 'unknown --outside-fault-model fault "disk". Available: …'],
+    [
+      ['run', '--faults', 'none', '--outside-fault-model'],
+      '--outside-fault-model selects its own faults; remove --faults.',
+    ],
     [
       ['run', '--exhaustive'],
       '--exhaustive runs one system, as in: capcheck run SYSTEM --exhaustive. Supported systems: dynamo, inventory, synod.',
@@ -82,7 +85,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['replay', 'dynamo'], 'replaying dynamo requires a seed, as in: capcheck replay dynamo --seed 1.'],
     [
       ['replay', 'dynamo', '--seed', '1'],
-      'replaying a seed requires --faults (see `capcheck list`) or --past-contract.',
+      'replaying a seed requires --faults (see `capcheck list`) or --outside-fault-model.',
     ],
     [['replay', 'no.json', '--variant', 'x'], '--variant requires --seed; a case file has its own plan.'],
     [['replay', 'no.json', '--scenario', 'x'], '--scenario requires --seed; a case file has its own plan.'],

@@ -12,7 +12,14 @@ const OPERATIONS = 100;
 
 function plansOf(system: string): readonly Plan[] {
   return Array.from({ length: 40 }, (_, at) =>
-    drawPlan({ system, variant: null, seed: at + 1, preset: 'everything', pastContract: null, operations: OPERATIONS }),
+    drawPlan({
+      system,
+      variant: null,
+      seed: at + 1,
+      preset: 'everything',
+      outsideFaultModel: null,
+      operations: OPERATIONS,
+    }),
   );
 }
 

@@ -9,7 +9,14 @@ test.each(ALL_SYSTEMS)('$name declares and can describe everything that it recor
   const undeclared = new Set<string>();
   const texts = new Set<string | undefined>();
   for (const seed of SEEDS) {
-    const request = { system: name, variant: null, preset: 'everything', pastContract: null, seed, operations: 100 };
+    const request = {
+      system: name,
+      variant: null,
+      preset: 'everything',
+      outsideFaultModel: null,
+      seed,
+      operations: 100,
+    };
     for (const { process, type, f, value } of simulatePlan(drawPlan(request)).run.history.operations) {
       if (process === 'nemesis') continue;
       if (typeof process === 'string') {

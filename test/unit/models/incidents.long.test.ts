@@ -6,7 +6,7 @@ import { renderReport } from '../../../src/report/html/write-report.ts';
 import { drawPlan, simulatePlan, SYSTEMS } from '../../helpers/bundled.ts';
 
 function planOf(system: string, variant: string | null, preset: string, seed = 1): Plan {
-  return drawPlan({ system, variant, seed, preset, pastContract: null, operations: 200 });
+  return drawPlan({ system, variant, seed, preset, outsideFaultModel: null, operations: 200 });
 }
 
 function violatedBy(plan: Plan): readonly string[] {

@@ -6,7 +6,7 @@ test.each([
   ['evcache', 'get'],
   ['twitter', 'tweet'],
 ])('a client of %s that was paused past its deadline still tries a live server', (system, f) => {
-  const plan = drawPlan({ system, variant: null, seed: 1, preset: 'none', pastContract: null, operations: 200 });
+  const plan = drawPlan({ system, variant: null, seed: 1, preset: 'none', outsideFaultModel: null, operations: 200 });
   const operation = plan.operations.find((planned) => planned.f === f)!;
   const { home } = plan.topology.clients.find(({ name }) => name === operation.client)!;
   const down = plan.topology.servers

@@ -30,9 +30,9 @@ describe('when only a core heals', () => {
   });
 
   test('links inside the core come back, all other cuts stay', () => {
-    const deaf = { s1: ['s2', 's4'], s4: ['s1'] };
+    const grudge = { s1: ['s2', 's4'], s4: ['s1'] };
     const { simulation, nemesis, isAnswered } = fieldUnder([
-      { kind: 'partition', id: 1, ...WHEN, shape: 'halves', deaf },
+      { kind: 'partition', id: 1, ...WHEN, shape: 'halves', grudge },
     ]);
     simulation.kernel.runUntil(2_000);
     nemesis.heal(CORE);
@@ -79,9 +79,9 @@ describe('a core', () => {
   });
 
   test('every other server has a fault within the fault model, from before the heal until the end', () => {
-    const contract = { faults: ['pause', 'crash', 'clock-jump'], clockOffsetMicros: 0, clockDriftPpm: 0 } as const;
+    const faultModel = { faults: ['pause', 'crash', 'clock-jump'], clockOffsetMicros: 0, clockDriftPpm: 0 } as const;
     const field = {
-      contract: { ...contract, disksLost: 0, settleMicros: 0 },
+      faultModel: { ...faultModel, disksLost: 0, settleMicros: 0 },
       topology,
       healMicros: 1_000_000,
       targetsOf: () => [],

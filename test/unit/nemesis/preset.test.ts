@@ -18,7 +18,7 @@ describe('presets', () => {
       system: 'twitter',
       variant: null,
       preset: 'chaos-gorilla',
-      pastContract: null,
+      outsideFaultModel: null,
       operations: 0,
     } as const;
     const runs = Array.from({ length: 200 }, (_, seed) =>
@@ -38,7 +38,7 @@ describe('presets', () => {
       system: 'spanner',
       variant: null,
       preset,
-      pastContract: null,
+      outsideFaultModel: null,
       operations: 0,
       seed: 1,
     });
@@ -48,13 +48,13 @@ describe('presets', () => {
   });
 
   test('loose-cables cuts single links between voters, several at a time, beside short power losses', () => {
-    const request = { system: 'spanner', variant: null, pastContract: null, operations: 0, seed: 1 } as const;
+    const request = { system: 'spanner', variant: null, outsideFaultModel: null, operations: 0, seed: 1 } as const;
     const { faults, topology } = drawPlan({ ...request, preset: 'loose-cables' });
     const voters = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
     const cuts = faults.filter((fault) => fault.kind === 'partition');
-    const ends = cuts.map(({ deaf }) => [...new Set(Object.entries(deaf).flat(2))]);
+    const ends = cuts.map(({ grudge }) => [...new Set(Object.entries(grudge).flat(2))]);
     expect(ends.filter((names) => names.length !== 2 || !names.every((name) => voters.includes(name)))).toEqual([]);
-    expect(new Set(cuts.map(({ deaf }) => Object.keys(deaf).length))).toEqual(new Set([1, 2]));
+    expect(new Set(cuts.map(({ grudge }) => Object.keys(grudge).length))).toEqual(new Set([1, 2]));
     // Cuts are at most 0.4 s apart, and last at least 0.6 s.
     const isAlone = cuts.slice(1).map((cut, i) => cut.atMicros > cuts[i]!.atMicros + cuts[i]!.durationMicros);
     expect(new Set(isAlone)).toEqual(new Set([false]));

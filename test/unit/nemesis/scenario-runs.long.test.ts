@@ -7,7 +7,7 @@ import { drawPlan, simulatePlan } from '../../helpers/bundled.ts';
 function violating(variant: string | null, seeds: readonly number[]): readonly number[] {
   return seeds.filter((seed) => {
     const preset = 'leap-second-2012';
-    const plan = drawPlan({ system: 'spanner', variant, seed, preset, pastContract: null, operations: 200 });
+    const plan = drawPlan({ system: 'spanner', variant, seed, preset, outsideFaultModel: null, operations: 200 });
     const { guarantees } = simulatePlan(plan).result.claimResult;
     return guarantees.some(({ name, verdict }) => name === 'external-consistency' && verdict.verdict === 'violated');
   });
@@ -23,7 +23,7 @@ test('the leap second of 2012: stepped it breaks external consistency, smeared i
 function splitBrain(variant: string | null, seeds: readonly number[]): readonly (readonly string[])[] {
   return seeds.map((seed) => {
     const preset = 'split-brain-2013';
-    const plan = drawPlan({ system: 'kafka', variant, seed, preset, pastContract: null, operations: 200 });
+    const plan = drawPlan({ system: 'kafka', variant, seed, preset, outsideFaultModel: null, operations: 200 });
     const { guarantees } = simulatePlan(plan).result.claimResult;
     return guarantees.flatMap(({ verdict }) =>
       verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : [],
@@ -46,7 +46,7 @@ test('over ordered links the same script is another run of the same plan, and no
     variant: null,
     seed: 3,
     preset: 'none',
-    pastContract: null,
+    outsideFaultModel: null,
     operations: 200,
   } as const;
   const doubling: Step = { at: '1s', for: '6s', fault: 'duplication', with: { perMillion: 200_000 } };
@@ -69,7 +69,7 @@ test.each([
 ])('the partition of 2016: the minority of %s refuses, and nothing is violated', (system, seeds) => {
   const costs = seeds.map((seed) => {
     const preset = 'partition-2016';
-    const plan = drawPlan({ system, variant: null, seed, preset, pastContract: null, operations: 200 });
+    const plan = drawPlan({ system, variant: null, seed, preset, outsideFaultModel: null, operations: 200 });
     const { claimResult } = simulatePlan(plan).result;
     expect(claimResult.verdict).not.toBe('violated');
     return claimResult.availabilityCost;

@@ -6,7 +6,7 @@ import { topologyOf } from '../../helpers/topology.ts';
 import { presetNamed, SCENARIOS } from '../../helpers/bundled.ts';
 
 const field = {
-  contract: { faults: [], clockOffsetMicros: 10, clockDriftPpm: 10, disksLost: 0, settleMicros: 0 },
+  faultModel: { faults: [], clockOffsetMicros: 10, clockDriftPpm: 10, disksLost: 0, settleMicros: 0 },
   topology: topologyOf(5),
   healMicros: 10_000_000,
   targetsOf: () => ['s1', 's2', 's3', 's4', 's5'],
@@ -58,7 +58,7 @@ describe('a script', () => {
       ['s3', 's4', 's5'],
     ];
     expect(partition).toMatchObject({
-      deaf: { s1: outside, s2: outside, s3: inside, s4: inside, s5: inside },
+      grudge: { s1: outside, s2: outside, s3: inside, s4: inside, s5: inside },
     });
     expect(disks).toHaveProperty('targets.length', 3);
   });

@@ -14,7 +14,7 @@ function planIn(fragment: string): Plan {
 describe('a link of the playground', () => {
   test.each([
     '#system=kafka&variant=acks-one&faults=split-brain&seed=4&ops=200',
-    '#system=kafka&past-contract=power-of-all-replicas&seed=0&ops=5&digest=0123456789abcdef',
+    '#system=kafka&outside-fault-model=power-of-all-replicas&seed=0&ops=5&digest=0123456789abcdef',
     '#system=dynamo&faults=none&seed=1&ops=9&remove=1000,2001&partition=n1,n2@200-300&partition=primaries@400-500',
   ])('%s is written as it was read', (fragment) => {
     expect(formatLink(parseLink(fragment)!)).toBe(fragment);
@@ -30,10 +30,10 @@ describe('a link of the playground', () => {
     expect(planIn(link)).toEqual(drawn);
     const [first, ...others] = drawn.faults;
     const added = { kind: 'partition', atMicros: 200_000, durationMicros: 50_000 };
-    const deaf = { n2: ['n1', 'n3'], n1: ['n2'], n3: ['n2'] };
+    const grudge = { n2: ['n1', 'n3'], n1: ['n2'], n3: ['n2'] };
     expect(planIn(`${link}&remove=${first!.id}&partition=n2@200-250`)).toEqual({
       ...drawn,
-      faults: [expect.objectContaining({ ...added, deaf }), ...others],
+      faults: [expect.objectContaining({ ...added, grudge }), ...others],
     });
   });
 
@@ -44,8 +44,8 @@ describe('a link of the playground', () => {
     ['system=constructor', 'unknown system "constructor"'],
     ['system=kafka&variant=__proto__', 'unknown kafka variant "__proto__"'],
     ['system=kafka&faults=./faults.json', 'unknown kafka preset "./faults.json"'],
-    ['system=kafka&faults=none&past-contract=x', 'mutually exclusive'],
-    ['system=kafka&past-contract=x', 'unknown pastContract fault "x"'],
+    ['system=kafka&faults=none&outside-fault-model=x', 'mutually exclusive'],
+    ['system=kafka&outside-fault-model=x', 'unknown outsideFaultModel fault "x"'],
     ['system=kafka&seed=1e3', 'invalid seed "1e3"'],
     ['system=kafka&ops=5001', 'expected an integer from 1 to 5000'],
     ['system=kafka&digest=x', 'invalid digest "x"'],
@@ -62,8 +62,8 @@ describe('a link of the playground', () => {
 
   test('cannot add a partition that takes the run outside the fault model', () => {
     const bundled = systemNamed(systems, 'schemaless');
-    const contract = { ...bundled.claim.contract, settleMicros: 2_000_000 };
-    const system = { ...bundled, claim: { ...bundled.claim, contract } };
+    const faultModel = { ...bundled.claim.faultModel, settleMicros: 2_000_000 };
+    const system = { ...bundled, claim: { ...bundled.claim, faultModel } };
     const plans = Array.from({ length: 30 }, (_, seed) => drawPlan(system, { seed }));
     const { seed } = plans.find(({ faults }) => faults.some(({ kind }) => kind === 'disk-loss'))!;
     const { request } = parseLink(`#system=schemaless&seed=${seed}&partition=primaries@200-10000`)!;

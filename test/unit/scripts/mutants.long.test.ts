@@ -138,7 +138,14 @@ describe('tryMutant', () => {
   const file = 'src/models/parts/durable-log.ts';
   const mutants = injectMutants(file, readFileSync(file, 'utf8'));
   const requests = [1, 2, 3].map((seed): PlanRequest => {
-    return { system: 'schemaless', variant: null, seed, preset: 'chaos-monkey', pastContract: null, operations: 60 };
+    return {
+      system: 'schemaless',
+      variant: null,
+      seed,
+      preset: 'chaos-monkey',
+      outsideFaultModel: null,
+      operations: 60,
+    };
   });
 
   test('a log that is never synced breaks a guarantee, and without the bug none is broken', async () => {

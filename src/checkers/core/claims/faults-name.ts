@@ -1,11 +1,11 @@
 /** The source of a run's faults. */
 interface FaultsOrigin {
   readonly preset: string;
-  readonly pastContract: string | null;
+  readonly outsideFaultModel: string | null;
   readonly scenario?: { readonly name: string };
 }
 
 /** The name of a run's faults: the scenario, the fault outside the fault model, or the preset. */
-export function faultsName({ preset, pastContract, scenario }: FaultsOrigin): string {
-  return scenario?.name ?? pastContract ?? preset;
+export function faultsName({ preset, outsideFaultModel, scenario }: FaultsOrigin): string {
+  return scenario?.name ?? outsideFaultModel ?? preset;
 }

@@ -10,7 +10,7 @@ export class Cluster {
   readonly #voters: readonly RecordedVoters[];
   /** Cached results, by client and states. */
   readonly #cutOff = new Map<string, boolean>();
-  readonly #deaf = new Map<string, boolean>();
+  readonly #hearsMinority = new Map<string, boolean>();
 
   constructor(history: History, topology: RecordedTopology) {
     this.topology = topology;
@@ -38,8 +38,8 @@ export class Cluster {
   }
 
   /** Whether a client received no messages from a majority of the voters in any of these states. */
-  isDeaf(client: number, states: readonly FaultState[]): boolean {
-    return this.#isOnMinority(client, states, serversHeard, this.#deaf);
+  hearsOnlyMinority(client: number, states: readonly FaultState[]): boolean {
+    return this.#isOnMinority(client, states, serversHeard, this.#hearsMinority);
   }
 
   #isOnMinority(

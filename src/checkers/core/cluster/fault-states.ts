@@ -1,4 +1,4 @@
-import { faultEventOf } from '../../../history/fault-event.ts';
+import { faultEventOf, recordedGrudge } from '../../../history/fault-event.ts';
 import type { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
@@ -42,7 +42,7 @@ const HEAVY_LOSS = 500_000;
 interface ActiveFault {
   readonly kind: string;
   readonly targets: readonly string[];
-  readonly deaf: Readonly<Record<string, readonly string[]>>;
+  readonly grudge: Readonly<Record<string, readonly string[]>>;
 }
 
 /** All states of a run, in order and without gaps. */
@@ -55,18 +55,14 @@ export function readFaultStates(history: History, topology: RecordedTopology): r
   };
   for (const event of history.nemesis()) {
     const fault = faultEventOf(event);
-    const {
-      targets = [],
-      deaf = {},
-      perMillion,
-      serverState,
-    } = (event.value ?? {}) as Readonly<Record<string, unknown>>;
+    const { targets = [], perMillion, serverState } = (event.value ?? {}) as Readonly<Record<string, unknown>>;
     const isHeavyLoss = fault?.kind === 'loss' && Number(perMillion) >= HEAVY_LOSS;
     // A fault of any other kind can record that it stops its targets.
     const isStopping = serverState === 'down' || serverState === 'paused';
     if (fault === undefined || !(SEPARATING_KINDS.includes(fault.kind) || isHeavyLoss || isStopping)) continue;
     close(event.index, event.time);
-    if (fault.isStart) active.set(fault.key, { kind: fault.kind, ...readAim(event, targets, deaf) });
+    const grudge = recordedGrudge(event.value) ?? {};
+    if (fault.isStart) active.set(fault.key, { kind: fault.kind, ...readAim(event, targets, grudge) });
     else active.delete(fault.key);
   }
   close(Infinity, Infinity);
@@ -74,17 +70,14 @@ export function readFaultStates(history: History, topology: RecordedTopology): r
 }
 
 /** @throws HistoryError if the fault does not name servers */
-function readAim(event: Operation, targets: unknown, deaf: unknown): Pick<ActiveFault, 'targets' | 'deaf'> {
-  const isMap = typeof deaf === 'object' && deaf !== null;
-  if (isMap && [targets, ...Object.values(deaf)].every((names) => Array.isArray(names)))
-    return { targets: targets as readonly string[], deaf: deaf as ActiveFault['deaf'] };
-  throw new HistoryError(
-    `invalid fault ${show(event.value)}; expected lists of servers as its targets, or a grudge (\`deaf\`)`,
-    {
-      operation: event.index,
-      field: 'value',
-    },
-  );
+function readAim(event: Operation, targets: unknown, grudge: unknown): Pick<ActiveFault, 'targets' | 'grudge'> {
+  const isMap = typeof grudge === 'object' && grudge !== null;
+  if (isMap && [targets, ...Object.values(grudge)].every((names) => Array.isArray(names)))
+    return { targets: targets as readonly string[], grudge: grudge as ActiveFault['grudge'] };
+  throw new HistoryError(`invalid fault ${show(event.value)}; expected lists of servers as its targets, or a grudge`, {
+    operation: event.index,
+    field: 'value',
+  });
 }
 
 /** The states during an operation. `lookBackNanos` extends the interval to before the invocation. */
@@ -112,13 +105,13 @@ function stateOf(
   const lossy = new Uint8Array(count);
   const clogged = new Uint8Array(count);
   const links = new Uint8Array(count * count).fill(1);
-  for (const { kind, targets, deaf } of faults) {
+  for (const { kind, targets, grudge } of faults) {
     for (const server of numbersOf(targets)) {
       if (kind === 'loss') lossy[server] = 1;
       else if (kind === 'clog') clogged[server] = 1;
       else live[server] = 0;
     }
-    for (const [receiver, unheard] of Object.entries(deaf))
+    for (const [receiver, unheard] of Object.entries(grudge))
       for (const to of numbersOf([receiver])) for (const from of numbersOf(unheard)) links[from * count + to] = 0;
   }
   return { live, lossy, clogged, links, partitions: faults.filter(({ kind }) => kind === 'partition').length };

@@ -36,7 +36,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
         {witness !== undefined && <Fact name="Anomaly">{shownKind(witness.guarantee, witness.anomaly.kind)}</Fact>}
         {result.scenario === undefined && <Fact name="Preset">{result.preset}</Fact>}
         {result.scenario !== undefined && <Fact name="Scenario">{result.scenario.name}</Fact>}
-        {result.pastContract !== null && <Fact name="Outside the fault model">{result.pastContract}</Fact>}
+        {result.outsideFaultModel !== null && <Fact name="Outside the fault model">{result.outsideFaultModel}</Fact>}
         <Fact name="Seed">{result.seed}</Fact>
         {codeVersion !== undefined && <Fact name="Code version">{codeVersion}</Fact>}
         {Object.entries(failure.run.engines ?? {}).map(([role, engine]) => (

@@ -99,14 +99,14 @@ function Notes({ view, claimResult }: { readonly view: CaseView; readonly claimR
 
 /** The classification of a failure: a bug, or expected. */
 interface Standing {
-  readonly kind: 'held' | 'bug' | 'injected' | 'past-contract';
+  readonly kind: 'held' | 'bug' | 'injected' | 'outside-fault-model';
   readonly title: string;
   readonly text: string;
 }
 
 /** A failure of the correct system within its fault model is a bug; all others are expected. */
 function standingOf(result: RunResult, system: SystemFacts | undefined): Standing {
-  if (result.pastContract !== null) return pastContractStanding(result, system);
+  if (result.outsideFaultModel !== null) return outsideFaultStanding(result, system);
   const { variant } = result;
   if (variant === null && !isViolated(result))
     return {
@@ -130,11 +130,14 @@ function standingOf(result: RunResult, system: SystemFacts | undefined): Standin
   };
 }
 
-function pastContractStanding({ system: name, pastContract }: RunResult, system: SystemFacts | undefined): Standing {
-  const step = system?.claim.pastContract.find((known) => known.name === pastContract);
-  const what = step === undefined ? `Fault: ${pastContract}.` : asSentence(step.description);
+function outsideFaultStanding(
+  { system: name, outsideFaultModel }: RunResult,
+  system: SystemFacts | undefined,
+): Standing {
+  const step = system?.claim.outsideFaultModel.find((known) => known.name === outsideFaultModel);
+  const what = step === undefined ? `Fault: ${outsideFaultModel}.` : asSentence(step.description);
   return {
-    kind: 'past-contract',
+    kind: 'outside-fault-model',
     title: 'Outside the fault model',
     text: `${what} ${name} does not claim to tolerate this, so the violation is expected.`,
   };

@@ -147,11 +147,12 @@ function witnessesIn(guarantees: readonly GuaranteeResult[]): readonly Witness[]
 
 /** The guarantee that the run must violate; undefined for the correct system within its fault model. */
 function expectedGuarantee(
-  { variant, pastContract }: Pick<RunResult, 'variant' | 'pastContract'>,
+  { variant, outsideFaultModel }: Pick<RunResult, 'variant' | 'outsideFaultModel'>,
   system: SystemFacts | undefined,
 ): GuaranteeResult['name'] | undefined {
   if (variant !== null) return system?.variants.find(({ name }) => name === variant)?.guarantee;
-  if (pastContract !== null) return system?.claim.pastContract.find(({ name }) => name === pastContract)?.breaks;
+  if (outsideFaultModel !== null)
+    return system?.claim.outsideFaultModel.find(({ name }) => name === outsideFaultModel)?.breaks;
   return undefined;
 }
 

@@ -143,6 +143,6 @@ function verdictsOf(results: readonly RunResult[]): ReadonlyMap<string, SettingV
   );
 }
 
-function settingOf({ system, variant, preset, pastContract }: RunResult): string {
-  return `${system}${variant === null ? '' : ` / ${variant}`}, ${pastContract === null ? preset : `outside the fault model: ${pastContract}`}`;
+function settingOf({ system, variant, preset, outsideFaultModel }: RunResult): string {
+  return `${system}${variant === null ? '' : ` / ${variant}`}, ${outsideFaultModel === null ? preset : `outside the fault model: ${outsideFaultModel}`}`;
 }

@@ -27,11 +27,17 @@ export function expectedVariants(view: ReportView, isRunOnly: boolean): readonly
 }
 
 /** The faults outside the fault model, for all systems in the report, or only those that were run. */
-export function expectedPastContract(view: ReportView, isRunOnly: boolean): readonly Expected[] {
+export function expectedOutsideFault(view: ReportView, isRunOnly: boolean): readonly Expected[] {
   const all = view.names.flatMap((system) =>
-    (view.factsOf(system)?.claim.pastContract ?? []).map(({ name, description, breaks }) => {
-      const isOf = (result: RunResult): boolean => result.system === system && result.pastContract === name;
-      return { system, name, what: description, guarantee: breaks, ...runsOf(view, view.groups.pastContract, isOf) };
+    (view.factsOf(system)?.claim.outsideFaultModel ?? []).map(({ name, description, breaks }) => {
+      const isOf = (result: RunResult): boolean => result.system === system && result.outsideFaultModel === name;
+      return {
+        system,
+        name,
+        what: description,
+        guarantee: breaks,
+        ...runsOf(view, view.groups.outsideFaultModel, isOf),
+      };
     }),
   );
   return isRunOnly ? all.filter(({ results }) => results.length > 0) : all;

@@ -113,8 +113,8 @@ function cleanCases({ cases }: ReportView): readonly CaseLink[] {
   return cases.filter(({ failure }) => isBug(failure.result) && !isViolated(failure.result));
 }
 
-function isBug({ variant, pastContract }: RunResult): boolean {
-  return variant === null && pastContract === null;
+function isBug({ variant, outsideFaultModel }: RunResult): boolean {
+  return variant === null && outsideFaultModel === null;
 }
 
 function titleOf(view: ReportView, result: RunResult): string {
@@ -130,7 +130,7 @@ export function HeatMap({ view }: { readonly view: ReportView }): VNode | null {
   const custom = view.names.flatMap((name) => view.factsOf(name)?.presets ?? []);
   const known = [...new Map([...PRESETS, ...custom].map((preset) => [preset.name, preset])).values()];
   const results = view.results.filter(
-    ({ preset, pastContract }) => pastContract === null && known.some(({ name }) => name === preset),
+    ({ preset, outsideFaultModel }) => outsideFaultModel === null && known.some(({ name }) => name === preset),
   );
   const presets = known.filter(({ name }) => results.some((result) => result.preset === name));
   const rows = rowsOf(results);

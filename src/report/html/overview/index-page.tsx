@@ -6,7 +6,7 @@ import { CostSection } from './availability-cost.tsx';
 import { ChoiceSection, choiceSentence } from './choices.tsx';
 import { Compared } from './compared.tsx';
 import { NeverHit } from './coverage.tsx';
-import { type Expected, expectedPastContract, ExpectedTable, expectedVariants } from './expected-table.tsx';
+import { type Expected, expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap, Signatures } from './failures.tsx';
 import { Incidents } from './incidents.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
@@ -48,7 +48,7 @@ export function indexPage(view: ReportView): string {
 
 function MeantToBreak({ view }: { readonly view: ReportView }): VNode | null {
   const variants = expectedVariants(view, true);
-  const steps = expectedPastContract(view, true);
+  const steps = expectedOutsideFault(view, true);
   if (variants.length + steps.length === 0) return null;
   return (
     <section aria-labelledby="expected">
@@ -77,11 +77,11 @@ const MAX_NAMED = 4;
  * The runs by their purpose: `30 runs of correct systems within their fault models and 6 runs with an injected bug
  * (kafka).`
  */
-function runsSentence({ correct, variants, pastContract }: RunGroups, systems: readonly string[]): string {
+function runsSentence({ correct, variants, outsideFaultModel }: RunGroups, systems: readonly string[]): string {
   const kinds = [
     [correct, 'of correct systems within their fault models'],
     [variants, 'with an injected bug'],
-    [pastContract, 'outside a fault model'],
+    [outsideFaultModel, 'outside a fault model'],
   ] as const;
   const parts = kinds
     .filter(([runs]) => runs.length > 0)
@@ -94,7 +94,7 @@ function runsSentence({ correct, variants, pastContract }: RunGroups, systems: r
  * The overall verdict. Variants and runs outside the fault model must fail, so they count only if there are no other
  * runs.
  */
-function verdictSentence({ correct, variants, pastContract }: RunGroups): string {
+function verdictSentence({ correct, variants, outsideFaultModel }: RunGroups): string {
   const broken = correct.filter(isViolated).length;
   const unknown = correct.filter(({ claimResult }) => claimResult.verdict === 'unknown').length;
   if (broken > 0) return `${partOf(broken, correct.length, 'run')} within the fault model violated a guarantee.`;
@@ -104,7 +104,7 @@ function verdictSentence({ correct, variants, pastContract }: RunGroups): string
     const undecided = unknown > 0 ? `, but ${countOf(unknown, 'run')} could not be decided` : '';
     return `No guarantee was violated in ${countOf(correct.length, 'run')} within the fault model${undecided}.`;
   }
-  const expected = [...variants, ...pastContract];
+  const expected = [...variants, ...outsideFaultModel];
   if (expected.length === 0) return 'Nothing was run.';
   return `${partOf(expected.filter(isViolated).length, expected.length, 'run')} expected to violate a guarantee did so.`;
 }

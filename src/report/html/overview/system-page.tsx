@@ -9,7 +9,7 @@ import { groupRuns, type ReportView, type SystemFacts } from '../report-view.ts'
 import { CostSection } from './availability-cost.tsx';
 import { ChoiceSection } from './choices.tsx';
 import { CoverageTable } from './coverage.tsx';
-import { expectedPastContract, ExpectedTable, expectedVariants } from './expected-table.tsx';
+import { expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap } from './failures.tsx';
 import { ScoreNotes } from './scorecard.tsx';
 import { TradeoffTable } from './tradeoffs.tsx';
@@ -20,7 +20,7 @@ export function systemPage(report: ReportView, name: string): string {
   const system = view.factsOf(name);
   const { incomplete } = view.measured;
   const variants = expectedVariants(view, false);
-  const steps = expectedPastContract(view, false);
+  const steps = expectedOutsideFault(view, false);
   return documentText(
     `${name} · capcheck`,
     <main id="content">
@@ -37,7 +37,7 @@ export function systemPage(report: ReportView, name: string): string {
       <GuaranteeTable score={partialScore(scoreRuns(view.groups.correct), incomplete)} system={system} />
       <ScoreNotes score={partialScore(scoreRuns(view.results), incomplete)} />
       <FailureList view={view} />
-      {system !== undefined && <ContractFacts claim={system.claim} />}
+      {system !== undefined && <FaultModelFacts claim={system.claim} />}
       <ChoiceSection view={view} />
       <CostSection view={view} />
       <TradeoffTable view={view} names={[name]} />
@@ -49,8 +49,8 @@ export function systemPage(report: ReportView, name: string): string {
         </section>
       )}
       {steps.length > 0 && (
-        <section aria-labelledby="past-contract">
-          <h2 id="past-contract">Outside the fault model</h2>
+        <section aria-labelledby="outside-fault-model">
+          <h2 id="outside-fault-model">Outside the fault model</h2>
           <ExpectedTable caption="Faults that the system does not claim to tolerate" kind="fault" rows={steps} />
         </section>
       )}
@@ -118,22 +118,26 @@ function GuaranteeTable({ score: { guarantees }, system }: GuaranteeTableProps):
 }
 
 /** The faults that the system must survive, with their bounds. */
-function ContractFacts({ claim }: { readonly claim: Claim }): VNode {
-  const { contract, recoveryMicros } = claim;
+function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
+  const { faultModel, recoveryMicros } = claim;
   return (
-    <section aria-labelledby="contract">
-      <h2 id="contract">Fault model</h2>
+    <section aria-labelledby="faultModel">
+      <h2 id="faultModel">Fault model</h2>
       <p>
-        The system must tolerate {listText(contract.faults.map(words)) || 'no faults'}. After all faults end, it has{' '}
+        The system must tolerate {listText(faultModel.faults.map(words)) || 'no faults'}. After all faults end, it has{' '}
         {durationText(recoveryMicros)} to recover.
       </p>
       <ul>
-        {contract.clockOffsetMicros > 0 && <li>Clock offset is at most {durationText(contract.clockOffsetMicros)}.</li>}
-        {contract.clockDriftPpm > 0 && <li>Clock drift is at most {contract.clockDriftPpm} ppm.</li>}
-        {contract.disksLost > 0 && (
+        {faultModel.clockOffsetMicros > 0 && (
+          <li>Clock offset is at most {durationText(faultModel.clockOffsetMicros)}.</li>
+        )}
+        {faultModel.clockDriftPpm > 0 && <li>Clock drift is at most {faultModel.clockDriftPpm} ppm.</li>}
+        {faultModel.disksLost > 0 && (
           <li>
-            At most {countOf(contract.disksLost, 'disk')} {contract.disksLost === 1 ? 'is' : 'are'} lost in a run
-            {contract.settleMicros > 0 && `, and never within ${durationText(contract.settleMicros)} of another fault`}.
+            At most {countOf(faultModel.disksLost, 'disk')} {faultModel.disksLost === 1 ? 'is' : 'are'} lost in a run
+            {faultModel.settleMicros > 0 &&
+              `, and never within ${durationText(faultModel.settleMicros)} of another fault`}
+            .
           </li>
         )}
       </ul>

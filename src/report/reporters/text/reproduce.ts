@@ -6,11 +6,11 @@ import { commandLine } from '../../command-line.ts';
 
 /** Name of a setting, such as `SYSTEM/VARIANT under everything`. */
 export function nameSetting(setting: Omit<PlanRequest, 'seed' | 'operations'>): string {
-  const { system, variant, pastContract } = setting;
+  const { system, variant, outsideFaultModel } = setting;
   const what = variant === null ? system : `${system}/${variant}`;
-  return pastContract === null
+  return outsideFaultModel === null
     ? `${what} under ${faultsName(setting)}`
-    : `${what} outside its fault model (${pastContract})`;
+    : `${what} outside its fault model (${outsideFaultModel})`;
 }
 
 /** A long list of faults would exceed the length of a file name. */
@@ -18,19 +18,20 @@ const MAX_FAULTS_LENGTH = 120;
 
 /** File name of a run's case. */
 export function caseName(request: Omit<PlanRequest, 'operations'>): string {
-  const { system, variant, pastContract, seed } = request;
-  const faults = pastContract === null ? faultsName(request).slice(0, MAX_FAULTS_LENGTH) : `past-${pastContract}`;
+  const { system, variant, outsideFaultModel, seed } = request;
+  const faults =
+    outsideFaultModel === null ? faultsName(request).slice(0, MAX_FAULTS_LENGTH) : `outside-${outsideFaultModel}`;
   const parts = [system, variant, faults, String(seed)].filter((part) => part !== null);
   return `${fileNameOf(parts.join('-'))}.json`;
 }
 
 /** The command that repeats a run from its seed. For a scenario, it assumes that the file has the scenario's name. */
 export function replayCommand(code: HasSource, request: PlanRequest): string {
-  const { system, variant, preset, pastContract, scenario, seed, operations } = request;
+  const { system, variant, preset, outsideFaultModel, scenario, seed, operations } = request;
   const faults = scenario === undefined ? ['--faults', preset] : ['--scenario', `${scenario.name}.json`];
   const flags = [
     ...(variant === null ? [] : ['--variant', variant]),
-    ...(pastContract === null ? faults : ['--past-contract', pastContract]),
+    ...(outsideFaultModel === null ? faults : ['--outside-fault-model', outsideFaultModel]),
     ...(operations === 0 ? [] : ['--ops', String(operations)]),
   ];
   return commandLine(code, ['replay', system, '--seed', String(seed), ...flags]);

@@ -103,7 +103,7 @@ export class Cluster {
       const hosts = this.hosts.filter((host) => host.role === role);
       for (const host of hosts) host.start();
       await Promise.all(hosts.map((host) => this.awaitHost(host)));
-      await this.#call(role, 'setUp');
+      await this.#call(role, 'afterReady');
     }
     await this.disks.sync();
   }
@@ -190,7 +190,7 @@ export class Cluster {
     }
   }
 
-  async #call(role: string, hook: 'prepare' | 'setUp' | 'promote'): Promise<void> {
+  async #call(role: string, hook: 'prepare' | 'afterReady' | 'promote'): Promise<void> {
     try {
       await within(READY_MILLIS, Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))));
     } catch (error) {

@@ -16,7 +16,7 @@ import { demote, deploy, type Injection, shutDown, terminateSessions } from './s
 interface Resolved {
   readonly targets?: readonly string[];
   readonly shape?: PartitionShape;
-  readonly deaf?: Grudge;
+  readonly grudge?: Grudge;
   readonly amount?: number;
   readonly micros?: number;
   readonly perMillion?: number;
@@ -27,8 +27,8 @@ type Heal = () => unknown;
 /** Finds the targets of a planned fault, at its start. */
 export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Resolved> {
   if (fault.kind === 'partition') {
-    const { shape, deaf } = fault;
-    return { shape, deaf: shape === 'primaries' ? isolate(cluster, [await cluster.leader()]) : deaf };
+    const { shape, grudge } = fault;
+    return { shape, grudge: shape === 'primaries' ? isolate(cluster, [await cluster.leader()]) : grudge };
   }
   const { id: _, kind: __, atMicros: ___, durationMicros: ____, targets: planned, ...amounts } = fault;
   const targets = planned === 'primaries' ? [await cluster.leader()] : planned;
@@ -38,7 +38,7 @@ export async function resolveFault(cluster: Cluster, fault: Fault): Promise<Reso
 /** Begins a fault. Returns a function that ends it. */
 export async function beginFault(injection: Injection, kind: LiveKind, resolved: Resolved): Promise<Heal> {
   const { cluster } = injection;
-  const { targets = [], deaf = {}, amount = 0, micros = 0, perMillion = 0 } = resolved;
+  const { targets = [], grudge = {}, amount = 0, micros = 0, perMillion = 0 } = resolved;
   const { network, disks, clocks } = cluster;
   const onEach = async (begin: (host: Host) => Promise<Heal> | Heal): Promise<Heal> => {
     const heals = await Promise.all(targets.map(async (name) => begin(cluster.host(name))));
@@ -46,7 +46,7 @@ export async function beginFault(injection: Injection, kind: LiveKind, resolved:
   };
   switch (kind) {
     case 'partition':
-      return cluster.disturb({ cuts: linksOf(deaf) });
+      return cluster.disturb({ cuts: linksOf(grudge) });
     case 'lost-reply':
       return cluster.disturb({ targets, lostRepliesPerMillion: perMillion });
     case 'broken-reply':
@@ -108,8 +108,8 @@ function isolate({ hosts }: Cluster, targets: readonly string[]): Grudge {
   return separate([targets, hosts.map(({ name }) => name).filter((name) => !targets.includes(name))]);
 }
 
-function linksOf(deaf: Grudge): readonly Link[] {
-  return Object.entries(deaf).flatMap(([to, unheard]) => unheard.map((from): Link => [from, to]));
+function linksOf(grudge: Grudge): readonly Link[] {
+  return Object.entries(grudge).flatMap(([to, unheard]) => unheard.map((from): Link => [from, to]));
 }
 
 /** Intercepts each sync on a host, using the syntax of `strace --inject`. */

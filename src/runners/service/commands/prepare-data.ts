@@ -72,7 +72,7 @@ function runToExit(session: Session, who: string): void {
   const listener: StepListener = {
     onOutput: (_, text) => (state.output = (state.output + text).slice(-SHOWN_OUTPUT)),
     onReport({ type, values }) {
-      if (type === 'connect') throw failure('"prepare" has no network; use "setUp" to reach the hosts');
+      if (type === 'connect') throw failure('"prepare" has no network; use "afterReady" to reach the hosts');
       if (type === 'exit' && values.some((value) => value !== 0)) throw failure('"prepare" failed');
       state.hasExited ||= type === 'exit';
     },

@@ -8,7 +8,7 @@ import { workflowProgress } from '../../../../src/models/cadence/checks/workflow
 import type { History } from '../../../../src/history/history.ts';
 import { expectAgreement } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
-import { isDeaf, isPaidWrongly, isStuck, isTangled, isUnpunctual } from '../../../helpers/slow/workflows.ts';
+import { hearsOnlyMinority, isPaidWrongly, isStuck, isTangled, isUnpunctual } from '../../../helpers/slow/workflows.ts';
 
 const checkPunctualTimers = punctualTimers({ graceMicros: 60_000_000 }).check;
 const checkWorkflowProgress = workflowProgress({ graceMicros: 60_000_000 }).check;
@@ -110,7 +110,7 @@ test('one history: in one pass as by comparing every two readings', () => {
 });
 
 test('signals: run by run as by looking for each', () => {
-  expectAgreement(histories, checkSignalDelivery, isDeaf, 2_000);
+  expectAgreement(histories, checkSignalDelivery, hearsOnlyMinority, 2_000);
 });
 
 test('timers: in one pass as by looking for the end of each', () => {

@@ -50,9 +50,9 @@ function check([steps, warm]: Story): Verdict {
   recording.planned({ lifeMicros: (LIFE + 0.5) * 1_000_000, capacity: 1 });
   let value = 0;
   steps.forEach(({ what, node, down, unheard, isDelayed }, at) => {
-    const deaf = Object.fromEntries(SERVERS.map((server) => [server, unheard.filter((other) => other !== server)]));
+    const grudge = Object.fromEntries(SERVERS.map((server) => [server, unheard.filter((other) => other !== server)]));
     if (down.length > 0) recording.start('crash', at, { targets: down });
-    if (unheard.length > 0) recording.start('partition', at, { deaf });
+    if (unheard.length > 0) recording.start('partition', at, { grudge });
     if (isDelayed) recording.start('delay', at, { targets: SERVERS });
     if (what === 'delete') recording.perform(at, 'delete', ['k', null]);
     else if (what.endsWith('put'))

@@ -12,7 +12,7 @@ const SERVERS = ['s1', 's2', 's3', 's4'];
 const server = fc.constantFrom(...SERVERS);
 const grudge = fc.dictionary(server, fc.uniqueArray(server, { maxLength: 3 }), { maxKeys: 4 });
 const step = fc.oneof(
-  { weight: 3, arbitrary: fc.record({ kind: fc.constant('cut' as const), deaf: grudge }) },
+  { weight: 3, arbitrary: fc.record({ kind: fc.constant('cut' as const), grudge }) },
   {
     weight: 1,
     arbitrary: fc.record({ kind: fc.constant('crash' as const), targets: fc.uniqueArray(server, { maxLength: 2 }) }),
@@ -67,7 +67,11 @@ function record(
       if (kind !== undefined) recording.stop(kind, drawn.position);
     } else {
       const kind = drawn.kind === 'cut' ? 'partition' : 'crash';
-      recording.start(kind, faults.length, drawn.kind === 'cut' ? { deaf: drawn.deaf } : { targets: drawn.targets });
+      recording.start(
+        kind,
+        faults.length,
+        drawn.kind === 'cut' ? { grudge: drawn.grudge } : { targets: drawn.targets },
+      );
       faults.push(kind);
     }
   }

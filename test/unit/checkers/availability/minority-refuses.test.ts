@@ -7,7 +7,7 @@ const CHARGE = { charge: { access: 'write', requires: 'quorum', idempotencyKey: 
 const checkMinorityRefuses = minorityRefuses({ leaseMargin: 1.5 }).check;
 
 /** s1 hears nobody and nobody hears s1. */
-const ALONE = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
+const ALONE = { grudge: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
 
 describe('minority-refuses', () => {
   test('an answer from a server that is cut off alone is a violation', () => {
@@ -33,7 +33,7 @@ describe('minority-refuses', () => {
   });
 
   test('a server that can only receive from the majority may serve reads, but not writes', () => {
-    const unheard = { deaf: { s2: ['s1'], s3: ['s1'] } };
+    const unheard = { grudge: { s2: ['s1'], s3: ['s1'] } };
     const read = new Recording().start('partition', 1, unheard).perform(0, 'read', ['x', null], ['x', 1]).history();
     const write = new Recording().start('partition', 1, unheard).perform(0, 'write', ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(read))).toBe('vacuous');
@@ -41,8 +41,8 @@ describe('minority-refuses', () => {
   });
 
   test('a server that receives nothing may serve neither, even if its own messages arrive', () => {
-    const deaf = { deaf: { s1: ['s2', 's3'] } };
-    const read = new Recording().start('partition', 1, deaf).perform(0, 'read', ['x', null], ['x', 1]).history();
+    const grudge = { grudge: { s1: ['s2', 's3'] } };
+    const read = new Recording().start('partition', 1, grudge).perform(0, 'read', ['x', null], ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(read))).toBe('violated answered-in-minority');
   });
 
@@ -92,7 +92,7 @@ describe('minority-refuses', () => {
   });
 
   test('consecutive cuts do not form a minority if they leave different paths open', () => {
-    const left = { deaf: { s1: ['s2'], s2: ['s1'], s3: ['s2'] } };
+    const left = { grudge: { s1: ['s2'], s2: ['s1'], s3: ['s2'] } };
     const history = new Recording()
       .start('partition', 1, ALONE)
       .invoke(0, 'write', ['x', 1])
@@ -104,14 +104,14 @@ describe('minority-refuses', () => {
   });
 
   test('a bridge joins both sides', () => {
-    const bridge = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
+    const bridge = { grudge: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
     const servers = ['s1', 's2', 's3', 's4'];
     const history = new Recording(servers).start('partition', 1, bridge).perform(0, 'write', ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(history))).toBe('vacuous');
   });
 
   test('a server that can receive from the majority but not send to it cannot reach a quorum', () => {
-    const oneWay = { deaf: { s2: ['s1'], s3: ['s1'] } };
+    const oneWay = { grudge: { s2: ['s1'], s3: ['s1'] } };
     const history = new Recording().start('partition', 1, oneWay).perform(0, 'write', ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(history))).toBe('violated answered-in-minority');
   });

@@ -18,13 +18,13 @@ function writeOn(process: number): string {
   const [first, second] = [TOPOLOGY.servers.slice(0, 3), TOPOLOGY.servers.slice(3)].map((side) =>
     side.map(({ name }) => name),
   );
-  const deaf = Object.fromEntries([
+  const grudge = Object.fromEntries([
     ...(first ?? []).map((name) => [name, second]),
     ...(second ?? []).map((name) => [name, first]),
   ]);
   const lines = [
     ['nemesis', 'info', 'topology', TOPOLOGY],
-    ['nemesis', 'info', 'start-partition', { fault: 1, deaf }],
+    ['nemesis', 'info', 'start-partition', { fault: 1, grudge }],
     [process, 'invoke', 'write', ['x', 1]],
     [process, 'ok', 'write', ['x', 1]],
   ] as const;

@@ -35,7 +35,7 @@ const refused = (seconds = 6): readonly Row[] => [
   [seconds, 0, 'invoke', 'write', ['x', 1]],
   [seconds + 1, 0, 'fail', 'write', ['x', 1]],
 ];
-const BETWEEN = { fault: 1, deaf: { 'east-1': ['west-1'], 'east-2': ['west-1'], 'west-1': ['east-1', 'east-2'] } };
+const BETWEEN = { fault: 1, grudge: { 'east-1': ['west-1'], 'east-2': ['west-1'], 'west-1': ['east-1', 'east-2'] } };
 
 describe('regional-availability', () => {
   test('a refusal is a violation while only other regions have faults', () => {
@@ -50,7 +50,7 @@ describe('regional-availability', () => {
 
   test.each([
     ['a server of the region', 'start-crash', { fault: 1, targets: ['east-2', 'west-1'] }],
-    ['a link inside of it', 'start-partition', { fault: 1, deaf: { 'east-1': ['east-2'] } }],
+    ['a link inside of it', 'start-partition', { fault: 1, grudge: { 'east-1': ['east-2'] } }],
     ['nobody knows whom', 'start-mishap', { fault: 1 }],
   ])('a fault that hits %s excuses it, and for some time after its end', (_, f, value) => {
     const start: Row = [3, 'nemesis', 'info', f, value];

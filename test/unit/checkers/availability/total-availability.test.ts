@@ -3,7 +3,7 @@ import { AVAILABLE_READS, TOTAL_AVAILABILITY } from '../../../../src/checkers/av
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
-const ALONE = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
+const ALONE = { grudge: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
 
 describe('total-availability', () => {
   test('a refusal is a violation while the local server runs, even if it is isolated', () => {
@@ -96,7 +96,7 @@ describe('total-availability', () => {
     expect(summaryOf(TOTAL_AVAILABILITY.check(others.history()))).toBe('violated refused');
     const oneWay = new Recording()
       .start('crash', 1, { targets: ['s1'] })
-      .start('partition', 2, { deaf: { s1: ['s2', 's3'] } })
+      .start('partition', 2, { grudge: { s1: ['s2', 's3'] } })
       .invoke(0, 'put', ['x', 1])
       .complete(0, 'fail');
     expect(summaryOf(TOTAL_AVAILABILITY.check(oneWay.history()))).toBe('vacuous');

@@ -81,7 +81,7 @@ test.each([
         variant,
         seed,
         preset: 'split-brain',
-        pastContract: null,
+        outsideFaultModel: null,
         operations: 200,
       } as const;
       const lines = simulate(drawPlan(request)).history.operations.map((line) => JSON.stringify(line));

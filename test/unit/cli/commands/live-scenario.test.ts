@@ -18,7 +18,7 @@ test('the scenario of the reference runs at its own times', async () => {
   const system = fakeLiveSystem({}, { nodes: { n: command(['kafka'], { count: 3 }) }, timeLimitMillis: 30_000 });
   await runCliHere('live', exportSystem(system, 'acks_1'), '--variant', 'acks-1', '--scenario', path, '--out', out);
   expect(readCaseFile(join(out, 'runs/tally/seed-1/case.json')).plan).toMatchObject({
-    faults: [{ kind: 'partition', deaf: { n1: ['n2', 'n3'] }, atMicros: 5_000_000, durationMicros: 8_000_000 }],
+    faults: [{ kind: 'partition', grudge: { n1: ['n2', 'n3'] }, atMicros: 5_000_000, durationMicros: 8_000_000 }],
     durationMicros: 30_000_000,
   });
 });

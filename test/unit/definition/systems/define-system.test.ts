@@ -15,7 +15,7 @@ test('a variant replaces only the mechanisms that it names, and an unknown one i
 test('a plan needs only a seed; each client performs the final operations after recovery', () => {
   const system = defineSystem({ ...COUNTER, finalOperations: [['increment', 'last']] });
   const plan = drawPlan(system, { seed: 1 });
-  expect(plan).toMatchObject({ system: 'counter', variant: null, pastContract: null, preset: 'everything' });
+  expect(plan).toMatchObject({ system: 'counter', variant: null, outsideFaultModel: null, preset: 'everything' });
   expect(plan.topology.clients.map(({ home }) => home)).toEqual(['n1', 'n2', 'n3', 'n1', 'n2']);
   const final = simulate(system, plan).history.invocations.filter(({ invoke }) => invoke.value === 'last');
   expect(final.map(({ invoke }) => invoke.time > system.phases.finalMicros * 1000)).toEqual(Array(5).fill(true));

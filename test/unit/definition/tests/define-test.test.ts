@@ -1,6 +1,6 @@
 import { expect, expectTypeOf, test } from 'vitest';
+import { maelstromNode } from '../../../../src/definition/nodes/maelstrom-node.ts';
 import type { NodeDefinition } from '../../../../src/definition/nodes/node-definition.ts';
-import { program } from '../../../../src/definition/nodes/program.ts';
 import { defineTest } from '../../../../src/definition/tests/define-test.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
@@ -29,9 +29,9 @@ test.each([
   [{ client: {} }, '"client" must be a function'],
   [{ setup: {} }, '"setup" must be a function'],
   [{ faults: ['crsh'] }, 'unknown fault "crsh". Did you mean "crash"?'],
-  [{ maelstrom: { rate: 5 } }, '"maelstrom" applies only to tests of program() nodes'],
-  [{ nodes: { n: program('node.py') } }, '"client" does not apply to tests of program() nodes'],
-  [{ nodes: { n: program('node.py'), db: server(1) } }, '"nodes.db" cannot share a test with program()'],
+  [{ maelstrom: { rate: 5 } }, '"maelstrom" applies only to tests of maelstromNode()'],
+  [{ nodes: { n: maelstromNode('node.py') } }, '"client" does not apply to tests of maelstromNode()'],
+  [{ nodes: { n: maelstromNode('node.py'), db: server(1) } }, '"nodes.db" cannot share a test with maelstromNode()'],
   [{ live: { durationMillis: 5 } }, 'unknown live option "durationMillis"'],
   [{ targets: ['apo'] }, 'unknown role "apo". Did you mean "api"?'],
   [{ nodes: {} }, '"nodes" must have a role'],

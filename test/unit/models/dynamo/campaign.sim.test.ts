@@ -24,7 +24,14 @@ const MARKS = [
 ];
 
 function plan(seed: number): Plan {
-  return drawPlan({ system: 'dynamo', variant: null, seed, preset: 'everything', pastContract: null, operations: 200 });
+  return drawPlan({
+    system: 'dynamo',
+    variant: null,
+    seed,
+    preset: 'everything',
+    outsideFaultModel: null,
+    operations: 200,
+  });
 }
 
 describe('a campaign on dynamo', () => {

@@ -32,9 +32,9 @@ function order(f: 'join' | 'leave', server: string, thinkMicros = 3 * SECOND): O
 /** Servers hear only those of their own side, and their clients. Servers on no side form another one. */
 function partition(id: number, from: number, until: number, ...sides: readonly (readonly string[])[]): Fault {
   const sideOf = (server: string): number => sides.findIndex((side) => side.includes(server));
-  const deaf = Object.fromEntries(SERVERS.map((name) => [name, SERVERS.filter((it) => sideOf(it) !== sideOf(name))]));
+  const grudge = Object.fromEntries(SERVERS.map((name) => [name, SERVERS.filter((it) => sideOf(it) !== sideOf(name))]));
   const [atMicros, durationMicros] = [Math.round(from * SECOND), Math.round((until - from) * SECOND)];
-  return { kind: 'partition', id, atMicros, durationMicros, shape: 'random-node', deaf };
+  return { kind: 'partition', id, atMicros, durationMicros, shape: 'random-node', grudge };
 }
 
 function isolate(server: string): Fault {

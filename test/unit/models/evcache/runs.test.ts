@@ -18,7 +18,7 @@ function cutOff(...servers: string[]): Fault {
     kind: 'partition',
     ...FROM_1_TO_5_SECONDS,
     shape: 'halves',
-    deaf: Object.fromEntries(servers.map((name) => [name, ['s1']])),
+    grudge: Object.fromEntries(servers.map((name) => [name, ['s1']])),
   };
 }
 

@@ -26,7 +26,13 @@ const MAX_SEEDS = 40;
 test('a few runs under everything use every mechanism of the inventory', () => {
   const missing = new Set(MARKS);
   for (let seed = 1; seed <= MAX_SEEDS && missing.size > 0; seed++) {
-    const request = { system: 'inventory', variant: null, seed, preset: 'everything', pastContract: null } as const;
+    const request = {
+      system: 'inventory',
+      variant: null,
+      seed,
+      preset: 'everything',
+      outsideFaultModel: null,
+    } as const;
     const { coverage } = simulate(drawPlan({ ...request, operations: 200 }));
     for (const [name, count] of Object.entries(coverage)) if (count > 0) missing.delete(name);
   }

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { drawPlan, simulate } from '../../../helpers/bundled.ts';
 
-const DEAF_FROM_MICROS = 2_000_000;
+const CUT_FROM_MICROS = 2_000_000;
 
 /** The final leader of orders-0, whose preferred leader is n1, if a server stops receiving messages at some point. */
-function leaderWhenDeaf(server: string): unknown {
+function leaderWhenCut(server: string): unknown {
   const request = {
     system: 'kafka',
     variant: null,
     seed: 1,
     preset: 'none',
-    pastContract: null,
+    outsideFaultModel: null,
     operations: 20,
   } as const;
   const others = ['n1', 'n2', 'n3'].filter((name) => name !== server);
@@ -21,10 +21,10 @@ function leaderWhenDeaf(server: string): unknown {
       {
         kind: 'partition',
         id: 1,
-        atMicros: DEAF_FROM_MICROS,
+        atMicros: CUT_FROM_MICROS,
         durationMicros: 6_000_000,
         shape: 'one-way',
-        deaf: { [server]: others },
+        grudge: { [server]: others },
       },
     ],
   });
@@ -36,6 +36,6 @@ function leaderWhenDeaf(server: string): unknown {
 }
 
 test('a broker that can be heard but hears nothing leads no longer', () => {
-  expect(leaderWhenDeaf('n2')).toBe('n1');
-  expect(['n2', 'n3']).toContain(leaderWhenDeaf('n1'));
+  expect(leaderWhenCut('n2')).toBe('n1');
+  expect(['n2', 'n3']).toContain(leaderWhenCut('n1'));
 });

@@ -98,7 +98,7 @@ test('the fault outside the fault model breaks the ring by its clock jump, not b
     variant: null,
     seed: 1,
     preset: 'none',
-    pastContract: 'clock-set-back',
+    outsideFaultModel: 'clock-set-back',
     operations: 10,
   });
   expect(checkRingAgreement(simulate(plan).history)).toMatchObject({

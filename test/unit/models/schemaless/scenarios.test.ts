@@ -58,7 +58,14 @@ test('a follower takes the place of a leader that lost its disk, and has every c
 
 /** One row of the first cluster is written at 1 s, and read at 6 s. Returns the last answer, and the broken invariants. */
 function failOver(faults: readonly object[], variant: string | null = null) {
-  const plan = drawPlan({ system: 'schemaless', variant, seed: 1, preset: 'none', pastContract: null, operations: 0 });
+  const plan = drawPlan({
+    system: 'schemaless',
+    variant,
+    seed: 1,
+    preset: 'none',
+    outsideFaultModel: null,
+    operations: 0,
+  });
   const row = ROWS.find((name) => new Layout({ clusters: [[], [], []], shards: 3 }).shardOf(name) === 0);
   const client = { client: 'c2', phase: 'chaos' } as const;
   const value = { row, column: 'base', ref: 1, body: [null, 1] };
@@ -93,8 +100,8 @@ test('a follower that missed a committed cell is not promoted, although it notic
 });
 
 test('a server that lost its disk does not help to promote a follower that lacks what it had acknowledged', () => {
-  const deaf = { 'cells-1b': ['cells-1a'] };
-  const lag = { kind: 'partition', shape: 'halves', atMicros: SECOND / 2, durationMicros: 2 * SECOND, deaf };
+  const grudge = { 'cells-1b': ['cells-1a'] };
+  const lag = { kind: 'partition', shape: 'halves', atMicros: SECOND / 2, durationMicros: 2 * SECOND, grudge };
   // The third server has only its floor to show that b is behind: a answers its query, and then stays dead.
   const faults = [lag, down('c', 2, 2.125, 'disk-loss'), down('a', 2.14, 10)];
   expect(failOver(faults).answeredBy).not.toBe('leader');
@@ -128,7 +135,7 @@ test('a shard is given away only once its freeze survives a power loss', () => {
   const targets = ['cells-3a'];
   const { history } = simulate({
     format: 'capcheck-plan/1',
-    ...{ system: 'schemaless', variant: null, seed: 1907, preset: 'everything', pastContract: null },
+    ...{ system: 'schemaless', variant: null, seed: 1907, preset: 'everything', outsideFaultModel: null },
     settings: { shards: 4 },
     topology: {
       servers: [...leaders, { name: 'worker-1', votes: false, ...placeOf(0) }],

@@ -8,7 +8,7 @@ test('a transaction that meets a split and a crash takes effect as a whole or no
   const clients = ['c1', 'admin'].map((name) => ({ name, home: 'n1', ...placeOf(0) }));
   const { history } = simulate({
     format: 'capcheck-plan/1',
-    ...{ system: 'spanner', variant: null, seed: 3186, preset: 'everything', pastContract: null },
+    ...{ system: 'spanner', variant: null, seed: 3186, preset: 'everything', outsideFaultModel: null },
     settings: { skewedKeys: false },
     topology: { servers: [...servers, { name: 'time-2', votes: false, ...placeOf(1) }], clients },
     operations: [

@@ -10,7 +10,7 @@ const REQUEST = {
   variant: null,
   seed: 1,
   preset: 'none',
-  pastContract: null,
+  outsideFaultModel: null,
   operations: 0,
 } as const;
 
@@ -57,8 +57,8 @@ test('a server that is cut off from the start accepts tweets, and equal texts ar
     return { id, client: 'c1', phase: 'chaos', thinkMicros: 100_000, f, value };
   });
   const others = plan.topology.servers.slice(1).map(({ name }) => name);
-  const deaf = { s1: others, ...Object.fromEntries(others.map((name) => [name, ['s1']])) };
-  const cut = { kind: 'partition', shape: 'halves', id: 1, atMicros: 0, durationMicros: 10_000_000, deaf } as const;
+  const grudge = { s1: others, ...Object.fromEntries(others.map((name) => [name, ['s1']])) };
+  const cut = { kind: 'partition', shape: 'halves', id: 1, atMicros: 0, durationMicros: 10_000_000, grudge } as const;
   const { history } = simulate({ ...plan, operations, faults: [cut] });
   expect(TOTAL_AVAILABILITY.check(history).verdict).toBe('holds');
   expect(history.of('timeline')[0]?.completion?.value).toMatchObject({ tweets: { length: 2 } });

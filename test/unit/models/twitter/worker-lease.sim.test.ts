@@ -29,7 +29,12 @@ test('a server remembers after a restart to whom it gave a number', () => {
 test('lost-lease-2010: only servers that watch their leases give no id twice', () => {
   const verdictsOf = (variant: string | null): readonly string[] =>
     [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
-      const request = { system: 'twitter', preset: 'lost-lease-2010', pastContract: null, operations: 200 } as const;
+      const request = {
+        system: 'twitter',
+        preset: 'lost-lease-2010',
+        outsideFaultModel: null,
+        operations: 200,
+      } as const;
       return simulatePlan(drawPlan({ ...request, variant, seed })).result.claimResult.verdict;
     });
   expect(verdictsOf('unwatched-lease')).toContain('violated');

@@ -16,7 +16,7 @@ const END_MICROS = 2_000_100;
 const OVER_MICROS = 4_000_000;
 
 const field: FaultField = {
-  contract: { faults: [], clockOffsetMicros: 5_000, clockDriftPpm: 50_000, disksLost: 1, settleMicros: 0 },
+  faultModel: { faults: [], clockOffsetMicros: 5_000, clockDriftPpm: 50_000, disksLost: 1, settleMicros: 0 },
   topology: topologyOf(5),
   healMicros: OVER_MICROS,
   targetsOf: () => ['s1'],

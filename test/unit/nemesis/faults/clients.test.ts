@@ -31,7 +31,7 @@ function keysWritten(durationMicros: number): Set<unknown> {
     variant: null,
     seed: 2,
     preset: 'none',
-    pastContract: null,
+    outsideFaultModel: null,
     operations: 200,
   } as const;
   const plan = drawPlan(requested);

@@ -52,7 +52,7 @@ test('a dynamo server leaves the ring, with its keys, and is back before the end
     variant: null,
     seed: 3,
     preset: 'none',
-    pastContract: null,
+    outsideFaultModel: null,
     operations: 150,
   } as const;
   const plan = drawPlan(requested);

@@ -77,9 +77,9 @@ describe.each(SIZES)('grudges among %i servers', (size) => {
 
   test('one-way: some hear none of the others, who hear everybody', () => {
     for (const heard of draws('one-way', size)) {
-      const deaf = [...heard].filter(([, others]) => others.length < size).map(([name]) => name);
-      expect(deaf).toHaveLength(Math.floor(size / 2));
-      for (const name of deaf) expect(heard.get(name)).toEqual(deaf);
+      const minority = [...heard].filter(([, others]) => others.length < size).map(([name]) => name);
+      expect(minority).toHaveLength(Math.floor(size / 2));
+      for (const name of minority) expect(heard.get(name)).toEqual(minority);
     }
   });
 
@@ -152,7 +152,7 @@ const SWIZZLE: FaultOf<'partition'> = {
   atMicros: 500_000,
   durationMicros: 1,
   shape: 'swizzle',
-  deaf: {},
+  grudge: {},
 };
 
 function endOf({ atMicros, durationMicros }: FaultOf<'partition'>): number {
@@ -163,9 +163,9 @@ describe('drawSwizzle', () => {
   test.each(SEEDS)('cuts every link of one server, each both ways by a separate fault (seed %i)', (seed) => {
     const links = drawSwizzle(new Random(`${seed}`), SWIZZLE, topologyOf(5));
     expect(links.map(({ id }) => id)).toEqual([7_001, 7_002, 7_003, 7_004]);
-    const [victim = ''] = Object.keys(links[0]?.deaf ?? {});
-    const ends = links.map(({ deaf }) => deaf[victim]?.[0] ?? '');
-    expect(links.map(({ deaf }) => deaf)).toEqual(ends.map((end) => ({ [victim]: [end], [end]: [victim] })));
+    const [victim = ''] = Object.keys(links[0]?.grudge ?? {});
+    const ends = links.map(({ grudge }) => grudge[victim]?.[0] ?? '');
+    expect(links.map(({ grudge }) => grudge)).toEqual(ends.map((end) => ({ [victim]: [end], [end]: [victim] })));
     expect([victim, ...ends].toSorted()).toEqual(['s1', 's2', 's3', 's4', 's5']);
   });
 
@@ -180,14 +180,14 @@ describe('drawSwizzle', () => {
 
   test('another seed takes another server', () => {
     const victims = SEEDS.map(
-      (seed) => Object.keys(drawSwizzle(new Random(`${seed}`), SWIZZLE, topologyOf(5))[0]?.deaf ?? {})[0],
+      (seed) => Object.keys(drawSwizzle(new Random(`${seed}`), SWIZZLE, topologyOf(5))[0]?.grudge ?? {})[0],
     );
     expect(new Set(victims).size).toBe(5);
   });
 });
 
-function partition(shape: FaultOf<'partition'>['shape'], deaf: Grudge): FaultOf<'partition'> {
-  return { kind: 'partition', id: 3, atMicros: 1_000, durationMicros: 5_000_000, shape, deaf };
+function partition(shape: FaultOf<'partition'>['shape'], grudge: Grudge): FaultOf<'partition'> {
+  return { kind: 'partition', id: 3, atMicros: 1_000, durationMicros: 5_000_000, shape, grudge };
 }
 
 const SPLIT = { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] };
@@ -210,8 +210,8 @@ describe('a partition', () => {
     simulation.kernel.runUntil(5_001_000);
     expect(answered()).toHaveLength(pairs.length);
     expect(faultLines()).toEqual([
-      [1_000, 'start-partition', { fault: 3, shape: 'halves', deaf: SPLIT }],
-      [5_001_000, 'stop-partition', { fault: 3, shape: 'halves', deaf: SPLIT }],
+      [1_000, 'start-partition', { fault: 3, shape: 'halves', grudge: SPLIT }],
+      [5_001_000, 'stop-partition', { fault: 3, shape: 'halves', grudge: SPLIT }],
     ]);
   });
 
@@ -236,7 +236,7 @@ describe('a partition', () => {
       others.filter((to) => to > from && isAnswered(from, to)).map((to) => `${from} ${to}`),
     );
     expect(reached).toEqual(['s1 s4']);
-    expect(faultLines()[0]?.[2]).toMatchObject({ deaf: { s1: ['s2', 's3'], s2: ['s1', 's3', 's4'] } });
+    expect(faultLines()[0]?.[2]).toMatchObject({ grudge: { s1: ['s2', 's3'], s2: ['s1', 's3', 's4'] } });
   });
 
   test('of shape swizzle cuts the drawn link of the leader, which replaces the drawn server', () => {
@@ -247,7 +247,7 @@ describe('a partition', () => {
       simulation.kernel.runUntil(1_000);
       return faultLines()[0]?.[2];
     };
-    const begun = (deaf: Grudge): unknown => ({ fault: 3, shape: 'swizzle', deaf });
+    const begun = (grudge: Grudge): unknown => ({ fault: 3, shape: 'swizzle', grudge });
     expect(beginningWhileLedBy(undefined)).toEqual(begun(link));
     expect(beginningWhileLedBy('s1')).toEqual(begun(link));
     expect(beginningWhileLedBy('s2')).toEqual(begun({ s2: ['s4'], s4: ['s2'] }));

@@ -30,7 +30,9 @@ test('names are plain where the names of the run are', () => {
 });
 
 test('a run outside the fault model gets a different page from the same seed within it', () => {
-  expect(casePageName(sampleResult({ pastContract: 'two-disks', seed: 1 }))).toBe('case-spanner-past-two-disks-1.html');
+  expect(casePageName(sampleResult({ outsideFaultModel: 'two-disks', seed: 1 }))).toBe(
+    'case-spanner-past-two-disks-1.html',
+  );
 });
 
 test('a hostile name cannot escape the directory or use non-portable characters', () => {

@@ -11,7 +11,14 @@ const SEEDS = Array.from({ length: scaled(3) }, (_, index) => index + 1);
 describe.each(SYSTEMS.map((system) => [system.name, system] as const))('runs of %s', (name, system) => {
   const variant = system.variants[0]?.name ?? null;
   const kept = SEEDS.map((seed) => {
-    const request = { system: name, variant, preset: 'everything', pastContract: null, seed, operations: 60 } as const;
+    const request = {
+      system: name,
+      variant,
+      preset: 'everything',
+      outsideFaultModel: null,
+      seed,
+      operations: 60,
+    } as const;
     const { run, result } = simulatePlan(drawPlan(request), { trace: true });
     return { caseFile: `reports/cases/${name}-${seed}.json`, result, run };
   });

@@ -10,7 +10,7 @@ const CASES = [
   staleReadCase(),
   lostAdditionCase(),
   staleReadCase({ variant: null, seed: 99 }),
-  staleReadCase({ variant: null, pastContract: 'clock-beyond-uncertainty', seed: 5 }),
+  staleReadCase({ variant: null, outsideFaultModel: 'clock-beyond-uncertainty', seed: 5 }),
 ];
 const RESULTS = [
   ...[1, 2, 3].map((seed) => sampleResult({ seed })),
@@ -175,8 +175,8 @@ test.each([
   [2_000_000, 'At most 1 disk is lost in a run, and never within 2 s of another fault.'],
 ])('a system page says how many disks may be lost, with %i µs to settle', (settleMicros, text) => {
   const systems = SAMPLE_SYSTEMS.map((system) => {
-    const contract = { ...system.claim.contract, disksLost: 1, settleMicros };
-    return { ...system, claim: { ...system.claim, contract } };
+    const faultModel = { ...system.claim.faultModel, disksLost: 1, settleMicros };
+    return { ...system, claim: { ...system.claim, faultModel } };
   });
   const html = renderReport(systems, RESULTS, []).find(({ file }) => file === 'system-dynamo.html')?.html ?? '';
   expect(textOf(html)).toContain(text);

@@ -28,7 +28,7 @@ test('one document, without the per-system scores that follow from the settings'
       in event 12",
           "request": {
             "operations": 200,
-            "pastContract": null,
+            "outsideFaultModel": null,
             "preset": "split-brain",
             "seed": 4,
             "system": "spanner",
@@ -43,7 +43,7 @@ test('one document, without the per-system scores that follow from the settings'
         "runs": 4,
         "setting": {
           "operations": 200,
-          "pastContract": null,
+          "outsideFaultModel": null,
           "preset": "everything",
           "system": "spanner",
           "variant": null,
@@ -64,7 +64,7 @@ test('one document, without the per-system scores that follow from the settings'
           "guarantee": "external-consistency",
           "message": "transaction 7 <after> "8" & before 9, 100%",
           "necessary": null,
-          "pastContract": null,
+          "outsideFaultModel": null,
           "preset": "everything",
           "reproduce": "npx capcheck replay out/cases/spanner-everything-7.json",
           "runs": 3,
@@ -112,7 +112,7 @@ test('one document, without the per-system scores that follow from the settings'
               "times": 3,
             },
           ],
-          "pastContract": null,
+          "outsideFaultModel": null,
           "preset": "everything",
           "runs": 4,
           "seeds": {

@@ -29,7 +29,7 @@ function planWith(changes: Partial<TestDefinition>, options: Partial<DrawOptions
   return drawPlan({ ...system, runner: { ...runner, supports } }, { seed: 1, preset: 'default', ...options });
 }
 
-const aimOf = (fault: Fault): unknown => (fault.kind === 'partition' ? fault.deaf : fault.targets);
+const aimOf = (fault: Fault): unknown => (fault.kind === 'partition' ? fault.grudge : fault.targets);
 
 function scripted(fault: string, servers: readonly string[]): readonly Fault[] {
   const steps = [{ at: '1s', for: '40s', fault, target: { servers } }];

@@ -208,7 +208,7 @@ test('a case has the engine and the hash; its digest covers the content of messa
       }).run(),
     );
   const { plan, engines, digest } = recorded('a');
-  expect(plan.runner).toBe('program');
+  expect(plan.runner).toBe('maelstrom');
   expect(engines).toEqual({ fake: 'wasi 0123' });
   expect(recorded('a').digest).toBe(digest);
   expect(recorded('b').digest).not.toBe(digest);

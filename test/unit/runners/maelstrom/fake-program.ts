@@ -1,10 +1,10 @@
-import { program } from '../../../../src/definition/nodes/program.ts';
+import { maelstromNode } from '../../../../src/definition/nodes/maelstrom-node.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
 import { completeTest } from '../../../../src/definition/tests/load-test.ts';
 import type { MaelstromSettings } from '../../../../src/definition/tests/test-definition.ts';
 import { flagOf } from '../../../../src/history/text/plain-text.ts';
 import type { ClockReadings, Engine, StartOptions, Step } from '../../../../src/hosts/engine.ts';
-import { programSystem } from '../../../../src/runners/maelstrom/maelstrom-system.ts';
+import { maelstromSystem } from '../../../../src/runners/maelstrom/maelstrom-system.ts';
 import type { CheckedRun } from '../../../../src/search/plans/check-run.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../../../src/search/plans/run-plan.ts';
@@ -89,7 +89,7 @@ export function fakeProgram(handle: Handler, flags: FakeFlags = {}, name: Engine
   };
   const { workload = 'echo', nodes = 'n0,n1,n2', nemesis, timeLimit = 4, recovery = 10, ...settings } = flags;
   const definition = {
-    nodes: { fake: program('fake', { ids: nodes.split(',') }) },
+    nodes: { fake: maelstromNode('fake', { ids: nodes.split(',') }) },
     workload,
     faults: nemesis?.split(',') ?? [],
     timeLimitMillis: timeLimit * 1000,
@@ -97,7 +97,7 @@ export function fakeProgram(handle: Handler, flags: FakeFlags = {}, name: Engine
     maelstrom: { rate: 10, ...settings },
   };
   const test = completeTest(definition, { file: 'fake.ts', exportName: 'default', overrides: {} });
-  const system = programSystem(test, flagOf, () => ({ engine, hash: '0123', reason: undefined }));
+  const system = maelstromSystem(test, flagOf, () => ({ engine, hash: '0123', reason: undefined }));
   const run = (seed = 1): CheckedRun =>
     simulatePlan(system, drawPlan(system, { ...system.defaults, seed }), { trace: true });
   const tryOut = (): void =>

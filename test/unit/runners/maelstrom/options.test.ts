@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import { maelstromNode } from '../../../../src/definition/nodes/maelstrom-node.ts';
 import { node } from '../../../../src/definition/nodes/node.ts';
-import { program } from '../../../../src/definition/nodes/program.ts';
 import { defineTest } from '../../../../src/definition/tests/define-test.ts';
 import { completeTest } from '../../../../src/definition/tests/load-test.ts';
 import type { Test } from '../../../../src/definition/tests/test-definition.ts';
 import { flagOf } from '../../../../src/history/text/plain-text.ts';
-import { programSystem } from '../../../../src/runners/maelstrom/maelstrom-system.ts';
+import { maelstromSystem } from '../../../../src/runners/maelstrom/maelstrom-system.ts';
 import { readOptions } from '../../../../src/runners/maelstrom/options.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 
-const VALID = { nodes: { n: program('./kv', { count: 3 }) }, workload: 'lin-kv' };
+const VALID = { nodes: { n: maelstromNode('./kv', { count: 3 }) }, workload: 'lin-kv' };
 
 function load(changes: object): Test {
   const { definition } = defineTest({ ...VALID, ...changes });
@@ -53,12 +53,12 @@ describe('a test file', () => {
     [{ maelstrom: { latenc: 5 } }, 'Did you mean "--latency"?'],
     [{ nemesis: ['kill'] }, 'unknown defineTest option "nemesis"'],
     [{ clients: 0 }, '"clients" must be an integer of at least 1'],
-    [{ nodes: { ...VALID.nodes, api: node('./api.js') } }, '"nodes.api" cannot share a test with program()'],
+    [{ nodes: { ...VALID.nodes, api: node('./api.js') } }, '"nodes.api" cannot share a test with maelstromNode()'],
     [{ workload: counter() }, '"messages" needs each operation'],
     [{ workload: counter(), messages: { ad: {} } }, 'Did you mean "add"?'],
     [{ messages: {} }, 'remove "messages"'],
-    [{ client: () => ({}) }, '"client" does not apply to tests of program() nodes'],
+    [{ client: () => ({}) }, '"client" does not apply to tests of maelstromNode()'],
   ])('with %j is refused', (changes, message) => {
-    expect(() => programSystem(load(changes), flagOf)).toThrow(message);
+    expect(() => maelstromSystem(load(changes), flagOf)).toThrow(message);
   });
 });

@@ -62,7 +62,7 @@ describe('a cluster', () => {
 
 test('with faultMillis, a single server is partitioned from its clients', () => {
   const [fault] = faultsOf(systemOf({ db: mariadb() }, { faultMillis: 1_000 }), 'partition');
-  expect(fault).toMatchObject({ deaf: { db: ['clients'], clients: ['db'] } });
+  expect(fault).toMatchObject({ grudge: { db: ['clients'], clients: ['db'] } });
 });
 
 test.each<FaultKind>([

@@ -25,7 +25,7 @@ test('within the fault model nothing may break', () => {
 test('one row for the fault model and one for each fault outside it, over the same seeds', async () => {
   const rows = await measureBoundary([DYNAMO], { first: 1, last: 2 }, 60);
   expect(rows.map(({ fault, runs }) => [fault, runs])).toEqual(
-    [null, ...DYNAMO.claim.pastContract.map(({ name }) => name)].map((name) => [name, 2]),
+    [null, ...DYNAMO.claim.outsideFaultModel.map(({ name }) => name)].map((name) => [name, 2]),
   );
   expect(rows[0]?.violated['no-lost-addition']).toBe(0);
   expect(rows.find(({ fault }) => fault === 'disks-of-all-replicas')?.violated['no-lost-addition']).toBe(2);

@@ -17,20 +17,20 @@ describe('selection of runs', () => {
 
   test('a variant runs on its system, under the preset that reveals it', () => {
     expect(chooseSettings(CATALOG, [], { ...OPS, variant: 'strict-quorum' })).toEqual([
-      { system: 'dynamo', variant: 'strict-quorum', operations: 200, preset: 'flapping', pastContract: null },
+      { system: 'dynamo', variant: 'strict-quorum', operations: 200, preset: 'flapping', outsideFaultModel: null },
     ]);
   });
 
-  test('--past-contract selects the first listed fault, or the named one', () => {
-    const [first] = chooseSettings(CATALOG, ['spanner'], { ...OPS, pastContract: true });
-    expect(first).toMatchObject({ preset: 'none', pastContract: 'clock-beyond-uncertainty' });
-    const [named] = chooseSettings(CATALOG, ['spanner'], { ...OPS, pastContract: 'majority-disk-loss' });
-    expect(named).toMatchObject({ pastContract: 'majority-disk-loss' });
+  test('--outside-fault-model selects the first listed fault, or the named one', () => {
+    const [first] = chooseSettings(CATALOG, ['spanner'], { ...OPS, outsideFaultModel: true });
+    expect(first).toMatchObject({ preset: 'none', outsideFaultModel: 'clock-beyond-uncertainty' });
+    const [named] = chooseSettings(CATALOG, ['spanner'], { ...OPS, outsideFaultModel: 'majority-disk-loss' });
+    expect(named).toMatchObject({ outsideFaultModel: 'majority-disk-loss' });
   });
 
-  test('a system’s name after --past-contract is a system', () => {
-    expect(chooseSettings(CATALOG, [], { ...OPS, pastContract: 'spanner' })).toEqual(
-      chooseSettings(CATALOG, ['spanner'], { ...OPS, pastContract: true }),
+  test('a system’s name after --outside-fault-model is a system', () => {
+    expect(chooseSettings(CATALOG, [], { ...OPS, outsideFaultModel: 'spanner' })).toEqual(
+      chooseSettings(CATALOG, ['spanner'], { ...OPS, outsideFaultModel: true }),
     );
   });
 

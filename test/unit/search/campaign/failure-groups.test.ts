@@ -45,8 +45,8 @@ test('different anomalies, systems and variants form separate groups', () => {
   expect(groupsOf([1, 10, ['crash'], 'missing-commit'], [2, 20, ['crash']])).toHaveLength(2);
   const groups = new FailureGroups();
   for (const variant of [null, 'no-commit-wait']) groups.add(violatedResult({ variant }));
-  groups.add(violatedResult({ pastContract: 'clock-beyond-uncertainty' }));
-  expect(groups.list().map(({ signature }) => [signature.variant, signature.pastContract])).toEqual([
+  groups.add(violatedResult({ outsideFaultModel: 'clock-beyond-uncertainty' }));
+  expect(groups.list().map(({ signature }) => [signature.variant, signature.outsideFaultModel])).toEqual([
     [null, null],
     ['no-commit-wait', null],
     [null, 'clock-beyond-uncertainty'],

@@ -7,12 +7,12 @@ import { ALL_SYSTEMS, drawPlan, simulatePlan, systemNamed } from '../../../helpe
 
 /** The first failure group of the first seed that shows its variant's bug. */
 async function failing(
-  request: Omit<PlanRequest, 'seed' | 'pastContract' | 'operations'>,
+  request: Omit<PlanRequest, 'seed' | 'outsideFaultModel' | 'operations'>,
   guarantee: string,
 ): Promise<FailureGroup> {
   const groups = new FailureGroups();
   for (let seed = 1; seed <= 20; seed++) {
-    const [outcome] = await runBatch(ALL_SYSTEMS, [{ ...request, seed, pastContract: null, operations: 60 }]);
+    const [outcome] = await runBatch(ALL_SYSTEMS, [{ ...request, seed, outsideFaultModel: null, operations: 60 }]);
     if (outcome !== undefined && 'result' in outcome) groups.add(outcome.result);
     const found = groups.list().find(({ signature }) => signature.guarantee === guarantee);
     if (found !== undefined) return found;

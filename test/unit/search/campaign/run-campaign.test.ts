@@ -15,7 +15,7 @@ function requests(first: number, last: number): readonly PlanRequest[] {
     variant: null,
     seed: first + i,
     preset: 'split-brain',
-    pastContract: null,
+    outsideFaultModel: null,
     operations: 20,
   }));
 }
@@ -34,7 +34,7 @@ const pass: Engine['perform'] = (batch) => Promise.resolve(batch.map((one) => ou
 test('in the calling thread, every run has an outcome; a broken one is reported with its request, and the others continue', async () => {
   const [first, ...rest] = requests(1, 3);
   if (first === undefined) throw new Error('no request');
-  const bad = { ...first, pastContract: 'nothing' };
+  const bad = { ...first, outsideFaultModel: 'nothing' };
   const outcomes: RunOutcome[] = [];
   const onOutcome = (one: RunOutcome): number => outcomes.push(one);
   await runCampaign([bad, ...rest], { engine: inPlaceEngine(ALL_SYSTEMS), signal: NEVER, onOutcome });
@@ -43,7 +43,7 @@ test('in the calling thread, every run has an outcome; a broken one is reported 
     {
       broken: {
         request: bad,
-        message: expect.stringMatching(/^unknown pastContract fault "nothing"/),
+        message: expect.stringMatching(/^unknown outsideFaultModel fault "nothing"/),
       },
     },
   ]);

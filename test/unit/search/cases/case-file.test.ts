@@ -13,7 +13,12 @@ import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 let original: CaseFile;
 
 beforeAll(() => {
-  const request = { system: 'dynamo', variant: 'strict-quorum', preset: 'everything', pastContract: null } as const;
+  const request = {
+    system: 'dynamo',
+    variant: 'strict-quorum',
+    preset: 'everything',
+    outsideFaultModel: null,
+  } as const;
   original = caseOf({}, simulatePlan(drawPlan({ ...request, seed: 5, operations: 40 })));
 });
 
@@ -58,7 +63,7 @@ describe('an invalid case', () => {
   });
 
   test('lists the available names for an unknown fault or shape', () => {
-    const cut = { kind: 'partition', id: 1, atMicros: 1, durationMicros: 1, shape: 'halfs', deaf: {} };
+    const cut = { kind: 'partition', id: 1, atMicros: 1, durationMicros: 1, shape: 'halfs', grudge: {} };
     expect(problemWith(planned({ faults: [{ ...cut, kind: 'crush' }] }))).toMatch(
       /^CaseError: FILE: field "plan\.faults\.0": unknown fault "crush"\. Did you mean "crash"\? Available: partition, crash, .*\.$/,
     );

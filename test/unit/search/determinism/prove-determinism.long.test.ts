@@ -8,7 +8,7 @@ const SEEDS = [1, 2];
 
 function requestsFor(system: string): readonly PlanRequest[] {
   return SEEDS.map((seed) => {
-    return { system, variant: null, seed, preset: 'everything', pastContract: null, operations: 20 };
+    return { system, variant: null, seed, preset: 'everything', outsideFaultModel: null, operations: 20 };
   });
 }
 

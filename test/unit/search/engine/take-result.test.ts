@@ -6,7 +6,7 @@ import { runBatch } from '../../../../src/search/engine/run-batch.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
 const REQUESTS = [1, 2].map((seed): PlanRequest => {
-  return { system: 'dynamo', variant: null, seed, preset: 'none', pastContract: null, operations: 10 };
+  return { system: 'dynamo', variant: null, seed, preset: 'none', outsideFaultModel: null, operations: 10 };
 });
 
 describe('a result from a Redis worker', async () => {

@@ -11,7 +11,7 @@ const DEADLY = new URL('../../../helpers/campaign/deadly-worker.mjs', import.met
 
 test('a run that kills its thread is broken, and those queued with it complete', async () => {
   const requests = Array.from({ length: 12 }, (_, i): PlanRequest => {
-    return { system: 'dynamo', variant: null, seed: i, preset: 'none', pastContract: null, operations: 10 };
+    return { system: 'dynamo', variant: null, seed: i, preset: 'none', outsideFaultModel: null, operations: 10 };
   });
   const engine = threadEngine([], 2, DEADLY);
   const outcomes: RunOutcome[] = [];

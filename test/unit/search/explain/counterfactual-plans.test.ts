@@ -3,7 +3,7 @@ import type { Plan } from '../../../../src/definition/plan.ts';
 import { drawPlan, simulatePlan, simulate } from '../../../helpers/bundled.ts';
 
 function planOf(system: string, preset: 'everything' | 'none'): Plan {
-  return drawPlan({ system, variant: null, seed: 5, preset, pastContract: null, operations: 40 });
+  return drawPlan({ system, variant: null, seed: 5, preset, outsideFaultModel: null, operations: 40 });
 }
 
 test('a reseeded run is identical up to that time and differs afterwards', () => {

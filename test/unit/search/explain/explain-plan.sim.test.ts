@@ -75,8 +75,8 @@ describe('spanner without commit wait, shrunk', () => {
 
 test('with partitions in the plan, removing any of them, or all, leaves the failure', async () => {
   const cut = (id: number, atMicros: number, one: string, other: string): Fault => {
-    const deaf = { [one]: [other], [other]: [one] };
-    return { kind: 'partition', id, atMicros, durationMicros: 300_000, shape: 'halves', deaf };
+    const grudge = { [one]: [other], [other]: [one] };
+    return { kind: 'partition', id, atMicros, durationMicros: 300_000, shape: 'halves', grudge };
   };
   const { plan } = golden();
   const [one = '', two = '', three = ''] = plan.topology.servers.map(({ name }) => name);
@@ -96,7 +96,7 @@ test('with partitions in the plan, removing any of them, or all, leaves the fail
 });
 
 test('there is nothing to explain in a run that passes', async () => {
-  const request = { system: 'dynamo', variant: null, preset: 'none', pastContract: null } as const;
+  const request = { system: 'dynamo', variant: null, preset: 'none', outsideFaultModel: null } as const;
   const plan = drawPlan({ ...request, seed: 1, operations: 20 });
   expect(await explainPlan(systemNamed('dynamo'), plan, optionsWith({}))).toBeUndefined();
 });

@@ -49,7 +49,7 @@ function* waitForTheThird(host: Host<Message>): Task<unknown> {
 
 /** The register's servers s1 and s2 heal; s3 is down from the first moment on. */
 function livenessOf(system: System): Verdict {
-  const request = { system: 'register', variant: null, seed: 1, preset: 'core-heal', pastContract: null } as const;
+  const request = { system: 'register', variant: null, seed: 1, preset: 'core-heal', outsideFaultModel: null } as const;
   const down = { kind: 'crash', id: 1, atMicros: 0, durationMicros: 99_000_000, targets: ['s3'] } as const;
   const plan = { ...drawPlan(system, { ...request, operations: 20 }), core: ['s1', 's2'], faults: [down] };
   return checkLiveness(simulate(system, plan).history);
@@ -76,7 +76,7 @@ describe('an injected stuck task', () => {
 });
 
 test('a key of stripe that belongs to a dead attempt forever is found with a core, too', () => {
-  const request = { system: 'stripe', seed: 8, preset: 'core-heal', pastContract: null, operations: 60 } as const;
+  const request = { system: 'stripe', seed: 8, preset: 'core-heal', outsideFaultModel: null, operations: 60 } as const;
   const livenessFor = (variant: string | null): Verdict | undefined => {
     const { guarantees } = simulatePlan(drawPlan(systemNamed(request.system), { ...request, variant })).result
       .claimResult;
@@ -92,7 +92,7 @@ describe.each(['spanner', 'dynamo', 'stripe', 'synod', 'kafka', 'dynamodb', 'inv
   const { phases } = systemNamed(name);
   test('serves with only a core of its servers while the others stay faulty', () => {
     for (const seed of [2, 3]) {
-      const request = { system: name, variant: null, seed, preset: 'core-heal', pastContract: null } as const;
+      const request = { system: name, variant: null, seed, preset: 'core-heal', outsideFaultModel: null } as const;
       const plan = drawPlan(systemNamed(request.system), { ...request, operations: 60 });
       const outside = plan.topology.servers.filter((server) => plan.core?.includes(server.name) === false);
       expect(outside.length).toBeGreaterThan(0);

@@ -10,7 +10,7 @@ const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1);
 
 function verdicts(variant: string | null, preset: string): VerdictKind[] {
   return SEEDS.map((seed) => {
-    const request = { system: 'register', variant, seed, preset, pastContract: null, operations: 100 };
+    const request = { system: 'register', variant, seed, preset, outsideFaultModel: null, operations: 100 };
     const run = simulate(REGISTER, drawPlan(REGISTER, request));
     return checkClaim(run.history, REGISTER.claim).verdict;
   });
@@ -38,7 +38,7 @@ describe('a system that the package does not know', () => {
         variant: null,
         seed,
         preset: 'none',
-        pastContract: null,
+        outsideFaultModel: null,
         operations: 0,
       } as const;
       const run = simulate(REGISTER, { ...drawPlan(REGISTER, request), operations, faults });

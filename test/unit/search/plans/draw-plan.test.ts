@@ -1,10 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan, PlanRequest } from '../../../../src/definition/plan.ts';
 import { SPANNER } from '../../../../src/models/spanner/system.ts';
-import { keepWithinFaultModel } from '../../../../src/nemesis/within-contract.ts';
+import { keepWithinFaultModel } from '../../../../src/nemesis/within-fault-model.ts';
 import { drawPlan, simulatePlan, simulate, SYSTEMS } from '../../../helpers/bundled.ts';
 
-const REQUEST = { system: 'spanner', variant: null, preset: 'everything', pastContract: null, operations: 60 } as const;
+const REQUEST = {
+  system: 'spanner',
+  variant: null,
+  preset: 'everything',
+  outsideFaultModel: null,
+  operations: 60,
+} as const;
 
 function drawSeeds(count: number, request: Omit<PlanRequest, 'seed'> = REQUEST): readonly Plan[] {
   return Array.from({ length: count }, (_, i) => drawPlan({ ...request, seed: i + 1 }));
@@ -17,7 +23,7 @@ test.each(SYSTEMS)(
     const backwards = [6, 5, 4, 3, 2, 1].map((seed) => drawPlan({ ...REQUEST, system, seed }));
     expect(backwards.toReversed()).toEqual(forwards);
     for (const { faults } of forwards) {
-      expect(faults).toEqual(keepWithinFaultModel(faults, claim.contract));
+      expect(faults).toEqual(keepWithinFaultModel(faults, claim.faultModel));
       expect(new Set(faults.map(({ id }) => id)).size).toBe(faults.length);
     }
   },
@@ -39,11 +45,11 @@ describe('link priorities', () => {
     expect(first && simulatePlan(first).result.claimResult.verdict).toBe('holds');
   });
 
-  test('occur only with random faults: not with scripts, --past-contract or fault-free runs', () => {
-    const pastContract = SPANNER.claim.pastContract[0]?.name ?? '';
+  test('occur only with random faults: not with scripts, --outside-fault-model or fault-free runs', () => {
+    const outsideFaultModel = SPANNER.claim.outsideFaultModel[0]?.name ?? '';
     const undisturbed = [
       ...drawSeeds(20, { ...REQUEST, preset: 'none' }),
-      ...drawSeeds(20, { ...REQUEST, preset: 'none', pastContract }),
+      ...drawSeeds(20, { ...REQUEST, preset: 'none', outsideFaultModel }),
       ...drawSeeds(20, { ...REQUEST, system: 'kafka', preset: 'split-brain-2013' }),
     ];
     expect(undisturbed.filter(({ priorities }) => priorities !== undefined)).toEqual([]);

@@ -29,7 +29,7 @@ function written(text: string): string {
 describe('a scenario file', () => {
   test('is in the plan, with its faults and settings', () => {
     const { scenario } = ScenarioFile.read(ALL_SYSTEMS, written(TWO_LEADERS));
-    const request = { system: 'dynamo', variant: null, seed: 3, preset: 'none', pastContract: null } as const;
+    const request = { system: 'dynamo', variant: null, seed: 3, preset: 'none', outsideFaultModel: null } as const;
     const plan = drawPlan({ ...request, operations: 40, scenario });
     expect(plan.scenario).toEqual(scenario);
     expect(plan.settings).toMatchObject({ writeQuorum: 3, readQuorum: 2 });
@@ -107,7 +107,7 @@ describe('a scenario file', () => {
   test.each(SCENARIOS)('$name written to a file is the same incident', (known) => {
     const path = written(JSON.stringify(known));
     const { name: system } = ALL_SYSTEMS.find(({ incidents }) => incidents?.includes(known))!;
-    const requested = { system, variant: null, seed: 7, pastContract: null, operations: 20 } as const;
+    const requested = { system, variant: null, seed: 7, outsideFaultModel: null, operations: 20 } as const;
     const byName = drawPlan({ ...requested, preset: known.name });
     const fromFile = drawPlan({
       ...requested,

@@ -12,7 +12,7 @@ const PLAN = drawPlan({
   variant: null,
   seed: 1,
   preset: 'none',
-  pastContract: null,
+  outsideFaultModel: null,
   operations: 20,
 });
 

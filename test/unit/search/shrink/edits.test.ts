@@ -76,9 +76,9 @@ describe('faults', () => {
   test('a removed server is neither a target nor part of a partition', () => {
     const cut: Fault = {
       ...{ kind: 'partition', id: 1, atMicros: 0, durationMicros: 1, shape: 'halves' },
-      deaf: { n1: ['n2'], n2: ['n1'], n3: ['n1', 'n2'] },
+      grudge: { n1: ['n2'], n2: ['n1'], n3: ['n1', 'n2'] },
     };
-    expect(withoutServer(cut, 'n2')).toEqual({ ...cut, deaf: { n3: ['n1'] } });
+    expect(withoutServer(cut, 'n2')).toEqual({ ...cut, grudge: { n3: ['n1'] } });
     expect(withoutServer(crashOf(1, 'n2', 0), 'n2')).toBeUndefined();
     expect(withoutServer({ ...crashOf(1, 'n2', 0), kind: 'crash', targets: 'primaries' }, 'n2')).toBeDefined();
   });

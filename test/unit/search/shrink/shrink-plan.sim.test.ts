@@ -18,7 +18,12 @@ function search(plan: Plan, options: Partial<ShrinkOptions> = {}): Promise<Shrun
 }
 
 beforeAll(async () => {
-  const request = { system: 'dynamo', variant: 'strict-quorum', preset: 'split-brain', pastContract: null } as const;
+  const request = {
+    system: 'dynamo',
+    variant: 'strict-quorum',
+    preset: 'split-brain',
+    outsideFaultModel: null,
+  } as const;
   original = drawPlan({ ...request, seed: 29, operations: 200 });
   minimal = await search(original);
 });
@@ -98,7 +103,7 @@ test('returns undefined for a plan without the anomaly', async () => {
 });
 
 test('keeps a server without which the cluster would fail by itself', async () => {
-  const request = { system: 'spanner', variant: null, preset: 'split-brain', pastContract: null } as const;
+  const request = { system: 'spanner', variant: null, preset: 'split-brain', outsideFaultModel: null } as const;
   const plan = drawPlan({ ...request, seed: 2, operations: 5 });
   expect(plan.faults.length).toBeGreaterThan(0);
   const masters = ({ topology }: Plan): number => topology.servers.filter(({ votes }) => !votes).length;

@@ -13,7 +13,7 @@ import { Recording } from '../../../../helpers/recording.ts';
 
 const EVERY_GUARANTEE = GUARANTEES.map(({ name }) => name);
 const EVERY_TRADEOFF: readonly string[] = ['resurrected-items', 'stale-own-reads', 'stale-reads'];
-const ALONE = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
+const ALONE = { grudge: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
 
 describe('checkClaim', () => {
   test('a run in which nothing happened exercises nothing', () => {

@@ -18,7 +18,7 @@ const scenario: Scenario = {
 function run(system: string, request: Partial<PlanRequest>) {
   return [1, 2, 3].map((seed) =>
     simulatePlan(
-      drawPlan({ system, seed, preset: 'none', variant: null, pastContract: null, operations: 200, ...request }),
+      drawPlan({ system, seed, preset: 'none', variant: null, outsideFaultModel: null, operations: 200, ...request }),
     ),
   );
 }

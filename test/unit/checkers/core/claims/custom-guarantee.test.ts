@@ -47,7 +47,7 @@ const SYSTEM = defineSystem({
 });
 
 function run(seed: number, variant: string | null): CheckedRun {
-  const request = { system: SYSTEM.name, seed, variant, pastContract: null, operations: 60 };
+  const request = { system: SYSTEM.name, seed, variant, outsideFaultModel: null, operations: 60 };
   return simulatePlan(SYSTEM, drawPlan(SYSTEM, { ...request, preset: 'chaos-monkey' }));
 }
 

@@ -36,11 +36,11 @@ test.each(GUARANTEES.map((guarantee) => [guarantee.name, guarantee] as const))(
 );
 
 test.each(ALL_SYSTEMS.map((system) => [system.name, system] as const))(
-  'the claim of %s, its variants and its pastContract faults name existing guarantees',
+  'the claim of %s, its variants and its outsideFaultModel faults name existing guarantees',
   (_, { claim, variants }) => {
     const names = claim.guarantees.map(({ name }) => name);
     for (const { guarantee } of variants) expect(names).toContain(guarantee);
-    for (const { breaks } of claim.pastContract) expect(names).toContain(breaks);
+    for (const { breaks } of claim.outsideFaultModel) expect(names).toContain(breaks);
   },
 );
 

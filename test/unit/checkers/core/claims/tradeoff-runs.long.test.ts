@@ -11,7 +11,7 @@ test.each([
   ['twitter', ['stale-timelines', 'resurrected-tweets']],
 ])('partitions cost %s more %j than fault-free runs do', (system, names) => {
   const [faultFree, split] = (['none', 'split-brain'] as const).map((preset) => {
-    const request = { system, variant: null, preset, pastContract: null, operations: 200 };
+    const request = { system, variant: null, preset, outsideFaultModel: null, operations: 200 };
     const results = Array.from({ length: 10 }, (_, i) => simulatePlan(drawPlan({ ...request, seed: i + 1 })).result);
     return new Map(scoreRuns(results).tradeoffs.map(({ name, observed, of }) => [name, observed / of]));
   });
@@ -21,7 +21,7 @@ test.each([
 // With two regions, the lag of the relays causes most stale hits, with or without faults.
 test('evcache in one region has stale hits in partitions, and none without faults', () => {
   const [faultFree, split] = (['none', 'split-brain'] as const).map((preset) => {
-    const request = { system: 'evcache', variant: null, preset, pastContract: null, operations: 200 };
+    const request = { system: 'evcache', variant: null, preset, outsideFaultModel: null, operations: 200 };
     const results = Array.from({ length: 60 }, (_, i) => drawPlan({ ...request, seed: i + 1 }))
       .filter(({ topology }) => new Set(topology.servers.map(({ region }) => region)).size === 1)
       .map((plan) => simulatePlan(plan).result);
@@ -33,7 +33,14 @@ test('evcache in one region has stale hits in partitions, and none without fault
 
 test('evcache resurrects entries without any fault, but only if it has two regions', () => {
   const regionCounts = Array.from({ length: 10 }, (_, i) =>
-    drawPlan({ system: 'evcache', variant: null, preset: 'none', pastContract: null, operations: 200, seed: i + 1 }),
+    drawPlan({
+      system: 'evcache',
+      variant: null,
+      preset: 'none',
+      outsideFaultModel: null,
+      operations: 200,
+      seed: i + 1,
+    }),
   )
     .filter((plan) =>
       simulatePlan(plan).result.claimResult.tradeoffs.some(
@@ -44,7 +51,7 @@ test('evcache resurrects entries without any fault, but only if it has two regio
   expect(new Set(regionCounts)).toEqual(new Set([2]));
 });
 
-const PARTITIONS = { variant: null, preset: 'split-brain', pastContract: null, operations: 200 } as const;
+const PARTITIONS = { variant: null, preset: 'split-brain', outsideFaultModel: null, operations: 200 } as const;
 
 test('dynamodb resurrects items in partitions, and has load to recover under afterwards', () => {
   const plans = Array.from({ length: 60 }, (_, i) => drawPlan({ ...PARTITIONS, system: 'dynamodb', seed: i + 1 }));

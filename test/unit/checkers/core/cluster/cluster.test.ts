@@ -41,7 +41,7 @@ test('states follow each other without a gap, and count faults that overlap', ()
 });
 
 test('a link is open again when no partition cuts it any more', () => {
-  const cut = { deaf: { s1: ['s2'] } };
+  const cut = { grudge: { s1: ['s2'] } };
   const history = new Recording(['s1', 's2'])
     .start('partition', 1, cut)
     .start('partition', 2, cut)

@@ -50,13 +50,13 @@ test('an update on a single server is a violation without faults, but not during
   const verdict = checkConfiguredReplication(stated(put(new Recording())).history());
   expect(summaryOf(verdict)).toBe('violated too-few-copies');
   expect(messageOf(verdict)).toMatch(/succeeded on 1 server instead of 2, although no fault was active/);
-  const during = put(new Recording().start('partition', 1, { deaf: {} }));
+  const during = put(new Recording().start('partition', 1, { grudge: {} }));
   expect(summaryOf(checkConfiguredReplication(stated(during).history()))).toBe('holds');
 });
 
 test('after the recovery, a read needs R answers again', () => {
   const read = (...readFrom: string[]): string => {
-    const recovered = stated(new Recording().start('partition', 1, { deaf: {} }).stop('partition', 1).heal());
+    const recovered = stated(new Recording().start('partition', 1, { grudge: {} }).stop('partition', 1).heal());
     return summaryOf(
       checkConfiguredReplication(recovered.perform(0, 'get', ['x', null], ['x', [1]], { readFrom }).history()),
     );

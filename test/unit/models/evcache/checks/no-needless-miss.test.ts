@@ -25,7 +25,7 @@ const restarted = (...targets: string[]): Recording => cache().start('crash', 1,
 test.each([
   ['while the own zone is down', 'violated needless-miss', cache().start('crash', 1, { targets: ['s1'] })],
   ['after the server with the entry and another one have restarted', 'holds', restarted('s2', 's3')],
-  ['while the answers of both are cut off', 'holds', cache().start('partition', 1, { deaf: { s1: ['s2', 's3'] } })],
+  ['while the answers of both are cut off', 'holds', cache().start('partition', 1, { grudge: { s1: ['s2', 's3'] } })],
   ['while messages are late', 'holds', cache().start('delay', 1, { targets: ['s2'] })],
   ['after the entry has expired', 'holds', cache().wait(10_000)],
   ['concurrent with a deletion', 'holds', cache().invoke(2, 'delete', ['k', null])],
@@ -58,7 +58,7 @@ test.each([
   [
     'if one zone has restarted and another is cut off',
     'vacuous',
-    briefly(written(), 'crash', 's2').start('partition', 2, { deaf: { s1: ['s3'] } }),
+    briefly(written(), 'crash', 's2').start('partition', 2, { grudge: { s1: ['s3'] } }),
   ],
   ['that is in progress', 'vacuous', unread().invoke(1, 'put', ['k', 1])],
   ['with an unknown outcome', 'vacuous', unread().invoke(1, 'put', ['k', 1]).complete(1, 'info')],

@@ -12,7 +12,7 @@ const TOPOLOGY = {
   clients: [{ name: 'c1', home: 'w', quorum: 'west' }],
 };
 const EAST = { trip: 't1', from: 'west', to: 'east' };
-const CUT = { fault: 1, shape: 'region', deaf: { w: ['e'], e: ['w'] } };
+const CUT = { fault: 1, shape: 'region', grudge: { w: ['e'], e: ['w'] } };
 
 function check(outcome: 'ok' | 'fail', isHealed: boolean) {
   const stop = isHealed ? [['nemesis', 'info', 'stop-partition', CUT] as const] : [];

@@ -52,7 +52,7 @@ test('distinguishes an injected bug, a real bug and a run outside the fault mode
   expect(standing(casePage(staleReadCase({ variant: null }), SPANNER))).toContain(
     'Within the fault model. spanner claims to tolerate every fault in this run, so this is a bug',
   );
-  const past = staleReadCase({ variant: null, pastContract: 'clock-beyond-uncertainty' });
+  const past = staleReadCase({ variant: null, outsideFaultModel: 'clock-beyond-uncertainty' });
   expect(standing(casePage(past, SPANNER))).toContain(
     'Outside the fault model. Clocks of servers are set off by up to 300 ms, far more than TrueTime advertises. spanner does not claim to tolerate',
   );

@@ -11,7 +11,7 @@ const TOPOLOGY = {
 };
 
 test('lists faults and operations in the order in which they began', () => {
-  const cut = { fault: 1, shape: 'halves', deaf: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } };
+  const cut = { fault: 1, shape: 'halves', grudge: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } };
   const rows = operationsOf(
     ['nemesis', 'info', 'topology', TOPOLOGY],
     ['nemesis', 'info', 'start-partition', cut],

@@ -38,7 +38,7 @@ test('equal verdicts on different seeds are not a difference', () => {
 
 test('settings that only one side ran are listed separately, not as differences', () => {
   const here = [sampleResult(), violating({ variant: 'no-commit-wait' })];
-  const there = [sampleResult(), violating({ preset: 'none', pastContract: 'clock-beyond-uncertainty' })];
+  const there = [sampleResult(), violating({ preset: 'none', outsideFaultModel: 'clock-beyond-uncertainty' })];
   const { onlyHere, onlyThere, differences } = compareRuns(here, there);
   expect(onlyHere).toEqual(['spanner / no-commit-wait, everything']);
   expect(onlyThere).toEqual(['spanner, outside the fault model: clock-beyond-uncertainty']);

@@ -1,13 +1,13 @@
-import type { ContractLimits } from './fault-definition.ts';
+import type { FaultLimits } from './fault-definition.ts';
 import type { FaultKind } from './faults/catalogue.ts';
 
 /** The faults that a claim must survive, with their limits. */
-export interface Contract extends ContractLimits {
+export interface FaultModel extends FaultLimits {
   readonly faults: readonly FaultKind[];
 }
 
 /** A fault outside the fault model, and the guarantee that it breaks. */
-export interface PastContract {
+export interface OutsideFault {
   readonly name: string;
   readonly description: string;
   readonly breaks: string;

@@ -1,13 +1,13 @@
-import type { Contract } from './contract.ts';
+import type { FaultModel } from './fault-model.ts';
 import { definitionOf, type Fault, isDiskDamage } from './faults/catalogue.ts';
 
 /**
  * Removes faults that exceed the fault model in combination, though each alone is within it. The faults must be sorted
  * by their start, and stay so.
  */
-export function keepWithinFaultModel(faults: readonly Fault[], contract: Contract): readonly Fault[] {
-  const { clockOffsetMicros, clockDriftPpm } = contract;
-  const kept = withFewPowerLosses(awayFromDiskDamage(faults, contract), contract);
+export function keepWithinFaultModel(faults: readonly Fault[], faultModel: FaultModel): readonly Fault[] {
+  const { clockOffsetMicros, clockDriftPpm } = faultModel;
+  const kept = withFewPowerLosses(awayFromDiskDamage(faults, faultModel), faultModel);
   const bounded = withBounded(kept, clockOffsetMicros, 'offset');
   return withBounded(bounded, clockDriftPpm, 'rate');
 }
@@ -16,7 +16,7 @@ export function keepWithinFaultModel(faults: readonly Fault[], contract: Contrac
  * A cluster survives a damaged disk only while the other copies are complete. If replication takes time
  * (`settleMicros`), no other fault may be near the damage.
  */
-function awayFromDiskDamage(faults: readonly Fault[], { settleMicros, disksLost }: Contract): readonly Fault[] {
+function awayFromDiskDamage(faults: readonly Fault[], { settleMicros, disksLost }: FaultModel): readonly Fault[] {
   const damages: Fault[] = [];
   for (const fault of faults) {
     if (!isDiskDamage(fault.kind) || damages.length >= disksLost) continue;
@@ -33,7 +33,10 @@ function awayFromDiskDamage(faults: readonly Fault[], { settleMicros, disksLost 
  * For systems that lose memory with the power: limits how many servers lose power before the others have saved their
  * state.
  */
-function withFewPowerLosses(faults: readonly Fault[], { powerLossesAtOnce, settleMicros }: Contract): readonly Fault[] {
+function withFewPowerLosses(
+  faults: readonly Fault[],
+  { powerLossesAtOnce, settleMicros }: FaultModel,
+): readonly Fault[] {
   if (powerLossesAtOnce === undefined) return faults;
   const losses: Fault[] = [];
   return faults.filter((fault) => {

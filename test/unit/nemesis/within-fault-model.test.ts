@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import type { Contract } from '../../../src/nemesis/contract.ts';
+import type { FaultModel } from '../../../src/nemesis/fault-model.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import { keepWithinFaultModel } from '../../../src/nemesis/within-contract.ts';
+import { keepWithinFaultModel } from '../../../src/nemesis/within-fault-model.ts';
 
-const CONTRACT: Contract = {
+const FAULT_MODEL: FaultModel = {
   faults: ['crash', 'disk-loss', 'clock-offset', 'clock-jump'],
   clockOffsetMicros: 100,
   clockDriftPpm: 200,
@@ -29,7 +29,7 @@ function clock(
   return { kind, id, atMicros, durationMicros: 500, targets: [target], amount };
 }
 
-const keptIds = (...faults: Fault[]): number[] => keepWithinFaultModel(faults, CONTRACT).map(({ id }) => id);
+const keptIds = (...faults: Fault[]): number[] => keepWithinFaultModel(faults, FAULT_MODEL).map(({ id }) => id);
 
 describe('lost disks', () => {
   test('no other fault is near them, before or after', () => {
@@ -49,7 +49,7 @@ describe('power losses', () => {
   const powerLoss = (id: number, atMicros: number, targets: readonly string[] | 'primaries'): Fault => {
     return { kind: 'power-loss', id, atMicros, durationMicros: 500, targets };
   };
-  const few: Contract = { ...CONTRACT, powerLossesAtOnce: 1 };
+  const few: FaultModel = { ...FAULT_MODEL, powerLossesAtOnce: 1 };
   const keptOfFew = (...faults: Fault[]): number[] => keepWithinFaultModel(faults, few).map(({ id }) => id);
 
   test('are limited in number within the settle time, if memory must survive', () => {

@@ -6,15 +6,15 @@ import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
 const SEEDS = Array.from({ length: 300 }, (_, i) => i + 1);
 const OPERATIONS = 200;
 
-describe.each(SYSTEMS.filter(({ claim }) => claim.pastContract.length > 0))('$name', ({ name: system, claim }) => {
-  test.each(claim.pastContract)('$name is outside the fault model, and violates $breaks', ({ name, breaks }) => {
+describe.each(SYSTEMS.filter(({ claim }) => claim.outsideFaultModel.length > 0))('$name', ({ name: system, claim }) => {
+  test.each(claim.outsideFaultModel)('$name is outside the fault model, and violates $breaks', ({ name, breaks }) => {
     const isViolated = (seed: number): boolean => {
       const plan = drawPlan({
         system,
         variant: null,
         seed,
         preset: 'none',
-        pastContract: name,
+        outsideFaultModel: name,
         operations: OPERATIONS,
       });
       const { guarantees } = checkClaim(simulate(plan).history, claim);

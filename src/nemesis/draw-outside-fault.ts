@@ -1,6 +1,6 @@
 import type { Random } from '../workloads/random.ts';
-import type { PastContract } from './contract.ts';
 import { drawFault, type FaultField } from './draw-fault.ts';
+import type { OutsideFault } from './fault-model.ts';
 import type { Fault } from './faults/catalogue.ts';
 import type { Preset } from './preset.ts';
 
@@ -10,7 +10,7 @@ const OUTAGE_MICROS = 500_000;
 const SCOPES: Pick<Preset, 'scopes' | 'shapes'> = { scopes: ['all'], shapes: ['halves'] };
 
 /** Draws a single kind of fault outside the fault model, and no others. */
-export function drawPastContract(random: Random, past: PastContract, field: FaultField): readonly Fault[] {
+export function drawOutsideFault(random: Random, past: OutsideFault, field: FaultField): readonly Fault[] {
   if (past.kind === 'clock-jump' && past.pauseMicros === undefined) return drawJumps(random, past.amount, field);
   const servers = random.shuffle(field.targetsOf(past.kind));
   const atMicros = random.between(field.healMicros >> 2, field.healMicros >> 1);
@@ -45,9 +45,9 @@ export function drawPastContract(random: Random, past: PastContract, field: Faul
     case 'clock-rates':
     case 'clock-strobe': {
       const { amount } = past;
-      const contract = { ...field.contract, clockOffsetMicros: amount, clockDriftPpm: amount };
+      const faultModel = { ...field.faultModel, clockOffsetMicros: amount, clockDriftPpm: amount };
       const interval = { id: 1, atMicros: MILLION, durationMicros: field.healMicros - 2 * MILLION };
-      return [drawFault(random, past.kind, interval, SCOPES, { ...field, contract })];
+      return [drawFault(random, past.kind, interval, SCOPES, { ...field, faultModel })];
     }
     default:
       throw new RangeError(`cannot generate a run outside the fault model for ${past.kind}`);
@@ -57,7 +57,7 @@ export function drawPastContract(random: Random, past: PastContract, field: Faul
 /** Sets clocks as far apart as the fault model allows, and makes the servers under-report this uncertainty. */
 function drawLie(amount: number, field: FaultField): readonly Fault[] {
   const interval = { atMicros: MILLION, durationMicros: field.healMicros - 2 * MILLION };
-  const rates = { kind: 'clock-rates', id: 1, ...interval, amount: field.contract.clockDriftPpm } as const;
+  const rates = { kind: 'clock-rates', id: 1, ...interval, amount: field.faultModel.clockDriftPpm } as const;
   return [
     { ...rates, targets: field.targetsOf('clock-rates') },
     { kind: 'clock-uncertainty', id: 2, ...interval, targets: field.targetsOf('clock-uncertainty'), amount },

@@ -1,7 +1,7 @@
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { NodeDefinition } from './node-definition.ts';
 
-export interface ProgramNodeOptions {
+export interface MaelstromNodeOptions {
   /** Number of nodes that run the program. Default: 1, or the number of `ids`. */
   readonly count?: number;
   /** The ids of the nodes. Default: the role or, for several nodes, the role with a number from 1. */
@@ -16,11 +16,11 @@ export interface ProgramNodeOptions {
  *   command on the `PATH`
  * @throws TypeError for an invalid argument; UnknownNameError for an unknown option
  */
-export function program(path: string, options: ProgramNodeOptions = {}): NodeDefinition {
-  checkOptions('program', options, { count: undefined, ids: undefined, args: undefined });
+export function maelstromNode(path: string, options: MaelstromNodeOptions = {}): NodeDefinition {
+  checkOptions('maelstromNode', options, { count: undefined, ids: undefined, args: undefined });
   const { ids, count = ids?.length ?? 1, args = [] } = options;
   if (typeof path !== 'string')
-    throw new TypeError(`program() expects a path, as in program('python3', { args: ['node.py'] }).`);
+    throw new TypeError(`maelstromNode() expects a path, as in maelstromNode('python3', { args: ['node.py'] }).`);
   if (!Number.isInteger(count) || count < 1) throw new TypeError(`"count" must be a positive integer, not ${count}.`);
   if (ids !== undefined && ids.length !== count)
     throw new TypeError(`"count" is ${count}, but there are ${ids.length} ids.`);
