@@ -45,21 +45,19 @@ export default defineConfig({
         include: ['test/unit/**/*.test.ts', 'vendor/*/test/**/*.test.ts'],
         exclude: [SIM, LONG, ...CORPORA],
       }),
+      tier('mission', { include: ['test/mission/**/*.test.ts'] }),
       tier('simulation', { include: SIMULATION, exclude: [LONG] }),
       // Processes, because these tests change the working directory.
       tier('e2e', { include: ['test/e2e/**/*.test.ts'], exclude: [SIM, LONG], pool: 'forks' }),
       tier('corpora', { include: CORPORA }),
       tier('browser', { include: ['test/browser/**/*.test.ts'], expect: { poll: { timeout: 120_000 } } }),
       tier('site', { include: ['test/site/**/*.test.ts'] }),
-      tier('programs', { include: ['test/programs/**/*.test.ts'], pool: 'forks' }),
+      tier('programs', { include: ['test/programs/**/*.test.ts'], exclude: [LONG], pool: 'forks' }),
+      tier('long', { include: [LONG], exclude: ['test/live/**'], pool: 'forks' }),
       // Real servers run in real time, so they get the machine to themselves.
-      tier('live', { include: ['test/live/**/*.test.ts'], sequence: { groupOrder: 1 } }),
-      tier('long', {
-        include: [LONG, ...SIMULATION],
-        env: { CAPCHECK_TEST_SCALE: process.env['CAPCHECK_TEST_SCALE'] ?? '1' },
-      }),
+      tier('live', { include: ['test/live/**/*.test.ts'], exclude: [LONG], sequence: { groupOrder: 1 } }),
+      tier('long-live', { include: ['test/live/**/*.long.test.ts'], sequence: { groupOrder: 1 } }),
     ],
-    globalSetup: ['test/global-setup.ts'],
     // Otherwise a run leaves one core idle.
     maxWorkers: '100%',
     reporters: ['default', './test/reporters/skip-reporter.ts'],

@@ -1,6 +1,6 @@
 // A runner of your own. This one calls a class in the same process, in virtual time; it could as well drive a simulator
 // or a test cluster. Try: npx capcheck run examples/runner.ts --faults crash
-import { defineSystem, historyFrom, type OperationRecord, register, type Runner } from 'capcheck';
+import { defineSystem, historyFrom, type OperationRecord, type Runner, workloads } from 'capcheck';
 
 /** The system under test. Its bug: it acknowledges a write at once, and saves it only at the next operation. */
 class Register {
@@ -72,4 +72,4 @@ const runner: Runner = {
   },
 };
 
-export default defineSystem({ name: 'saves-late', workload: register(), runner });
+export default defineSystem({ name: 'saves-late', workload: workloads.register(), runner });

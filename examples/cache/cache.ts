@@ -3,14 +3,12 @@
 import {
   boundedStaleness,
   defineTest,
-  del,
   entry,
-  get,
+  http,
   HttpError,
   ignoringMisses,
   node,
   postgres,
-  put,
   redis,
   type Workload,
 } from 'capcheck';
@@ -60,11 +58,11 @@ export default defineTest({
   client({ pick }) {
     const url = (id: string): string => `http://${pick('api')}:3000/posts/${id}`;
     return {
-      create: ({ id, body }) => put(url(id), { body }),
-      delete: ({ id }) => del(url(id)),
+      create: ({ id, body }) => http.put(url(id), { body }),
+      delete: ({ id }) => http.delete(url(id)),
       async read({ id }) {
         try {
-          return { id, body: (await get<Post>(url(id))).body };
+          return { id, body: (await http.get<Post>(url(id))).body };
         } catch (error) {
           if (error instanceof HttpError && error.status === 404) return { id, body: null };
           throw error;

@@ -2,17 +2,17 @@
 //   pip install -r examples/fastapi/requirements.txt
 //   npx capcheck run examples/fastapi/points.ts
 //   npx capcheck run examples/fastapi/points.ts --variant fixed
-import { command, counter, defineTest, get, node, post, redis } from 'capcheck';
+import { command, defineTest, http, node, redis, workloads } from 'capcheck';
 
 const uvicorn = ['uvicorn', '--host', '0.0.0.0', 'points:app'];
 
 export const buggy = defineTest({
   nodes: { redis: redis(), api: command(uvicorn), gateway: node('./gateway.js') },
-  workload: counter(),
+  workload: workloads.counter(),
   operations: 40,
   client: () => ({
-    add: (amount) => post(`http://gateway:3000/points?amount=${amount}`),
-    read: () => get<number>('http://gateway:3000/points'),
+    add: (amount) => http.post(`http://gateway:3000/points?amount=${amount}`),
+    read: () => http.get<number>('http://gateway:3000/points'),
   }),
 });
 export default buggy;

@@ -2,7 +2,7 @@
 //   pip install -r examples/flask/requirements.txt
 //   npx capcheck run examples/flask/shop.ts
 //   npx capcheck run examples/flask/shop.ts --variant fixed
-import { command, defineTest, get, payments, post, postgres } from 'capcheck';
+import { command, defineTest, http, postgres, workloads } from 'capcheck';
 
 const db = postgres({ schema: './schema.sql' });
 const gunicorn = ['gunicorn', '--bind', '0.0.0.0:8000', '--threads', '4', 'shop:app'];
@@ -10,12 +10,12 @@ const env = { DATABASE_URL: 'postgres://postgres@db/postgres' };
 
 export const buggy = defineTest({
   nodes: { db, api: command(gunicorn, { count: 2, env }) },
-  workload: payments(),
+  workload: workloads.payments(),
   operations: 40,
   client: ({ pick }) => ({
     charge: ({ idempotencyKey, ...charge }) =>
-      post(`http://${pick('api')}:8000/charges`, charge, { headers: { 'idempotency-key': idempotencyKey } }),
-    listCharges: ({ account }) => get(`http://${pick('api')}:8000/accounts/${account}/charges`),
+      http.post(`http://${pick('api')}:8000/charges`, charge, { headers: { 'idempotency-key': idempotencyKey } }),
+    listCharges: ({ account }) => http.get(`http://${pick('api')}:8000/accounts/${account}/charges`),
   }),
 });
 export default buggy;

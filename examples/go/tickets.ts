@@ -2,16 +2,16 @@
 //   go build -C examples/go
 //   npx capcheck run examples/go/tickets.ts
 //   npx capcheck run examples/go/tickets.ts --variant fixed
-import { command, defineTest, post, uniqueIds } from 'capcheck';
+import { command, defineTest, http, workloads } from 'capcheck';
 
 const requires = [{ program: './tickets', install: 'run "go build" in the folder of the test' }];
 
 export const buggy = defineTest({
   nodes: { api: command(['./tickets'], { requires }) },
-  workload: uniqueIds(),
+  workload: workloads.uniqueIds(),
   operations: 40,
   faults: ['crash', 'power-loss'],
-  client: () => ({ generate: () => post<string>('http://api:8000/tickets') }),
+  client: () => ({ generate: () => http.post<string>('http://api:8000/tickets') }),
 });
 export default buggy;
 

@@ -2,15 +2,15 @@
 //   javac examples/java/Invoices.java
 //   npx capcheck run examples/java/invoices.ts
 //   npx capcheck run examples/java/invoices.ts --variant fixed
-import { command, defineTest, post, uniqueIds } from 'capcheck';
+import { command, defineTest, http, workloads } from 'capcheck';
 
 const requires = [{ program: './Invoices.class', install: 'run "javac Invoices.java" in the folder of the test' }];
 
 export const buggy = defineTest({
   nodes: { api: command(['java', 'Invoices'], { requires }) },
-  workload: uniqueIds(),
+  workload: workloads.uniqueIds(),
   operations: 40,
-  client: () => ({ generate: () => post<string>('http://api:8000/invoices') }),
+  client: () => ({ generate: () => http.post<string>('http://api:8000/invoices') }),
 });
 export default buggy;
 

@@ -1,6 +1,6 @@
 // Finds a job that is applied twice: BullMQ runs a job again if its worker does not complete it in time.
 //   npx capcheck run examples/jobs/jobs.ts
-import { defineTest, exactlyOnce, get, node, post, redis, type Workload } from 'capcheck';
+import { defineTest, exactlyOnce, http, node, redis, type Workload } from 'capcheck';
 
 /** Every acknowledged deposit is in the final ledger exactly once. */
 const deposits: Workload<{ deposit(id: number): unknown; readLedger(): number[] }> = {
@@ -22,7 +22,7 @@ export default defineTest({
   operations: 30,
   recoveryMillis: 15_000,
   client: () => ({
-    deposit: (id) => post('http://api:3000/deposits', { id }),
-    readLedger: () => get<number[]>('http://api:3000/ledger'),
+    deposit: (id) => http.post('http://api:3000/deposits', { id }),
+    readLedger: () => http.get<number[]>('http://api:3000/ledger'),
   }),
 });

@@ -1,6 +1,6 @@
 // Finds a double charge: two requests with one key both look for an earlier charge before either inserts one.
 //   npx capcheck run examples/payments/payments.ts
-import { defineTest, get, node, payments, post, postgres } from 'capcheck';
+import { defineTest, http, node, postgres, workloads } from 'capcheck';
 
 export const env = { DATABASE_URL: 'postgres://postgres@db/shop' };
 
@@ -9,11 +9,11 @@ export default defineTest({
     db: postgres({ schema: './schema.sql' }),
     api: node('./server.js', { count: 2, env }),
   },
-  workload: payments(),
+  workload: workloads.payments(),
   operations: 40,
   client: ({ pick }) => ({
     charge: ({ idempotencyKey, ...charge }) =>
-      post(`http://${pick('api')}:3000/charges`, charge, { headers: { 'idempotency-key': idempotencyKey } }),
-    listCharges: ({ account }) => get(`http://${pick('api')}:3000/accounts/${account}/charges`),
+      http.post(`http://${pick('api')}:3000/charges`, charge, { headers: { 'idempotency-key': idempotencyKey } }),
+    listCharges: ({ account }) => http.get(`http://${pick('api')}:3000/accounts/${account}/charges`),
   }),
 });

@@ -2,20 +2,20 @@
 //   npx capcheck run examples/python/charges.ts
 //   npx capcheck run examples/python/charges.ts --variant fixed
 //   npx capcheck live examples/python/charges.ts
-import { command, defineTest, get, payments, post } from 'capcheck';
+import { command, defineTest, http, workloads } from 'capcheck';
 
 const bank = command(['python3', 'bank.py']);
 const env = { BANK_URL: 'http://bank:9000' };
 
 export const buggy = defineTest({
   nodes: { bank, shop: command(['python3', 'shop.py'], { env }) },
-  workload: payments(),
+  workload: workloads.payments(),
   recoveryMillis: 2_000,
   client: () => ({
     charge: ({ idempotencyKey, ...order }) =>
-      post('http://shop:8000/orders', order, { headers: { 'idempotency-key': idempotencyKey } }),
+      http.post('http://shop:8000/orders', order, { headers: { 'idempotency-key': idempotencyKey } }),
     async listCharges({ account }) {
-      const charges = await get<{ reference: string; amount: number }[]>(`http://bank:9000/accounts/${account}`);
+      const charges = await http.get<{ reference: string; amount: number }[]>(`http://bank:9000/accounts/${account}`);
       return charges.map(({ reference, amount }) => ({ idempotencyKey: reference, amount }));
     },
   }),

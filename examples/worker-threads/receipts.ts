@@ -2,13 +2,13 @@
 // node() refuses worker threads, native add-ons and child processes. command() runs the real Node, which has them all.
 //   npx capcheck run examples/worker-threads/receipts.ts
 //   npx capcheck run examples/worker-threads/receipts.ts --variant fixed
-import { command, defineTest, post, uniqueIds } from 'capcheck';
+import { command, defineTest, http, workloads } from 'capcheck';
 
 export const buggy = defineTest({
   nodes: { api: command(['node', 'server.js']) },
-  workload: uniqueIds(),
+  workload: workloads.uniqueIds(),
   operations: 40,
-  client: () => ({ generate: async () => (await post<{ id: string }>('http://api:8000/receipts')).id }),
+  client: () => ({ generate: async () => (await http.post<{ id: string }>('http://api:8000/receipts')).id }),
 });
 export default buggy;
 

@@ -1,11 +1,12 @@
 // Packs the package and uses it in other projects, with npm and pnpm, and with the oldest and newest peers that
 // package.json allows. Needs a complete build, redis-server and a package registry.
-// Run: npx tsx scripts/package/check-package.ts
+// Run: npx tsx scripts/package/check-package.ts [--all-peers]     without the flag, only the first setup
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { packageFile, readManifest } from '../../src/support/package-files.ts';
 import { Project } from './project.ts';
 import {
@@ -67,6 +68,7 @@ const SETUPS: readonly Setup[] = [
   },
 ];
 
+const { values } = parseArgs({ options: { 'all-peers': { type: 'boolean' } } });
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-package-'));
 try {
   const tools = new Project(join(folder, 'tools'), TOOLS, []);
@@ -79,7 +81,7 @@ try {
   tools.run('node', [tool('@arethetypeswrong/cli/dist/index.js'), '--profile', 'esm-only', tarball]);
   console.log('ok: publint, attw');
 
-  for (const [index, setup] of SETUPS.entries()) {
+  for (const [index, setup] of (values['all-peers'] === true ? SETUPS : SETUPS.slice(0, 1)).entries()) {
     for (const manager of ['npm', 'pnpm'] as const) {
       const node = setup.onNode24.includes(manager) ? tool(`${NODE_PACKAGE}/bin/node`) : process.execPath;
       const project = new Project(join(folder, `${manager}-${index}`), setup.peers, [dirname(node)]);

@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { node } from '../../src/definition/nodes/node.ts';
-import type { NodeDefinition, PreparedNode } from '../../src/definition/nodes/node-definition.ts';
+import { implementationOf, type NodeDefinition } from '../../src/definition/nodes/node-definition.ts';
+import type { PreparedNode } from '../../src/definition/nodes/node-implementation.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import type { Simulation } from '../../src/simulation/simulation.ts';
@@ -90,7 +91,7 @@ async function withHosts<T>(nodes: Nodes, use: (hosts: Hosts) => Promise<T>): Pr
   const hosts: Record<string, PreparedNode> = {};
   try {
     for (const [role, definition] of Object.entries(nodes))
-      hosts[role] = await definition.prepare!({ role, directory });
+      hosts[role] = await implementationOf(definition).prepare!({ role, directory });
     return await use(hosts);
   } finally {
     for (const host of Object.values(hosts)) host.close?.();

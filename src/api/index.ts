@@ -4,21 +4,47 @@
 export { runTest, type TestOptions, type TestResult } from '../report/run/run-test.ts';
 export { Refused } from '../definition/clients/client-errors.ts';
 export { type DefinedTest, defineTest } from '../definition/tests/define-test.ts';
-export { del, get, HttpError, post, put, type RequestOptions } from '../definition/clients/http.ts';
-export type { HostContext, LiveHost, Requirement, RoleContext, StartContext } from '../definition/nodes/live-role.ts';
+export {
+  http,
+  type Http,
+  type HttpClient,
+  type HttpClientOptions,
+  type HttpMethods,
+} from '../definition/clients/http/http.ts';
+export { HttpError } from '../definition/clients/http/http-error.ts';
+export type { FormFields, HttpHeaders } from '../definition/clients/http/request-body.ts';
+export type { RequestOptions } from '../definition/clients/http/send.ts';
+export type {
+  Argv,
+  HostContext,
+  LiveHost,
+  Requirement,
+  RoleContext,
+  RoleHooks,
+  StartContext,
+} from '../definition/nodes/live-role.ts';
 export type { NodeDefinition } from '../definition/nodes/node-definition.ts';
 export { command, type CommandOptions } from '../definition/nodes/command.ts';
 export { library } from '../definition/nodes/library.ts';
 export { node, type NodeOptions } from '../definition/nodes/node.ts';
 export { paymentProvider, type PaymentProviderOptions } from '../definition/nodes/payment-provider.ts';
 export { maelstromNode, type MaelstromNodeOptions } from '../definition/nodes/maelstrom-node.ts';
-export type { ClientContext, OperationMessages, TestDefinition } from '../definition/tests/test-definition.ts';
+export type {
+  ClientContext,
+  ClientFunctions,
+  GuaranteeFactories,
+  LiveSettings,
+  MaelstromSettings,
+  OperationMessages,
+  SetupContext,
+  TestDefinition,
+} from '../definition/tests/test-definition.ts';
 
 // Stores
 export { etcd } from '../stores/etcd/etcd.ts';
 export { galera } from '../stores/galera/galera.ts';
 export { kafkaCluster } from '../stores/kafka/kafka.ts';
-export type { StoreOptions } from '../stores/command-store.ts';
+export type { ServerSettings, StoreOptions } from '../stores/command-store.ts';
 export { mariadb } from '../stores/mariadb/mariadb.ts';
 export { mongodb } from '../stores/mongodb/mongodb.ts';
 export { nats } from '../stores/nats/nats.ts';
@@ -28,54 +54,70 @@ export { redis, type RedisOptions, redisReplica } from '../stores/redis/redis.ts
 export { zookeeper } from '../stores/zookeeper/zookeeper.ts';
 
 // Models and runners
+export type { FaultName } from '../nemesis/fault-names.ts';
 export type { Fault, FaultKind } from '../nemesis/faults/catalogue.ts';
 export type { CustomFaultDefinition } from '../nemesis/faults/custom.ts';
 export type { Host } from '../simulation/host.ts';
 export type { Message, Request } from '../simulation/request.ts';
 export type { Task } from '../simulation/task.ts';
-export { buildTopology, serverRow } from '../simulation/topology.ts';
+export { buildTopology, type ClientPlacement, serverRow } from '../simulation/topology.ts';
 export { defineSystem } from '../definition/systems/define-system.ts';
-export type { DefinedSystem, PresetDefinition, SystemDefinition } from '../definition/systems/definition.ts';
-export type { Plan } from '../definition/plan.ts';
-export type { Run, RunOutput } from '../definition/run.ts';
+export type {
+  ClaimDefinition,
+  DefinedSystem,
+  PresetDefinition,
+  SystemDefinition,
+  VariantDefinition,
+} from '../definition/systems/definition.ts';
+export type { Plan, RecordedOptions, Settings } from '../definition/plan.ts';
+export type { Run, RunOptions, RunOutput, SimulateOptions } from '../definition/run.ts';
 export type { RunContext, Runner, System } from '../definition/systems/system.ts';
-export { phasesOf } from '../workloads/client-program.ts';
+export { type PhaseLengths, phasesOf } from '../workloads/client-program.ts';
 
 // Workloads
-export { bank } from '../workloads/catalogue/anomalies.ts';
-export { workloadNamed, type WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
-export { convergent } from '../workloads/catalogue/convergent.ts';
-export { healthCheck } from '../workloads/catalogue/health-check.ts';
-export { limit, type LimitOptions, type Take } from '../workloads/catalogue/limit.ts';
-export { kafka, queue, stream } from '../workloads/catalogue/messaging.ts';
-export { counter, lock, set, uniqueIds } from '../workloads/catalogue/objects.ts';
-export { type Charge, payments } from '../workloads/catalogue/payments.ts';
-export { casRegister, register, sessions, staleness } from '../workloads/catalogue/registers.ts';
-export { type Hold, semaphore, type SemaphoreOptions } from '../workloads/catalogue/semaphore.ts';
-export { keyValue, listAppend, rwRegister } from '../workloads/catalogue/transactions.ts';
+export * as workloads from './workloads.ts';
+export type { BankWorkloadOptions, LevelOptions, Transfer } from '../workloads/catalogue/anomalies.ts';
+export type { WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
+export type { ConvergentOptions } from '../workloads/catalogue/convergent.ts';
+export type { LimitOptions, Take } from '../workloads/catalogue/limit.ts';
+export type { KafkaCalls, KafkaOptions, KafkaRecord, QueueOptions } from '../workloads/catalogue/messaging.ts';
+export type { CounterOptions, SetCalls, SetOptions } from '../workloads/catalogue/objects.ts';
+export type { Charge, PaymentCalls, PaymentsOptions } from '../workloads/catalogue/payments.ts';
+export type {
+  CasRegisterCalls,
+  Keyed,
+  RegisterCalls,
+  RegisterOptions,
+  ReplicaReadOptions,
+  SessionsOptions,
+  StalenessWorkloadOptions,
+} from '../workloads/catalogue/registers.ts';
+export type { Hold, SemaphoreOptions } from '../workloads/catalogue/semaphore.ts';
+export type { ReadStep, TransactionCalls, TransactionOptions, WriteStep } from '../workloads/catalogue/transactions.ts';
 export { defineWorkload, type InputContext, type OperationDefinition } from '../workloads/define-workload.ts';
 export type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
 export type { OperationGenerator, Workload } from '../workloads/workload.ts';
 
 // Guarantees, and what a guarantee of your own needs
-export { entry, ignoringMisses } from '../checkers/core/operations/accesses.ts';
-export { convergence } from '../checkers/convergence/convergence.ts';
+export { entry, ignoringMisses, type KeyOperations } from '../checkers/core/operations/accesses.ts';
+export { convergence, type ConvergenceOptions, type ReplicaOptions } from '../checkers/convergence/convergence.ts';
 export { exactlyOnce } from '../checkers/exactly-once/exactly-once.ts';
-export { idempotentReplies } from '../checkers/exactly-once/idempotent-replies.ts';
+export { type IdempotencyOptions, idempotentReplies } from '../checkers/exactly-once/idempotent-replies.ts';
 export type { Guarantee } from '../checkers/core/guarantee.ts';
 export { strictSerializability } from '../checkers/isolation/strict-serializability.ts';
-export { linearizable } from '../checkers/linearizability/linearizable.ts';
-export { linearizableRegisters } from '../checkers/linearizability/linearizable-registers.ts';
+export { linearizable, type LinearizableOptions } from '../checkers/linearizability/linearizable.ts';
+export { linearizableRegisters, type RegisterNames } from '../checkers/linearizability/linearizable-registers.ts';
 export type { Spec } from '../checkers/linearizability/spec.ts';
-export { operationsSucceed } from '../checkers/progress/check-progress.ts';
-export { timelyRecovery } from '../checkers/recovery/timely-recovery.ts';
-export { boundedStaleness } from '../checkers/staleness/check-staleness.ts';
-export { visibility } from '../checkers/staleness/stale-reads.ts';
-export { externalConsistency } from '../checkers/timestamps/external-consistency.ts';
+export { operationsSucceed, type SuccessOptions } from '../checkers/progress/check-progress.ts';
+export { type RecoveryOptions, timelyRecovery } from '../checkers/recovery/timely-recovery.ts';
+export { boundedStaleness, type StalenessOptions } from '../checkers/staleness/check-staleness.ts';
+export { type StalenessBound, type VersionOptions, visibility } from '../checkers/staleness/stale-reads.ts';
+export { externalConsistency, type TimestampedNames } from '../checkers/timestamps/external-consistency.ts';
 export { type Anomaly, type Verdict, type VerdictKind, verdictOf } from '../checkers/core/verdict.ts';
-export { invariant, type InvariantOptions } from '../definition/invariants/invariant.ts';
+export { invariant } from '../definition/invariants/invariant.ts';
 export type {
   InvariantContext,
+  InvariantOptions,
   PerformedOperation,
   RecordedEffect,
 } from '../definition/invariants/invariant-context.ts';
@@ -94,7 +136,7 @@ export type { Monitor } from '../checkers/core/online/monitor.ts';
 export { checkStaleness } from '../checkers/staleness/check-staleness.ts';
 export { assertHolds, ViolationError } from '../checkers/core/claims/assert-holds.ts';
 export { HistoryError } from '../history/history-error.ts';
-export type { History, Invocation } from '../history/history.ts';
+export type { History, Invocation, PairingOptions } from '../history/history.ts';
 export type { Operation } from '../history/operation.generated.ts';
 export { historyFrom, type OperationRecord, readHistory } from '../history/read.ts';
 export { writeHistory } from '../history/write.ts';
@@ -105,3 +147,25 @@ export {
   type Recorder,
   recorder,
 } from '../definition/clients/recorder.ts';
+
+// Further types of options
+export type { ExpectedVerdict } from '../checkers/core/claims/expected-verdict.ts';
+export type { ExactlyOnceOptions } from '../checkers/exactly-once/options.ts';
+export type { IsolationLevel } from '../checkers/isolation/level.ts';
+export type { TransactionCheckOptions } from '../checkers/isolation/transaction-guarantee.ts';
+export type { BudgetOptions } from '../checkers/linearizability/budgets.ts';
+export type { RejectionOptions } from '../checkers/linearizability/rejections.ts';
+export type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
+export type { ProgressOptions } from '../checkers/progress/fault-windows.ts';
+export type { SessionGuarantee } from '../checkers/sessions/check-session-guarantees.ts';
+export type { Capabilities } from '../definition/systems/capabilities.ts';
+export type { TestGuarantee } from '../definition/tests/call-types.ts';
+export type { TimeUnit } from '../history/clock.ts';
+export type { Format } from '../history/format.ts';
+export type { ReadOptions } from '../history/input.ts';
+export type { FaultModel, OutsideFault } from '../nemesis/fault-model.ts';
+export type { PartitionShape } from '../nemesis/partition-shapes.ts';
+export type { PresetName } from '../nemesis/preset.ts';
+export type { RunDocument } from '../report/reporters/json.ts';
+export type { NoOptions } from '../support/unknown-name-error.ts';
+export type { KeyOptions } from '../workloads/rotating-keys.ts';

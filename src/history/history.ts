@@ -99,7 +99,7 @@ function collectInvocations(operations: readonly Operation[], pairs: Int32Array)
   return invocations;
 }
 
-interface PairingOptions {
+export interface PairingOptions {
   /**
    * Allows `time` to go backwards, because Jepsen reads the clock before the order of operations is decided. Default:
    * false.

@@ -4,7 +4,7 @@ import { UnknownNameError } from '../support/unknown-name-error.ts';
 import { FAULT_SEPARATOR } from './fault-separator.ts';
 import { type FaultKind, FAULTS } from './faults/catalogue.ts';
 import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
-import { ALL_SHAPES, type Preset, PRESETS } from './preset.ts';
+import { ALL_SHAPES, type Preset, type PresetName, PRESETS } from './preset.ts';
 
 /** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
 export type FaultStyle = Pick<
@@ -19,6 +19,11 @@ const DEFAULT_STYLE: FaultStyle = {
   gapMicros: 1_500_000,
 };
 
+type FaultAlias = 'kill' | 'clock' | 'network';
+
+/** An item of a test's `faults`: a kind, a partition shape, an alias or a preset. */
+export type FaultName = FaultKind | PartitionShape | FaultAlias | PresetName;
+
 /** Names that stand for others. They are the names of Maelstrom's and Jepsen's `--nemesis`. */
 const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
   kill: ['crash'],
@@ -27,7 +32,7 @@ const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
     ...['random-node', 'halves', 'minority-third', 'majorities-ring', 'majorities-ring-stochastic'],
     ...['bisect', 'bridge', 'one-way', 'link', 'swizzle', 'loss', 'duplication', 'reordering', 'delay'],
   ],
-};
+} satisfies Record<FaultAlias, unknown>;
 
 /** All names of a list, except custom kinds. */
 export const FAULT_NAMES: readonly string[] = [

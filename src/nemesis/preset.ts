@@ -56,8 +56,31 @@ const MORE_SHAPES: readonly PartitionShape[] = ['bisect', 'minority-third', 'maj
 const kindsThatAre = (wanted: 'common' | 'rare'): readonly FaultKind[] =>
   FAULTS.filter(({ frequency }) => frequency === wanted).map(({ kind }) => kind);
 
+/** The names of the built-in presets. */
+export type PresetName =
+  | 'none'
+  | 'chaos-monkey'
+  | 'latency-monkey'
+  | 'chaos-gorilla'
+  | 'chaos-kong'
+  | 'doctor'
+  | 'janitor'
+  | 'conformity'
+  | 'gameday'
+  | 'leap-second'
+  | 'split-brain'
+  | 'swizzle'
+  | 'flapping'
+  | 'power-flicker'
+  | 'loose-cables'
+  | 'retry-storm'
+  | 'foul-network'
+  | 'core-heal'
+  | 'everything'
+  | 'startup';
+
 /** All presets, in the order of their listing. */
-export const PRESETS: readonly Preset[] = [
+export const PRESETS: readonly (Preset & { readonly name: PresetName })[] = [
   {
     name: 'none',
     description: 'no faults',

@@ -3,8 +3,9 @@ import type { RecordedOptions } from '../definition/plan.ts';
 import type { CodeSource, HasSource } from '../definition/systems/code-source.ts';
 import { systemNamed } from '../definition/systems/look-up.ts';
 import type { System } from '../definition/systems/system.ts';
-import { defineTest, isDefinedTest } from '../definition/tests/define-test.ts';
-import { hasPrograms, type TestDefinition, type TestOverrides } from '../definition/tests/test-definition.ts';
+import { contentOf, defineTest, isDefinedTest } from '../definition/tests/define-test.ts';
+import { hasPrograms, type TestContent, type TestOverrides } from '../definition/tests/test.ts';
+import type { TestDefinition } from '../definition/tests/test-definition.ts';
 import { variantName } from '../definition/tests/test-names.ts';
 import { fileNameOf, flagOf } from '../history/text/plain-text.ts';
 import { ModuleError, requireFields } from '../support/module-error.ts';
@@ -103,7 +104,7 @@ async function loadModule(given: Module): Promise<Exports> {
     if (!isDefinedTest(value) && !isDefinedSystem(value)) continue;
     // An export that is also the default one is the same system under a second name.
     const isMain = value === exports['default'];
-    const open = async (name: string) => (isDefinedTest(value) ? openTest(value.definition, name, module) : value);
+    const open = async (name: string) => (isDefinedTest(value) ? openTest(contentOf(value), name, module) : value);
     variants.set(variantName(exportName), isMain ? (main ??= await open('default')) : await open(exportName));
   }
   // The list of bundled systems may be empty.
@@ -134,7 +135,7 @@ function isDefinedSystem(value: unknown): value is System {
 }
 
 /** Chooses the runner of a test. Runners are loaded on demand, since most commands need none or one. */
-async function openTest(definition: TestDefinition, exportName: string, module: TestModule): Promise<System> {
+async function openTest(definition: TestContent, exportName: string, module: TestModule): Promise<System> {
   const { asServiceTest, completeTest } = await import('../definition/tests/load-test.ts');
   const { file, name, isLive = false, overrides = {}, options = {} } = module;
   const test = completeTest({ ...definition, ...(name && { name }) }, { file: resolve(file), exportName, overrides });

@@ -1,6 +1,6 @@
 import { command, type CommandOptions } from '../definition/nodes/command.ts';
 import type { RoleContext } from '../definition/nodes/live-role.ts';
-import type { NodeDefinition } from '../definition/nodes/node-definition.ts';
+import { defineNode, implementationOf, type NodeDefinition } from '../definition/nodes/node-definition.ts';
 import { checkOptions } from '../support/unknown-name-error.ts';
 
 export type ServerSettings = Readonly<Record<string, string | number>>;
@@ -31,7 +31,8 @@ export function checkStoreOptions(name: string, options: StoreOptions, others: o
 export function commandStore(name: string, options: StoreOptions, { argv, ...launcher }: Launcher): NodeDefinition {
   if (launcher.count !== undefined) checkOptions<object>(name, options, { settings: undefined });
   checkStoreOptions(name, options);
-  return { ...command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher }), isStore: true };
+  const servers = command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher });
+  return defineNode({ ...implementationOf(servers), isStore: true });
 }
 
 /**

@@ -57,3 +57,8 @@ export function publicEntries(): Readonly<Record<string, string>> {
 export function entryFile(entry: string): URL {
   return new URL(`${entry}${extname(import.meta.url)}`, CODE_ROOT);
 }
+
+/** The same file in the build. The loader of test files would take many seconds to compile the sources. */
+export function builtFile(entry: string): URL {
+  return packageFile(`dist/${entry}.js`);
+}

@@ -44,7 +44,7 @@ export interface Phases {
 }
 
 /** Lengths of the phases of a run, in microseconds. */
-interface PhaseLengths {
+export interface PhaseLengths {
   /** Time with faults; default: 10 seconds. */
   readonly faultsMicros?: number;
   /** Time for which clients continue after the heal, to show whether the system recovers under load. */

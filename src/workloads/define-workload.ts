@@ -9,7 +9,7 @@ import { Random } from './random.ts';
 import type { Inputs, Workload } from './workload.ts';
 
 /** The argument of a function that computes the input of an operation. */
-export interface InputContext {
+export interface InputContext<Name extends string = string> {
   /** An integer that is unique in the run. Put it into what you write, so that each value is traceable to its write. */
   readonly id: number;
   /** The only permitted source of randomness. */
@@ -20,15 +20,15 @@ export interface InputContext {
    *
    * @param where restricts the choice, as in `earlier('open', ({ id }) => id !== from.id)`
    */
-  readonly earlier: (operation: string, where?: (output: Untyped) => boolean) => Untyped;
+  readonly earlier: (operation: Name, where?: (output: Untyped) => boolean) => Untyped;
   /** The result of the test's `setup`. While there is none, an operation that reads it is skipped. */
   readonly setup: Untyped;
 }
 
 /** One kind of operation of `defineWorkload`. */
-export interface OperationDefinition {
+export interface OperationDefinition<Name extends string = string> {
   /** Computes the argument of the client function, as JSON data, just before the invocation. Default: `null`. */
-  readonly input?: (context: InputContext) => unknown;
+  readonly input?: (context: InputContext<Name>) => unknown;
   /** Its share of the operations, an integer. With 0, it is only a final operation. Default: 1. */
   readonly weight?: number;
   /** A `read` changes nothing, and must return a result. Default: `write`. */
@@ -39,7 +39,9 @@ export interface OperationDefinition {
   readonly rejections?: readonly string[];
 }
 
-type Definitions = Readonly<Record<string, OperationDefinition | NonNullable<OperationDefinition['input']>>>;
+type Definitions<Name extends string = string> = Readonly<
+  Record<string, OperationDefinition<Name> | ((context: InputContext<Name>) => unknown)>
+>;
 
 type InputOf<Definition> = Definition extends (context: never) => infer Input
   ? Input
@@ -75,10 +77,12 @@ const NO_RESULT = new Error('there is no such earlier result');
  *
  * @throws UnknownNameError for an unknown option; TypeError for an invalid name or value
  */
-export function defineWorkload<Operations extends Definitions>(
-  operations: Operations,
-): Workload<{ [Name in keyof Operations]: (input: InputOf<Operations[Name]>) => Untyped }> {
-  const kinds = new Map(Object.entries(operations).map(([f, given]) => [f, completeOperation(f, given)]));
+export function defineWorkload<Names extends string, Operations>(
+  operations: Operations & Readonly<Record<Names, Definitions<NoInfer<Names>>[string]>>,
+): Workload<{ [Name in keyof Operations]: (input: InputOf<Operations[Name]>) => unknown }> {
+  const kinds = new Map(
+    Object.entries(operations as Definitions).map(([f, given]) => [f, completeOperation(f, given)]),
+  );
   if (![...kinds.values()].some(({ weight }) => weight > 0))
     throw new TypeError('defineWorkload() needs an operation with a weight above 0, as in { create: ({ id }) => id }.');
   return {

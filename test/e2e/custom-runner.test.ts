@@ -6,11 +6,11 @@ import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const PRELUDE = `
-import { defineSystem, historyFrom, register } from 'capcheck';
+import { defineSystem, historyFrom, workloads } from 'capcheck';
 const call = (f, value) => [{ process: 0, type: 'invoke', f, value: f === 'read' ? null : value }, { process: 0, type: 'ok', f, value }];
 const reading = (value) => ({ history: historyFrom([...call('write', 1), ...call('read', value)]) });
 const define = (name, run, more) =>
-  defineSystem({ name, workload: register(), runner: { replay: 'exact', supports: () => 'no faults', run, ...more } });
+  defineSystem({ name, workload: workloads.register(), runner: { replay: 'exact', supports: () => 'no faults', run, ...more } });
 `;
 
 /** Writes a module with these exports, and returns a function that runs it. */

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const SYSTEM = `import { counter, defineSystem } from 'capcheck';
+const SYSTEM = `import { defineSystem, workloads } from 'capcheck';
 
 interface Unused {
   readonly types: 'must not shift the lines';
@@ -18,7 +18,7 @@ function always(host: any, condition: boolean, invariant: string): void {
 
 export const systems = [defineSystem({
   name: 'leases',
-  workload: counter(),
+  workload: workloads.counter(),
   claim: { units: { until: 'timestamp' } },
   server(host) {
     always(host, false, 'a lease has one holder');

@@ -10,11 +10,11 @@ const SERVER = JSON.stringify(resolve('test/fixtures/services/ids.js'));
 /** A folder with `ids.ts`, the test of a correct service with these further fields. */
 function project(fields: string): string {
   const cwd = temporaryFolder();
-  const source = `import { defineTest, node, post, uniqueIds } from 'capcheck';
+  const source = `import { defineTest, http, node, workloads } from 'capcheck';
     export default defineTest({
       nodes: { api: node(${SERVER}, { env: { SAFE: '1' } }) },
-      workload: uniqueIds(), faults: ['crash'], clients: 2, operations: 12,
-      client: () => ({ generate: () => post('http://api:3000/ids') }),
+      workload: workloads.uniqueIds(), faults: ['crash'], clients: 2, operations: 12,
+      client: () => ({ generate: () => http.post('http://api:3000/ids') }),
       ${fields}
     });`;
   writeFileSync(join(cwd, 'ids.ts'), source);

@@ -12,8 +12,8 @@ test('the cache of compiled modules notices a change to an imported type', async
     ...DECORATED,
     ...TYPESCRIPT,
     'app.ts': `${DECORATED['app.ts']} process.exit(1);`,
-    'test.mjs': `import { defineTest, healthCheck, node } from 'capcheck';
-      export default defineTest({ nodes: { api: node('./app.ts') }, workload: healthCheck(), client: () => ({}) });`,
+    'test.mjs': `import { defineTest, node, workloads } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.ts') }, workload: workloads.healthCheck(), client: () => ({}) });`,
   });
   const output = async (): Promise<string> => (await runBuiltCli(['run', './test.mjs', '--seeds', '1'], { cwd })).err;
   expect(await output()).toContain('Number,String,Object,Team,Date role 13');
@@ -38,9 +38,9 @@ test('the page of a case shows file operations, and the changes that a power los
         if (url !== '/') fs.appendFileSync('data', ',' + url.slice(1));
         response.setHeader('content-type', 'application/json').end(JSON.stringify(read()));
       }).listen(80);`,
-    'test.mjs': `import { defineTest, get, node, set } from 'capcheck';
-      export default defineTest({ nodes: { api: node('./app.cjs') }, workload: set(), faults: ['power-loss'], operations: 30, clients: 1,
-        client: () => ({ add: async (n) => void (await get('http://api/' + n)), read: () => get('http://api/') }) });`,
+    'test.mjs': `import { defineTest, http, node, workloads } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.cjs') }, workload: workloads.set(), faults: ['power-loss'], operations: 30, clients: 1,
+        client: () => ({ add: async (n) => void (await http.get('http://api/' + n)), read: () => http.get('http://api/') }) });`,
   });
   const { out } = await runBuiltCli(['run', './test.mjs', '--seeds', '1..3', '--workers', '1'], { cwd });
   const page = readFileSync(join(cwd, /^page: (.*)/m.exec(out)![1]!), 'utf8');

@@ -16,10 +16,10 @@ function project(functions: string): string {
   copyFileSync(join(FIXTURES, 'ids.js'), join(cwd, 'server.mjs'));
   writeFileSync(
     join(cwd, 'test.ts'),
-    `import { defineTest, node, post, uniqueIds } from 'capcheck';
+    `import { defineTest, http, node, workloads } from 'capcheck';
     export default defineTest({
       nodes: { api: node('./server.mjs') },
-      workload: uniqueIds(),
+      workload: workloads.uniqueIds(),
       faults: ['crash'],
       clients: 1,
       operations: 8,
@@ -33,10 +33,10 @@ function edit(cwd: string, file: string, from: string, to: string): void {
   writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(from, to));
 }
 
-const GENERATE = "generate: () => post('http://api:3000/ids')";
+const GENERATE = "generate: () => http.post('http://api:3000/ids')";
 
 test('a test that does not work without faults is reported once, as bad input', async () => {
-  const cwd = project("generate: () => post('http://api:4000/ids')");
+  const cwd = project("generate: () => http.post('http://api:4000/ids')");
   const { code, err } = await runBuiltCli(['run', 'test.ts'], { cwd });
   expect(err).toMatch(
     /^capcheck: .* without faults:\n  generate never succeeded; .* ECONNREFUSED .*\n  note: .* api listens on port 3000\.\n$/,
@@ -55,7 +55,7 @@ test('a pass names the stores to which nothing connected', async () => {
 });
 
 test('one node that hangs after a restart is a violation, although the other one answers', async () => {
-  const cwd = project("generate: () => post(`http://${pick('api')}:3000/ids`)");
+  const cwd = project("generate: () => http.post(`http://${pick('api')}:3000/ids`)");
   edit(cwd, 'test.ts', 'client: ()', 'client: ({ pick })');
   edit(cwd, 'test.ts', "'./server.mjs'", "'./server.mjs', { count: 2, env: { SAFE: '1' } }");
   edit(cwd, 'server.mjs', '  if (', "  if (process.env.HOSTNAME === 'api2' && process.pid > 100) return;\n  if (");
@@ -175,10 +175,10 @@ test('testFile fails for a bug, with a command, and passes for its fix', () => {
 test('testFile and simulate honour `expect`, and fail if no requested fault occurred', () => {
   const cwd = temporaryFolder();
   const declare = (name: string, env: string, fields: string): string => {
-    const source = `import { defineTest, node, post, uniqueIds } from 'capcheck';
+    const source = `import { defineTest, http, node, workloads } from 'capcheck';
       export default defineTest({
-        nodes: { api: node('${FIXTURES}/ids.js', { env: ${env} }) }, workload: uniqueIds(), clients: 2, operations: 12,
-        client: () => ({ generate: () => post('http://api:3000/ids') }), ${fields}
+        nodes: { api: node('${FIXTURES}/ids.js', { env: ${env} }) }, workload: workloads.uniqueIds(), clients: 2, operations: 12,
+        client: () => ({ generate: () => http.post('http://api:3000/ids') }), ${fields}
       });`;
     writeFileSync(join(cwd, name), source);
     return `testFile('${name}', { seeds: [1, 3] });`;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { PreparedNode } from '../../src/definition/nodes/node-definition.ts';
+import type { PreparedNode } from '../../src/definition/nodes/node-implementation.ts';
 import type { Fault as PlannedFault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import { Cluster } from '../../src/runners/service/cluster.ts';

@@ -1,12 +1,14 @@
 import type { System } from '../../src/definition/systems/system.ts';
+import { contentOf } from '../../src/definition/tests/define-test.ts';
 import { asServiceTest, completeTest } from '../../src/definition/tests/load-test.ts';
-import type { ServiceTest, TestDefinition } from '../../src/definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../src/definition/tests/test.ts';
+import type { TestDefinition } from '../../src/definition/tests/test-definition.ts';
 import { serviceSystem } from '../../src/runners/service/service-system.ts';
 import { fitTiming } from '../../src/runners/service/timing.ts';
 
 /** A definition as it is loaded from the default export of a file. */
 export function serviceTest(definition: TestDefinition, file = 'shop.ts'): ServiceTest {
-  return asServiceTest(completeTest(definition, { file, exportName: 'default', overrides: {} }));
+  return asServiceTest(completeTest(contentOf({ definition }), { file, exportName: 'default', overrides: {} }));
 }
 
 /** The system of a test, for drawing plans without starting its services. They are taken to start in the given time. */

@@ -3,7 +3,7 @@ import type * as Net from 'node:net';
 import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { PreparedNode } from '../../src/definition/nodes/node-definition.ts';
+import type { PreparedNode } from '../../src/definition/nodes/node-implementation.ts';
 import { postgres } from '../../src/stores/postgres/postgres.ts';
 import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
 import { on } from '../helpers/service-run.ts';

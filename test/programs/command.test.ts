@@ -101,10 +101,10 @@ describe('under the supervisor', () => {
     const { folder, capcheck } = workspace();
     writeFileSync(
       join(folder, 'ids.ts'),
-      `import { defineTest, program, uniqueIds } from 'capcheck';
+      `import { defineTest, maelstromNode, workloads } from 'capcheck';
       export default defineTest({
         nodes: { a: maelstromNode('./echo.sh'), b: maelstromNode('sh', { args: ['echo.sh'], count: 2 }) },
-        workload: uniqueIds(),
+        workload: workloads.uniqueIds(),
         messages: { generate: { request: () => ({ type: 'echo', echo: 'same' }), result: (reply) => reply['echo'] } },
         timeLimitMillis: 2_000,
         faults: [],

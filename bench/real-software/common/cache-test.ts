@@ -1,5 +1,5 @@
 import { deepEqual } from 'node:assert/strict';
-import { defineTest, defineWorkload, invariant, library, redis } from 'capcheck';
+import { defineTest, defineWorkload, library, redis } from 'capcheck';
 
 const KEYS = ['a', 'b', 'c', 'd', 'e'];
 
@@ -12,7 +12,7 @@ export function cacheTest(module: string) {
       read: { access: 'read', weight: 3, input: ({ random }) => random.pick(KEYS) },
       compare: { access: 'read', weight: 0, final: true, input: () => KEYS },
     }),
-    guarantees: [
+    guarantees: ({ invariant }) => [
       invariant('no copy stays stale', ({ final }) => deepEqual(final('compare').cached, final('compare').stored)),
     ],
   });

@@ -2,7 +2,7 @@
 //
 // The service runs each job at most once, so a crash, a pause or a broken connection may lose one in any version. It only
 // promises that graceful shutdowns lose none. A kill after the grace period is a crash in the history.
-import { defineTest, get, type Guarantee, node, post, redis, type Workload } from 'capcheck';
+import { defineTest, type Guarantee, http, node, redis, type Workload } from 'capcheck';
 import { cite, type History, sentence, verdictOf } from 'capcheck/unstable/checkers';
 
 interface Unsent {
@@ -55,7 +55,7 @@ export default defineTest({
   nodes: { redis: redis(), api: node('./bullmq-api.js'), worker: node('./bullmq-worker.js', { count: 2 }) },
   workload: mails,
   client: () => ({
-    add: (id) => post(`http://api:3000/${id}`, {}),
-    listUnsent: () => get<Unsent[]>('http://api:3000/unsent'),
+    add: (id) => http.post(`http://api:3000/${id}`, {}),
+    listUnsent: () => http.get<Unsent[]>('http://api:3000/unsent'),
   }),
 });

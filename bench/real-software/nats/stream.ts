@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
-import { defineTest, nats, set } from 'capcheck';
+import { defineTest, nats, workloads } from 'capcheck';
 
 const STREAM = 'events';
 
@@ -13,7 +13,7 @@ async function open(host: string) {
 
 export default defineTest({
   nodes: { n: nats({ settings: { sync_interval: 'always' } }) },
-  workload: set({ onlyFinalReads: true }),
+  workload: workloads.set({ onlyFinalReads: true }),
   // Twice the time of an election.
   faultMillis: 16_000,
   async setup() {

@@ -1,6 +1,6 @@
-import { defineTest, library, redis, uniqueIds } from 'capcheck';
+import { defineTest, library, redis, workloads } from 'capcheck';
 
 export default defineTest({
   nodes: { redis: redis(), app: library('./invoices.js', { count: 3 }) },
-  workload: uniqueIds(),
+  workload: workloads.uniqueIds(),
 });

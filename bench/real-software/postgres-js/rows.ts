@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { defineTest, defineWorkload, invariant, library, postgres } from 'capcheck';
+import { defineTest, defineWorkload, library, postgres } from 'capcheck';
 
 export default defineTest({
   nodes: { db: postgres(), app: library('./rows.js', { count: 2 }) },
@@ -7,7 +7,7 @@ export default defineTest({
     page: { access: 'read', input: ({ id }) => id },
     divide: ({ random }) => random.below(20),
   }),
-  guarantees: [
+  guarantees: ({ invariant }) => [
     invariant('a query returns its own rows', ({ ok }) => {
       for (const { input, output } of ok('page'))
         assert.deepEqual(

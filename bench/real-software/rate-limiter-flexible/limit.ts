@@ -1,6 +1,6 @@
-import { defineTest, library, limit, redis } from 'capcheck';
+import { defineTest, library, redis, workloads } from 'capcheck';
 
 export default defineTest({
   nodes: { redis: redis(), app: library('./quota.js', { count: 3 }) },
-  workload: limit({ max: 3 }),
+  workload: workloads.limit({ max: 3 }),
 });

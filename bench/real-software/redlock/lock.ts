@@ -1,6 +1,6 @@
-import { defineTest, library, redis, semaphore } from 'capcheck';
+import { defineTest, library, redis, workloads } from 'capcheck';
 
 export default defineTest({
   nodes: { a: redis(), b: redis(), c: redis(), app: library('./printer.js', { count: 3 }) },
-  workload: semaphore(),
+  workload: workloads.semaphore(),
 });

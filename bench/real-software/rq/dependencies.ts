@@ -1,12 +1,12 @@
 import assert from 'node:assert';
-import { defineTest, defineWorkload, invariant, redis } from 'capcheck';
+import { defineTest, defineWorkload, redis } from 'capcheck';
 import { calls, python } from '../common/commands.ts';
 
 export default defineTest({
   nodes: { redis: redis(), app: python('app.py', '{}') },
   workload: defineWorkload({ chain: ({ id }) => `job${id}`, registries: { access: 'read', final: true, weight: 0 } }),
   client: calls('chain', 'registries'),
-  guarantees: [
+  guarantees: ({ invariant }) => [
     invariant('no job waits for a finished one', ({ ok, final, effects }) => {
       const { finished, deferred } = final('registries');
       const ran = new Set(effects('ran').map(({ value }) => value));

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { convergent, defineTest, defineWorkload, invariant, library, node, postgres } from 'capcheck';
+import { defineTest, defineWorkload, library, node, postgres, workloads } from 'capcheck';
 
 export default defineTest({
   nodes: {
@@ -8,8 +8,8 @@ export default defineTest({
     editor: library('./editor.js', { count: 3 }),
   },
   workload: defineWorkload({ add: ({ id }) => id, read: { access: 'read', weight: 0, final: true } }),
-  guarantees: [
-    ...convergent().guarantees,
+  guarantees: ({ invariant }) => [
+    ...workloads.convergent().guarantees,
     invariant('an acknowledged edit is applied once', ({ ok, final }) => {
       for (const { input } of ok('add')) {
         const copies = final('read').filter((item: number) => item === input).length;

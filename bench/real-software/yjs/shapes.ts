@@ -1,4 +1,4 @@
-import { convergent, defineTest, defineWorkload, invariant, library } from 'capcheck';
+import { defineTest, defineWorkload, library, workloads } from 'capcheck';
 
 export default defineTest({
   nodes: { editor: library('./editor.js', { count: 3 }) },
@@ -11,8 +11,8 @@ export default defineTest({
     redo: {},
     read: { access: 'read', weight: 0, final: true },
   }),
-  guarantees: [
-    ...convergent().guarantees,
+  guarantees: ({ invariant }) => [
+    ...workloads.convergent().guarantees,
     invariant('each shape has a position', ({ final }) => final('read').every((shape: object) => 'x' in shape)),
   ],
 });

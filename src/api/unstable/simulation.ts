@@ -22,9 +22,7 @@ export {
   type SystemPlan,
   type Variant,
 } from '../../definition/systems/system.ts';
-export { causalReverse, g2, longFork } from '../../workloads/catalogue/anomalies.ts';
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../../workloads/catalogue/catalogue.ts';
-export { echo } from '../../workloads/catalogue/objects.ts';
 export { listAppend } from '../../workloads/catalogue/transactions.ts';
 export { addClients, type Client, ClientProgram, type Phases, phasesOf } from '../../workloads/client-program.ts';
 export { mix, type Share } from '../../workloads/mix.ts';

@@ -6,13 +6,13 @@ import type { Assumption } from './assumptions.ts';
 import { isolationByTimestamps } from './by-timestamps.ts';
 import type { IsolationOptions } from './check-isolation.ts';
 import { isolation } from './isolation.ts';
-import { IsolationError, parseLevel } from './level.ts';
+import { IsolationError, type IsolationLevel, parseLevel } from './level.ts';
 import type { TransactionKind } from './transactions.ts';
 
 /** How transactions are checked. */
 export interface TransactionCheckOptions extends Pick<IsolationOptions, 'stepBudget' | 'memoryBytes' | 'onDecided'> {
   /** An isolation level, or `external-consistency`, which needs timestamps. Default: `strict-serializable`. */
-  readonly isolation?: string;
+  readonly isolation?: IsolationLevel;
   /**
    * Sources for the version order, beyond what the data proves. `timestamps` is the store's own order, from the fields
    * `commitTimestamp`, `startTimestamp` and `readTimestamp`. Default: none.

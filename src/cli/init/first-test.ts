@@ -114,7 +114,7 @@ export function composeFirstTest(
     ...(program?.args === undefined ? [] : [`args: [${program.args.map(quote).join(', ')}]`]),
     ...(replace.length === 0 ? [] : [`replace: { ${replace.join(', ')} }`]),
   ];
-  const imports = ['defineTest', 'healthCheck', 'node', ...factories];
+  const imports = ['defineTest', 'node', ...factories, 'workloads'];
   const env = Object.entries(composeEnvironment(folder, port, stores)).map(
     ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quote(key)}: ${quote(value)}`,
   );
@@ -141,7 +141,7 @@ ${options.map((option) => `      ${option},\n`).join('')}    }),
   },
   // This checks only that the service recovers from faults. To check its data, choose a workload such as payments()
   // or uniqueIds(), and write a client function for each of its operations: see node_modules/capcheck/docs/reference/test-file.md.
-  workload: healthCheck(),
+  workload: workloads.healthCheck(),
   client: ({ pick }) => ({
     async check() {
       const response = await fetch(new URL(${quote(path)}, \`http://\${pick('api')}:${port}\`));

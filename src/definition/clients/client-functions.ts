@@ -1,9 +1,11 @@
 import { jsonOf } from '../../support/json-data.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
-import type { SocketCounts } from '../nodes/node-definition.ts';
+import type { SocketCounts } from '../nodes/node-implementation.ts';
+import { functionNameOf } from '../tests/call-types.ts';
 import { ServiceError } from '../tests/service-error.ts';
-import { type ClientContext, functionNameOf, hostsOf, type ServiceTest } from '../tests/test-definition.ts';
+import { hostsOf, type ServiceTest } from '../tests/test.ts';
+import type { ClientContext } from '../tests/test-definition.ts';
 import { isAbandoned, isRejection, isTimeout, outcomeOf } from './client-errors.ts';
 
 /** The result of a test's `client`. */

@@ -6,27 +6,10 @@ import type { Untyped } from '../../support/json-data.ts';
 import { NANOS_PER_MICRO, MICROS_PER_MILLI } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
-import { functionNameOf } from '../tests/test-definition.ts';
+import { functionNameOf, type InputIn, type NameIn, type OutputIn } from '../tests/call-types.ts';
 
-/** The names of a workload's operations, in camel case. */
-export type NameIn<Calls> = keyof Calls extends never ? string : keyof Calls & string;
-
-export type InputIn<Calls, Name> = Name extends keyof Calls
-  ? Calls[Name] extends (input: infer Input) => unknown
-    ? Input
-    : never
-  : Untyped;
-
-export type OutputIn<Calls, Name> = Name extends keyof Calls
-  ? Calls[Name] extends (input: never) => infer Output
-    ? unknown extends Output
-      ? Untyped
-      : Output
-    : never
-  : Untyped;
-
-/** An untyped value whose methods, if it is a list, take callbacks without annotations. */
-type Readable<Output> = unknown extends Output ? Untyped[] & Record<string, Untyped> : Output;
+/** Lets the methods of an `Untyped` list take callbacks without annotations. Other types stay as they are. */
+type Readable<Output> = 0 extends 1 & Output ? Untyped[] & Record<string, Untyped> : Output;
 
 /** A client operation as an invariant sees it. */
 export interface PerformedOperation<Input = Untyped, Output = Untyped> {
@@ -50,7 +33,7 @@ export interface RecordedEffect {
 }
 
 /** The argument of an invariant's check. Lists are in the order of time, and are copies. */
-export interface InvariantContext<Calls = UntypedCalls> {
+export interface InvariantContext<Calls = UntypedCalls, Setup = unknown> {
   /** The operations that succeeded: those that *must* have taken effect. */
   readonly ok: <Name extends NameIn<Calls>>(
     name: Name,
@@ -68,7 +51,7 @@ export interface InvariantContext<Calls = UntypedCalls> {
   /** The rows of the option `sql`, each by column name. */
   readonly rows: Record<string, Untyped>[];
   /** The result of the test's `setup`. */
-  readonly setup: Untyped;
+  readonly setup: Setup;
 }
 
 /** A part of the history that a check has asked for. */
@@ -205,4 +188,12 @@ function performed({ invoke, completion, outcome }: Invocation): PerformedOperat
     startMillis: millisOf(invoke),
     endMillis: outcome === 'info' ? Infinity : millisOf(completion!),
   };
+}
+
+/** Options of `invariant`. */
+export interface InvariantOptions<Role extends string = string> {
+  /** A query that runs after recovery. Its result is recorded in the history, and the check gets it as `rows`. */
+  readonly sql?: string;
+  /** The role of the `postgres()` node to query. Default: the only one. */
+  readonly node?: Role;
 }

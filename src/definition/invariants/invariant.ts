@@ -10,19 +10,18 @@ import { countOf } from '../../history/text/plain-text.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
-import type { QueryResult } from '../nodes/node-definition.ts';
+import type { QueryResult } from '../nodes/node-implementation.ts';
+import type { TestGuarantee, WorkloadCalls } from '../tests/call-types.ts';
 import { type FinalQuery, findAnswer } from '../tests/final-queries.ts';
-import type { TestGuarantee } from '../tests/test-definition.ts';
 import { discardsCondition } from './discards-condition.ts';
 import { explainViolation, isAssertionError, placeOf } from './explain-violation.ts';
-import { type InvariantContext, operationsNamed, Reading, type View } from './invariant-context.ts';
-
-export interface InvariantOptions {
-  /** A query that runs after recovery. Its result is recorded in the history, and the check gets it as `rows`. */
-  readonly sql?: string;
-  /** The role of the `postgres()` node to query. Default: the only one. */
-  readonly node?: string;
-}
+import {
+  type InvariantContext,
+  type InvariantOptions,
+  operationsNamed,
+  Reading,
+  type View,
+} from './invariant-context.ts';
 
 type Check = (context: InvariantContext) => unknown;
 
@@ -41,20 +40,22 @@ const MAX_ASSUMED = 20;
  * assertion of `node:assert` or `expect` fails. Any other error or result is an error of the test.
  *
  * ```ts
- * invariant('no note is lost', ({ ok, final }) =>
- *   ok('create').every(({ output }) => final('list').some(({ id }) => id === output.id)),
- * );
+ * guarantees: ({ invariant }) => [
+ *   invariant('no note is lost', ({ ok, final }) =>
+ *     ok('create').every(({ output }) => final('list').some(({ id }) => id === output.id)),
+ *   ),
+ * ],
  * ```
  *
  * @param name a statement in words. In kebab case, it is the name of the guarantee.
  * @param check synchronous and deterministic, since it is called several times
  * @throws TypeError for an invalid argument; UnknownNameError for an unknown option
  */
-export function invariant<Calls = UntypedCalls>(
+export function invariant<Calls = UntypedCalls, Setup = unknown>(
   name: string,
-  check: (context: InvariantContext<NoInfer<Calls>>) => boolean | void,
+  check: (context: InvariantContext<NoInfer<WorkloadCalls<Calls>>, NoInfer<Setup>>) => boolean | void,
   options: InvariantOptions = {},
-): TestGuarantee<Calls> {
+): TestGuarantee<Calls, Setup> {
   const words = typeof name === 'string' ? name.toLowerCase().match(/[a-z0-9]+/g) : null;
   if (words === null || typeof check !== 'function')
     throw new TypeError(`invariant() takes a name and a function, as in invariant('no note is lost', ({ ok }) => …).`);
@@ -73,7 +74,7 @@ export function invariant<Calls = UntypedCalls>(
     check: (history) => decide(subject, history),
     ...(query && { query }),
   };
-  return guarantee as TestGuarantee<Calls>;
+  return guarantee as TestGuarantee<Calls, Setup>;
 }
 
 interface Subject {

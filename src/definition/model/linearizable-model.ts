@@ -11,14 +11,23 @@ import { InvalidTestError } from '../../support/module-error.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
-import type { InputIn, NameIn, OutputIn } from '../invariants/invariant-context.ts';
-import { functionNameOf, type TestGuarantee } from '../tests/test-definition.ts';
+import {
+  functionNameOf,
+  type InputIn,
+  type NameIn,
+  type OutputIn,
+  type TestGuarantee,
+  type WorkloadCalls,
+} from '../tests/call-types.ts';
 import { matches, normalize, unknownOutput } from './placeholders.ts';
 
 /** The argument of `linearizableModel`. */
-export interface ModelDefinition<State = unknown, Calls = UntypedCalls> {
-  /** An object, list, `Map` or `Set`. Only lists keep their order; the others are sorted by their keys. */
-  readonly initial: State;
+export interface ModelDefinition<State = unknown, Calls = UntypedCalls, Setup = unknown> {
+  /**
+   * An object, list, `Map` or `Set`, or a function that returns one from the result of the test's `setup`. Only lists keep
+   * their order; the others are sorted by their keys.
+   */
+  readonly initial: State | ((setup: Setup) => State);
   /**
    * For each operation, a function that changes `state` in place and returns the expected output, or throws `Refused`. The
    * real output may have further fields. A `Set` stands for a list in any order, and `undefined` for any output. Changes
@@ -53,6 +62,8 @@ interface Model {
 /** The state after an error of the model. All others are objects. */
 const BROKEN = 'broken';
 const MAX_STATE_LENGTH = 300;
+const INVALID_INITIAL =
+  'linearizableModel(): "initial" must be an object that operations can change, such as { count: 0 }, or return one.';
 
 /**
  * The guarantee `linearizable-model`: the service behaves like a sequential model in which each operation takes effect at one
@@ -70,24 +81,45 @@ const MAX_STATE_LENGTH = 300;
  *
  * @throws TypeError for an invalid definition; UnknownNameError for an unknown option
  */
-export function linearizableModel<State extends object, Calls = UntypedCalls>(
-  definition: ModelDefinition<State, NoInfer<Calls>>,
-): TestGuarantee<Calls> {
+export function linearizableModel<State extends object, Calls = UntypedCalls, Setup = unknown>(
+  definition: ModelDefinition<State, NoInfer<WorkloadCalls<Calls>>, NoInfer<Setup>>,
+): TestGuarantee<Calls, Setup> {
   checkOptionNames('linearizableModel()', definition, ['initial', 'operations']);
   const { initial } = definition;
   const operations = Object(definition.operations) as Transitions;
-  if (typeof initial !== 'object' || initial === null)
-    throw new TypeError(
-      'linearizableModel(): "initial" must be an object that operations can change, such as { count: 0 }.',
-    );
+  if (typeof initial !== 'function' && !isState(initial)) throw new TypeError(INVALID_INITIAL);
   const { name, promise, evidence, anomalies } = linearizable({
-    spec: { name: 'model', operations: [], initial, step: () => [] },
+    spec: { name: 'model', operations: [], initial: null, step: () => [] },
   });
   const guarantee: Guarantee = {
     ...{ name, promise, evidence, anomalies, fields: ['final?'], isPrefixClosed: true },
-    check: (history) => decide(history, initial, operations),
+    check(history) {
+      if (typeof initial !== 'function') return decide(history, initial, operations);
+      const setup = history.nemesis().find(({ f }) => f === 'setup');
+      if (setup === undefined) return { verdict: 'unknown', exercised: {}, reason: 'the run has no result of "setup"' };
+      return decide(
+        history,
+        computeInitial(() => initial(structuredClone(setup.value) as Setup)),
+        operations,
+      );
+    },
   };
-  return guarantee as TestGuarantee<Calls>;
+  return guarantee as TestGuarantee<Calls, Setup>;
+}
+
+function isState(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !(value instanceof Promise);
+}
+
+function computeInitial(compute: () => unknown): object {
+  let state: unknown;
+  try {
+    state = compute();
+  } catch (error) {
+    throw new InvalidTestError(`linearizableModel(): "initial" failed: ${String(error)}${placeInUserCode(error)}`);
+  }
+  if (!isState(state)) throw new InvalidTestError(INVALID_INITIAL);
+  return state;
 }
 
 /**

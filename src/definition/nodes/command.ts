@@ -2,7 +2,7 @@ import { checkOptions } from '../../support/unknown-name-error.ts';
 import { writeFiles } from '../../support/write-files.ts';
 import { graceOf } from './grace.ts';
 import type { Argv, HostContext, RoleContext, RoleHooks, StartContext } from './live-role.ts';
-import type { NodeDefinition } from './node-definition.ts';
+import { defineNode, type NodeDefinition } from './node-definition.ts';
 
 type Texts = Readonly<Record<string, string>>;
 type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
@@ -65,7 +65,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   for (const [name, value] of Object.entries({ count, diskMebibytes: hooks.diskMebibytes ?? 1 }))
     if (!Number.isInteger(value) || value < 1)
       throw new RangeError(`command(): ${name} must be a positive integer, not ${value}`);
-  return {
+  return defineNode({
     count,
     ...(aliases && { aliases }),
     graceMillis: graceOf('command()', graceMillis),
@@ -92,7 +92,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
         }));
       },
     },
-  };
+  });
 }
 
 function evaluate<T extends object, Context>(option: T | ((context: Context) => T), context: Context): T {

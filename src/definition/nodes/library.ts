@@ -2,17 +2,18 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { Refused } from '../clients/client-errors.ts';
+import { functionNameOf } from '../tests/call-types.ts';
 import { InvalidResultError } from '../tests/service-error.ts';
-import { type ClientContext, type ClientFunctions, functionNameOf } from '../tests/test-definition.ts';
+import type { ClientContext, ClientFunctions } from '../tests/test-definition.ts';
 import { type NodeOptions, nodeProcess } from './node.ts';
-import type { NodeDefinition } from './node-definition.ts';
+import { defineNode, type NodeDefinition } from './node-definition.ts';
 
 const PORT = 7411;
 
 /**
  * A Node process that loads a module, and calls its exported functions for the clients. Each takes the input of the
  * operation with its name, and returns JSON data or throws, like a client function. A test with one such role needs no
- * `client`. Otherwise, call a function with `post('http://HOST:7411/NAME', input)`; `Refused` is the status 409.
+ * `client`. Otherwise, call a function with `http.post('http://HOST:7411/NAME', input)`; `Refused` is the status 409.
  *
  * @param module relative to the test file: CommonJS, ESM or TypeScript
  * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
@@ -27,7 +28,7 @@ export function library(module: string, options: Omit<NodeOptions, 'args' | 'ali
   });
   const server = fileURLToPath(entryFile(PROGRAMS.libraryServer));
   const launch = (file: string) => ({ entry: server, args: [pathToFileURL(file).href, String(PORT)] });
-  return { ...nodeProcess('library', module, options, launch), isLibrary: true };
+  return defineNode({ ...nodeProcess('library', module, options, launch), isLibrary: true });
 }
 
 /** The `client` that calls the functions of a library. Each client stays with one node, which may hold its state. */

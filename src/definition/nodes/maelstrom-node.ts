@@ -1,5 +1,5 @@
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import type { NodeDefinition } from './node-definition.ts';
+import { defineNode, type NodeDefinition } from './node-definition.ts';
 
 export interface MaelstromNodeOptions {
   /** Number of nodes that run the program. Default: 1, or the number of `ids`. */
@@ -24,5 +24,5 @@ export function maelstromNode(path: string, options: MaelstromNodeOptions = {}):
   if (!Number.isInteger(count) || count < 1) throw new TypeError(`"count" must be a positive integer, not ${count}.`);
   if (ids !== undefined && ids.length !== count)
     throw new TypeError(`"count" is ${count}, but there are ${ids.length} ids.`);
-  return { program: { path, args }, count, ...(ids && { ids }) };
+  return defineNode({ program: { path, args }, count, ...(ids && { ids }) });
 }

@@ -1,205 +1,21 @@
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { StoreSessions } from '../../simulation/operating-system.ts';
-import type { LiveRole } from './live-role.ts';
+import type { NodeImplementation } from './node-implementation.ts';
 
-/** An entry of a test file's `nodes`: the result of `node()`, `command()`, `maelstromNode()`, or a store such as `redis()`. */
+declare const OPAQUE: unique symbol;
+
+/**
+ * An entry of a test's `nodes`: the result of `node()`, `command()`, `maelstromNode()`, or a store such as `redis()`. Its
+ * content is not part of the API.
+ */
 export interface NodeDefinition {
-  /** Number of hosts. Role `api` gives the host `api` if this is 1, and `api1`, `api2` and so on otherwise. */
-  readonly count: number;
-  /** The names of the hosts, instead of those that follow from the role. */
-  readonly ids?: readonly string[];
-  /** Set for a program that speaks Maelstrom's protocol: its path and arguments as the user gave them. */
-  readonly program?: { readonly path: string; readonly args: readonly string[] };
-  /** Set for a database. By default, only the faults of the network and of sessions hit it. */
-  readonly isStore?: true;
-  /** Host names of an outside service that this node fakes. By default, only network faults hit it. */
-  readonly aliases?: readonly string[];
-  /** Set if a crash would lose state that the real service keeps, so that the node cannot be among the `targets`. */
-  readonly isVolatile?: true;
-  /** Set for `library()`, whose functions clients can call without a `client`. */
-  readonly isLibrary?: true;
-  /** Set for a store that answers the `sql` of invariants. */
-  readonly query?: Querier;
-  /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
-  readonly hasSessions?: true;
-  /** Set for a program that the fault `shutdown` can hit: the time between SIGTERM and the kill. */
-  readonly graceMillis?: number;
-  /** Set if the fault `rolling-upgrade` starts other code: its name for pages. */
-  readonly upgrade?: string;
-  /**
-   * Called once per thread, before any run, to load modules or start a real server. Paths are relative to `directory`,
-   * the folder of the test file. Without it, the simulation runs the processes of `live` under the supervisor.
-   */
-  prepare?(context: { readonly role: string; readonly directory: string }): Promise<PreparedNode>;
-  /** How the node runs under `capcheck live`. */
-  readonly live?: LiveRole;
-  /** The differences from `live` under the supervisor. */
-  readonly supervised?: SupervisedRole;
+  readonly [OPAQUE]: true;
 }
 
-export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>>, Pick<PreparedNode, 'decoder'> {
-  /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
-  front?(machine: Machine): void;
+/** Hides the content of a node from the compiler. */
+export function defineNode(node: NodeImplementation): NodeDefinition {
+  return node as unknown as NodeDefinition;
 }
 
-/** Performs one query over a connection to a host of the node, in either runner. Calls `done` at most once. */
-export type Querier = (
-  connect: (port: number, handler: ConnectionHandler) => Pick<Connection, 'write' | 'close'>,
-  sql: string,
-  done: (result: QueryResult) => void,
-) => void;
-
-/** After a `failure`, another attempt may succeed; an `invalid` query is an error of the test. */
-export type QueryResult =
-  | { readonly rows: readonly Readonly<Record<string, unknown>>[] }
-  | { readonly failure: string }
-  | { readonly invalid: string };
-
-/** A node definition that is ready for any number of runs, one at a time. */
-export interface PreparedNode {
-  /** Called at each boot of each host: at the start of a run, and after each crash. */
-  boot(machine: Machine): BootedStore | void;
-  /** See `NodeDefinition.graceMillis`. */
-  readonly graceMicros?: number;
-  /** Called before each run. With `isMigrated`, the run begins with the data that `keepMigrated` has kept. */
-  reset?(seed: number, isMigrated: boolean): void;
-  /** Makes all writes so far durable. Called when the setup of a run has ended. */
-  syncDisks?(): void;
-  /** Keeps the data that the first start of the services has left, for later runs. Called at most once, between runs. */
-  keepMigrated?(): void;
-  /** Called when the thread has finished its runs. */
-  close?(): void;
-  /** Limits of a verdict with this node, as sentences. Printed with the verdict. */
-  readonly caveats?: readonly string[];
-  /** Called after each run, for limits of that run alone. */
-  caveatsOfRun?(): readonly string[];
-  /** Makes the traffic of connections to this node readable on pages. Default: HTTP. */
-  readonly decoder?: Decoder;
-  /**
-   * Name and version of the software behind a store, such as `PostgreSQL 15.4`. A case file records it, and is refused
-   * with software of another name.
-   */
-  readonly engine?: string;
-}
-
-/** One boot of a store, for faults and for the explanation of a hang. */
-export interface BootedStore {
-  readonly sessions: StoreSessions;
-  /** Set if its decoder gives one line for each request, and one for each answer. */
-  readonly answersEachRequest?: true;
-  /** Sentences about blocked requests and what blocks them. Called after the last event of a run. */
-  describeLocks?(): readonly string[];
-}
-
-/**
- * Creates the reader of one direction of one connection. It gets the writes of each event once and in order, and returns
- * a short line for each message that they complete.
- */
-export type Decoder = (isFromServer: boolean) => (bytes: Buffer) => readonly string[];
-
-/**
- * One boot of a simulated host. Its callbacks run as events of the host: they wait during a pause, and never run after
- * a crash. The promise jobs that a callback starts run in the same event. An error that it throws fails the run.
- */
-export interface Machine {
-  /** The kernel's view of the host: name, disk and keyed randomness. */
-  readonly host: Host;
-  /** The host's wall clock, in microseconds since 1970. A run starts on 1 January 2030, UTC. */
-  wallClockMicros(): number;
-  /** Microseconds on the host's oscillator, which drifts but never jumps. Only differences have a meaning. */
-  monotonicMicros(): number;
-  /** Calls `action` after a duration on the host's own oscillator. */
-  after(micros: number, action: () => void): { cancel(): void };
-  /**
-   * Accepts TCP connections. Returns a function that stops listening.
-   *
-   * @throws Error with the code `EADDRINUSE`
-   */
-  listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void;
-  /** Opens a TCP connection to a host name or address. Bytes that are written before it is open are sent afterwards. */
-  connect(host: string, port: number, handler: ConnectionHandler): Connection;
-  /** Adds text to the host's output, which traced runs keep. */
-  log(stream: OutputStream, text: string): void;
-  /** Starts Node code as a simulated process. It begins in an event of its own. */
-  spawn(options: ProcessOptions): SimulatedProcess;
-  /** Registers a function that releases real resources when this boot ends. It must not use the machine. */
-  onStop(listener: (reason: StopReason) => void): void;
-}
-
-export type StopReason = 'crash' | 'power-loss' | 'end-of-run';
-export type OutputStream = 'stdout' | 'stderr';
-
-/** One end of a TCP connection. The writes of one event travel together, but may be split at any byte. */
-export interface Connection {
-  /** Name of the host at the other end. */
-  readonly peer: string;
-  readonly localPort: number;
-  readonly remotePort: number;
-  /** Copies the bytes, so the caller may reuse them. */
-  write(bytes: Uint8Array): void;
-  /** Ends this direction after the bytes written so far. The peer can still send. */
-  end(): void;
-  /** Like `end`, but the handler gets no further calls, and further data from the peer resets the connection. */
-  close(): void;
-  /** Aborts the connection: the peer gets `ECONNRESET`. */
-  reset(): void;
-  /** Probes the peer after each idle period of this length, and fails if the peer is gone. Never for 0. */
-  setKeepAlive(idleMicros: number): void;
-}
-
-export type ConnectionErrorCode = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'ENOTFOUND';
-
-export interface ConnectionHandler {
-  /** The peer has accepted the connection. Called only for the end that connected. */
-  onOpen?(): void;
-  onData(bytes: Buffer): void;
-  /** The peer has ended its direction, or its process has died. This end stays open until `end` or `close`. */
-  onEnd(): void;
-  /** The connection has failed. No further calls follow. */
-  onError(code: ConnectionErrorCode): void;
-}
-
-export interface ProcessOptions {
-  /** Absolute path of the main module: CommonJS, ESM or TypeScript. */
-  readonly entry?: string;
-  /** Runs in the process, after `entry` has loaded. A rejection is an uncaught error. */
-  main?(process: SimulatedProcess): unknown;
-  /** The whole environment, beside `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
-  readonly env?: Readonly<Record<string, string>>;
-  readonly args?: readonly string[];
-  /** Absolute path of the working directory. */
-  readonly cwd: string;
-  /** Exports by specifier, for modules that the process shares with the harness instead of loading its own copy. */
-  readonly sharedModules?: Readonly<Record<string, unknown>>;
-  /** The absolute path of the file to load in place of a package name or an absolute path; undefined for none. */
-  readonly replace?: (module: string, importer: string, loader: 'require' | 'import') => string | undefined;
-  /** Called when the process exits. By default it is restarted, as by a supervisor. Throw to fail the run. */
-  onExit?(exit: ProcessExit): void;
-}
-
-export interface ProcessExit {
-  readonly code: number;
-  /** The uncaught error or unhandled rejection that ended the process, if any. */
-  readonly error?: unknown;
-}
-
-/** Running totals of what a client has done with its sockets. */
-export interface SocketCounts {
-  /** Attempts to connect. */
-  connects: number;
-  /** Writes to established connections. */
-  writes: number;
-}
-
-/** Node code on a machine, with its own modules, globals, timers and sockets. */
-export interface SimulatedProcess {
-  readonly sockets: Readonly<SocketCounts>;
-  /**
-   * Runs `action` in the process, in an event of its own whose random decisions are keyed by the caller. The future
-   * resolves when the result settles; it never does if the process ends first.
-   */
-  call<T>(action: () => T | PromiseLike<T>): Future<PromiseSettledResult<T>>;
-  /** Loads the process's own copy of a module, by absolute path or as seen from `cwd`. Only for `main` and `call`. */
-  import(specifier: string): Promise<Record<string, unknown>>;
+/** The reverse of `defineNode`. */
+export function implementationOf(node: NodeDefinition): NodeImplementation {
+  return node as unknown as NodeImplementation;
 }

@@ -8,7 +8,8 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { graceOf } from './grace.ts';
-import type { NodeDefinition } from './node-definition.ts';
+import { defineNode, type NodeDefinition } from './node-definition.ts';
+import type { NodeImplementation } from './node-implementation.ts';
 import { Replacements } from './replacements.ts';
 
 /** Makes jiti follow the `paths` of tsconfig.json. */
@@ -57,7 +58,7 @@ export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
     replace: undefined,
   });
   const { args = [] } = options;
-  return nodeProcess('node', entry, options, (file) => ({ entry: file, args }));
+  return defineNode(nodeProcess('node', entry, options, (file) => ({ entry: file, args })));
 }
 
 /** @param launch returns the main module and its arguments, given the absolute path of `entry` or `upgrade` */
@@ -66,7 +67,7 @@ export function nodeProcess(
   entry: string,
   options: NodeOptions,
   launch: (file: string) => { readonly entry: string; readonly args: readonly string[] },
-): NodeDefinition {
+): NodeImplementation {
   const { count = 1, env = {}, upgrade, aliases, replace = {} } = options;
   const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
   if (upgrade !== undefined && typeof upgrade !== 'string')

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { node } from './node.ts';
-import type { NodeDefinition } from './node-definition.ts';
+import { defineNode, implementationOf, type NodeDefinition } from './node-definition.ts';
 
 export interface PaymentProviderOptions {
   /** The host names under which it answers, besides that of its role. Default: `api.stripe.com`. */
@@ -19,5 +19,6 @@ export interface PaymentProviderOptions {
 export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefinition {
   checkOptions('paymentProvider', options, { aliases: undefined });
   const { aliases = ['api.stripe.com'] } = options;
-  return { ...node(fileURLToPath(entryFile(PROGRAMS.paymentProvider)), { aliases }), isVolatile: true };
+  const server = node(fileURLToPath(entryFile(PROGRAMS.paymentProvider)), { aliases });
+  return defineNode({ ...implementationOf(server), isVolatile: true });
 }

@@ -1,7 +1,7 @@
 // The rules for starting roles and calling their hooks, which are the same in simulated and live runs.
 import { describeError, isClientBug } from '../clients/client-errors.ts';
 import { ServiceError } from '../tests/service-error.ts';
-import { isDependency, type Test } from '../tests/test-definition.ts';
+import { isDependency, type Test } from '../tests/test.ts';
 
 /** Timeout for a host to become ready, and for `prepare`, `afterReady` and `promote`. */
 export const READY_MILLIS = 120_000;

@@ -1,17 +1,29 @@
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import { resolveFaults } from '../../nemesis/fault-names.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { PRESETS, STARTUP } from '../../nemesis/preset.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
+import { invariant } from '../invariants/invariant.ts';
+import { linearizableModel } from '../model/linearizable-model.ts';
+import type { ClientCalls, NoClient } from './call-types.ts';
 import { finalQueriesOf } from './final-queries.ts';
-import { allHosts, hasPrograms, isDependency, librariesOf, type TestDefinition } from './test-definition.ts';
+import { allHosts, hasPrograms, isDependency, librariesOf, type TestContent } from './test.ts';
+import type { ClientFunctions, GuaranteeFactories, TestDefinition } from './test-definition.ts';
 
 /** The result of `defineTest`. */
-export interface DefinedTest<Role extends string = string, Calls = UntypedCalls, Setup = unknown> {
+export interface DefinedTest<
+  Role extends string = string,
+  Calls = UntypedCalls,
+  Setup = unknown,
+  Client = ClientFunctions<Calls>,
+> {
   readonly format: 'capcheck-test/1';
-  /** The argument of `defineTest`. Spread it into another definition to test a variation. */
-  readonly definition: TestDefinition<Role, Calls, Setup>;
+  /** The argument of `defineTest`, with `guarantees` as a list. Spread it into another definition to test a variation. */
+  readonly definition: Omit<TestDefinition<Role, Calls, Setup, Client>, 'guarantees'> & {
+    readonly guarantees?: readonly Guarantee[];
+  };
 }
 
 const MINIMA = { clients: 1, operations: 1, timeLimitMillis: 1, faultMillis: 1, timeoutMillis: 1, recoveryMillis: 0 };
@@ -39,10 +51,21 @@ const ALIAS = /^[a-z0-9-]+(?:\.[a-z0-9-]+)*$/i;
  *
  * @throws UnknownNameError for an unknown option, fault or role; another Error for any other invalid option
  */
-export function defineTest<Role extends string, Calls = UntypedCalls, Setup = unknown>(
-  definition: TestDefinition<Role, Calls, Setup>,
-): DefinedTest<Role, Calls, Setup> {
-  const untyped = definition as unknown as TestDefinition;
+export function defineTest<
+  Role extends string,
+  Calls = UntypedCalls,
+  Setup = unknown,
+  Client extends ClientFunctions<Calls> = ClientFunctions<Calls> & NoClient,
+>(definition: TestDefinition<Role, Calls, Setup, Client>): DefinedTest<Role, Calls, Setup, Client> {
+  const { guarantees, ...others } = definition;
+  const factories = { invariant, linearizableModel } as GuaranteeFactories<Role, ClientCalls<Calls, Client>, Setup>;
+  // A function that returns nothing must be refused, and not count as a test without guarantees.
+  const list = typeof guarantees === 'function' ? (guarantees(factories) ?? null) : guarantees;
+  const test = {
+    format: 'capcheck-test/1',
+    definition: { ...others, ...(list !== undefined && { guarantees: list }) },
+  } as const;
+  const untyped = contentOf(test);
   for (const option of Object.keys(untyped)) requireKnown('defineTest option', option, OPTIONS);
   checkNodes(untyped);
   checkAliases(untyped);
@@ -50,7 +73,12 @@ export function defineTest<Role extends string, Calls = UntypedCalls, Setup = un
   checkGuarantees(untyped);
   if (hasPrograms(untyped)) refuseOptions(untyped, SERVICE_OPTIONS, 'does not apply to');
   else checkServiceOptions(untyped);
-  return { format: 'capcheck-test/1', definition };
+  return test;
+}
+
+/** The definition of a `DefinedTest`, as the runners see it. */
+export function contentOf({ definition }: { readonly definition: object }): TestContent {
+  return definition as TestContent;
 }
 
 /** Whether a value is the result of `defineTest`. */
@@ -58,7 +86,7 @@ export function isDefinedTest(value: unknown): value is DefinedTest {
   return Reflect.get(Object(value), 'format') === 'capcheck-test/1';
 }
 
-function checkNodes(definition: TestDefinition): void {
+function checkNodes(definition: TestContent): void {
   const { nodes, targets = [] } = definition;
   const roles = Object.keys(Object(nodes));
   if (roles.length === 0) throw new TypeError(`"nodes" must have a role, as in { api: node('./server.js') }.`);
@@ -90,7 +118,7 @@ function checkNodes(definition: TestDefinition): void {
     throw new TypeError(`"targets" cannot have ${volatile}: a crash would lose state that the real service keeps.`);
 }
 
-function checkAliases(definition: TestDefinition): void {
+function checkAliases(definition: TestContent): void {
   const taken = [...allHosts(definition), 'localhost'];
   for (const [role, { aliases, count }] of Object.entries(definition.nodes)) {
     if (aliases === undefined) continue;
@@ -104,10 +132,12 @@ function checkAliases(definition: TestDefinition): void {
   }
 }
 
-function checkGuarantees(definition: TestDefinition): void {
+function checkGuarantees(definition: TestContent): void {
   const { workload, guarantees = [] } = definition;
   if (!Array.isArray(guarantees) || guarantees.some((one) => typeof one?.check !== 'function'))
-    throw new TypeError(`"guarantees" must be a list of guarantees, such as [invariant(name, check)].`);
+    throw new TypeError(
+      `"guarantees" must be a list of guarantees, such as [invariant(name, check)], or a function that returns one.`,
+    );
   const all = new Set([RECOVERY, ...(typeof workload === 'string' ? [] : workload.guarantees), ...guarantees]);
   const names = [...all].map(({ name }) => name);
   const repeated = names.find((name, i) => names.indexOf(name) < i);
@@ -115,17 +145,17 @@ function checkGuarantees(definition: TestDefinition): void {
   finalQueriesOf(definition);
 }
 
-function checkCommonOptions(definition: TestDefinition): void {
+function checkCommonOptions(definition: TestContent): void {
   const { workload, expect, faults = [] } = definition;
   checkNumbers(definition, MINIMA, '');
   if (typeof workload !== 'string' && typeof workload?.generator !== 'function')
-    throw new TypeError(`"workload" must be a workload, such as payments(), or a name, such as 'lin-kv'.`);
+    throw new TypeError(`"workload" must be a workload, such as workloads.payments(), or a name, such as 'lin-kv'.`);
   if (expect !== undefined) requireKnown('expected verdict', expect, ['holds', 'violated']);
   if (!Array.isArray(faults)) throw new TypeError(`"faults" must be a list, such as ['partition', 'crash'].`);
   resolveFaults(faults, { presets: hasPrograms(definition) ? PRESETS : [...PRESETS, STARTUP] });
 }
 
-function checkServiceOptions(definition: TestDefinition): void {
+function checkServiceOptions(definition: TestContent): void {
   const { nodes, client, singleRequests, live = {} } = definition;
   refuseOptions(definition, PROGRAM_OPTIONS, 'applies only to');
   if (client === undefined ? librariesOf(definition).length !== 1 : typeof client !== 'function')
@@ -155,7 +185,7 @@ function checkNumbers(options: object, minima: Readonly<Record<string, number>>,
   }
 }
 
-function refuseOptions(definition: TestDefinition, options: readonly string[], relation: string): void {
+function refuseOptions(definition: TestContent, options: readonly string[], relation: string): void {
   const given = options.find((option) => option in definition);
   if (given !== undefined) throw new TypeError(`"${given}" ${relation} tests of maelstromNode(); remove it.`);
 }

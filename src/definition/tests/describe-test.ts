@@ -5,7 +5,7 @@ import { buildTopology, type Topology, zonePlace } from '../../simulation/topolo
 import type { Workload } from '../../workloads/workload.ts';
 import { DEFAULT_PRESET } from '../systems/look-up.ts';
 import type { System } from '../systems/system.ts';
-import { allHosts, hasPrograms, hostsOf, type ServiceTest, type Test } from './test-definition.ts';
+import { allHosts, hasPrograms, hostsOf, type ServiceTest, type Test } from './test.ts';
 import { hasUpgrade, rolesHitBy } from './test-faults.ts';
 
 /** The parts of a test's system that don't depend on its runner. */

@@ -2,8 +2,8 @@ import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Querier } from '../nodes/node-definition.ts';
-import { hostsOf, type TestDefinition } from './test-definition.ts';
+import type { Querier } from '../nodes/node-implementation.ts';
+import { hostsOf, type TestContent } from './test.ts';
 
 /** The query of an invariant. */
 export interface FinalQuery {
@@ -27,9 +27,7 @@ export const FINAL_QUERY = 'final-query';
  *
  * @throws TypeError or UnknownNameError if a query has no store, or several
  */
-export function finalQueriesOf(
-  test: Pick<TestDefinition, 'nodes' | 'workload' | 'guarantees'>,
-): readonly PlannedQuery[] {
+export function finalQueriesOf(test: Pick<TestContent, 'nodes' | 'workload' | 'guarantees'>): readonly PlannedQuery[] {
   const { nodes, workload, guarantees = [] } = test;
   const stores = Object.keys(nodes).filter((role) => nodes[role]!.query !== undefined);
   const all: readonly (Guarantee & { readonly query?: FinalQuery })[] = [

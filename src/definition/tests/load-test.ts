@@ -3,7 +3,7 @@ import { ModuleError } from '../../support/module-error.ts';
 import { importFile } from '../../support/user-code.ts';
 import { workloadNamed } from '../../workloads/catalogue/catalogue.ts';
 import { libraryClient } from '../nodes/library.ts';
-import { type DefinedTest, isDefinedTest } from './define-test.ts';
+import { contentOf, type DefinedTest, isDefinedTest } from './define-test.ts';
 import {
   allHosts,
   hasPrograms,
@@ -11,9 +11,9 @@ import {
   librariesOf,
   type ServiceTest,
   type Test,
-  type TestDefinition,
+  type TestContent,
   type TestOrigin,
-} from './test-definition.ts';
+} from './test.ts';
 import { defaultFaultsOf } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
@@ -23,7 +23,7 @@ const DEFAULT_CLIENTS = 4;
  * Applies the defaults and the overrides to a definition. The name of a test that is not the default export ends with
  * its variant, as in `etcd/serializable`.
  */
-export function completeTest(definition: TestDefinition, origin: TestOrigin): Test {
+export function completeTest(definition: TestContent, origin: TestOrigin): Test {
   const { file, exportName, overrides } = origin;
   const { name = toWords(basename(file, extname(file))), nodes, live = {} } = definition;
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
@@ -66,7 +66,7 @@ export async function loadTest(origin: TestOrigin): Promise<ServiceTest> {
   const exported = (await importFile(origin.file))[origin.exportName];
   if (!isDefinedTest(exported))
     throw new ModuleError(`${origin.file} no longer exports the test "${origin.exportName}".`);
-  return asServiceTest(completeTest(exported.definition, origin));
+  return asServiceTest(completeTest(contentOf(exported), origin));
 }
 
 /**
@@ -83,8 +83,8 @@ export async function loadTests(file: string): Promise<ReadonlyMap<string, Test>
     throw new ModuleError(`${file} exports no test; expected: export default defineTest({ … });`);
   const main = exported.find(([name]) => name === 'default')?.[1];
   const alias = exported.find(([name, test]) => test === main && name !== 'default')?.[0] ?? 'default';
-  const complete = (exportName: string, { definition }: DefinedTest): Test =>
-    completeTest(definition, { file: resolve(file), exportName, overrides: {} });
+  const complete = (exportName: string, test: DefinedTest): Test =>
+    completeTest(contentOf(test), { file: resolve(file), exportName, overrides: {} });
   const tests = new Map(main && [[variantName(alias), complete('default', main)]]);
   for (const [name, test] of exported) if (test !== main) tests.set(variantName(name), complete(name, test));
   return tests;

@@ -1,9 +1,12 @@
 import type { ExpectedVerdict } from '../../checkers/core/claims/expected-verdict.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
-import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
-import type { PartitionShape } from '../../nemesis/partition-shapes.ts';
+import type { IsolationLevel } from '../../checkers/isolation/level.ts';
+import type { FaultName } from '../../nemesis/fault-names.ts';
 import type { UntypedCalls, Workload } from '../../workloads/workload.ts';
+import type { InvariantContext, InvariantOptions } from '../invariants/invariant-context.ts';
+import type { ModelDefinition } from '../model/linearizable-model.ts';
 import type { NodeDefinition } from '../nodes/node-definition.ts';
+import type { ClientCalls, TestGuarantee } from './call-types.ts';
 
 /** The argument of a test's `client`. */
 export interface ClientContext<Role extends string = string, Setup = unknown> {
@@ -39,7 +42,10 @@ export interface SetupContext<Role extends string = string> extends Pick<ClientC
  */
 export type ClientFunctions<Calls> = keyof Calls extends never
   ? UntypedFunctions
-  : TypedFunctions<Calls> & { close?(): unknown };
+  : Expanded<TypedFunctions<Calls> & { close?(): unknown }>;
+
+/** The same type, but messages of the compiler list its fields. */
+type Expanded<Type> = Type extends unknown ? { [Name in keyof Type]: Type[Name] } : never;
 
 /** Parameters of methods are bivariant, so each function may declare the type of its argument. */
 type UntypedFunctions = Readonly<Record<string, { perform(value: unknown): unknown }['perform']>>;
@@ -50,14 +56,16 @@ type TypedFunctions<Calls> = {
     : never;
 };
 
-/** A guarantee that gets the types of its operations from the workload of its test. */
-export interface TestGuarantee<Calls> extends Guarantee {
-  /** Never callable. TypeScript checks a call that returns a function only after it has inferred the workload's type. */
-  (calls: Calls, never: never): never;
-}
-
-/** The argument of `defineTest`. It describes what to test, not where it runs. */
-export interface TestDefinition<Role extends string = string, Calls = UntypedCalls, Setup = unknown> {
+/**
+ * The argument of `defineTest`. It describes what to test, not where it runs. Types flow from top to bottom, so write
+ * `setup`, `client` and `guarantees` in this order.
+ */
+export interface TestDefinition<
+  Role extends string = string,
+  Calls = UntypedCalls,
+  Setup = unknown,
+  Client = ClientFunctions<Calls>,
+> {
   /** Appears in results and names of case files. Default: the file's name. */
   readonly name?: string;
   /** One line about this test, for a file that exports several. */
@@ -66,12 +74,12 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   readonly expect?: ExpectedVerdict;
   /** The servers by role. A role with one node is also its host name; several are numbered: `api1`, `api2`. */
   readonly nodes: Readonly<Record<Role, NodeDefinition>>;
-  /** A workload such as `payments()`, or the name of one in the catalogue. Programs have Maelstrom's messages for a name. */
+  /** A workload such as `workloads.payments()`, or the name of one in the catalogue. Programs have Maelstrom's messages for a name. */
   readonly workload: Workload<Calls> | string;
   /**
    * Creates accounts, logs in or loads fixtures. Called once in each run, when the services are ready and before any
    * operation or fault. Its result must be JSON data; clients get it as `setup`. An error, or a minute without a result,
-   * ends the test. In TypeScript, write it above `client`, whose argument gets its type.
+   * ends the test.
    */
   setup?(context: SetupContext<NoInfer<Role>>): Setup | Promise<Setup>;
   /**
@@ -79,9 +87,7 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
    * result must be JSON data; a write may return nothing. If it throws `Refused`, the operation definitely had no
    * effect. After any other error, or the timeout, its outcome is unknown. Required, except for programs and a `library()`.
    */
-  client?(
-    context: ClientContext<NoInfer<Role>, NoInfer<Setup>>,
-  ): ClientFunctions<NoInfer<Calls>> | Promise<ClientFunctions<NoInfer<Calls>>>;
+  client?(context: ClientContext<NoInfer<Role>, NoInfer<Setup>>): Client | Promise<Client>;
   /** For programs, instead of `client`: the request of each of the workload's operations, and the result in its reply. */
   readonly messages?: Readonly<Record<string, OperationMessages>>;
   /**
@@ -89,14 +95,25 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
    * to any socket is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
    */
   readonly singleRequests?: boolean;
-  /** Checked in addition to the workload's guarantees. */
-  readonly guarantees?: readonly (Guarantee | TestGuarantee<NoInfer<Calls>>)[];
+  /**
+   * Checked in addition to the workload's guarantees. Write it as a function to give invariants and models the types that
+   * the client functions return:
+   *
+   * ```ts
+   * guarantees: ({ invariant }) => [invariant('no balance is negative', ({ final }) => final('balance') >= 0)],
+   * ```
+   */
+  readonly guarantees?:
+    | readonly (Guarantee | TestGuarantee<NoInfer<Calls>, NoInfer<Setup>>)[]
+    | ((
+        factories: GuaranteeFactories<NoInfer<Role>, NoInfer<ClientCalls<Calls, Client>>, NoInfer<Setup>>,
+      ) => readonly Guarantee[]);
   /**
    * The faults to inject, as for `--faults`: one preset, or kinds, partition shapes and aliases. Default: crash,
    * power-loss, pause, partition, reset, lost-reply, delay, broken-reply and, if some node can have them, shutdown,
    * terminated-session and rolling-upgrade. Results name the kinds that did not occur.
    */
-  readonly faults?: readonly (FaultKind | PartitionShape | (string & {}))[];
+  readonly faults?: readonly FaultName[];
   /** The roles that faults may hit, except those of the network and of a store's sessions. Default: all but stores and fakes. */
   readonly targets?: readonly NoInfer<Role>[];
   /** Number of client processes. Each performs one operation at a time. Default: 2 to 30, by the seed; 4 in live runs; for programs, two for each node. */
@@ -117,6 +134,16 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   readonly live?: LiveSettings<NoInfer<Role>>;
   /** The settings that only programs use. */
   readonly maelstrom?: MaelstromSettings;
+}
+
+/** The functions `invariant` and `linearizableModel`, with the types of one test. */
+export interface GuaranteeFactories<Role extends string, Calls, Setup> {
+  readonly invariant: (
+    name: string,
+    check: (context: InvariantContext<Calls, Setup>) => boolean | void,
+    options?: InvariantOptions<Role>,
+  ) => Guarantee;
+  readonly linearizableModel: <State extends object>(definition: ModelDefinition<State, Calls, Setup>) => Guarantee;
 }
 
 /** An operation of a program that is one request. */
@@ -142,9 +169,9 @@ export interface MaelstromSettings {
   /** Default: the first that can run the program here. */
   readonly engine?: 'wasi' | 'supervisor' | 'real-time';
   /** For `broadcast`: the neighbors that are suggested to each node. */
-  readonly topology?: string;
+  readonly topology?: 'grid' | 'line' | 'total' | 'tree' | 'tree2' | 'tree3' | 'tree4';
   /** For transactions: the isolation levels to check. */
-  readonly consistencyModels?: readonly string[];
+  readonly consistencyModels?: readonly IsolationLevel[];
   /** The fraction of operations that must succeed, from 0 to 1. */
   readonly availability?: number;
   readonly keyCount?: number;
@@ -167,83 +194,4 @@ export interface LiveSettings<Role extends string = string> {
   readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
   /** Cuts links with loopback proxies. Default: only if network namespaces are not available. */
   readonly proxies?: boolean;
-}
-
-/** Changes of a test by flags. Plain data. */
-export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'paceMillis' | 'proxies'> {
-  /** A number, or a number for each node such as `2n`. */
-  readonly clients?: string;
-  readonly recoveryMillis?: number;
-}
-
-/** Everything that another thread or process needs to load a test again. Plain data. */
-export interface TestOrigin {
-  /** Absolute path of the test file. Paths in the test are relative to its folder. */
-  readonly file: string;
-  /** The name of the file's export, such as `default`. */
-  readonly exportName: string;
-  readonly overrides: TestOverrides;
-}
-
-type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live';
-
-/** A definition with the defaults that don't depend on the runner. */
-export interface Test extends Omit<TestDefinition, Defaulted>, Required<Pick<TestDefinition, Defaulted>>, TestOrigin {
-  /** Whether the test or a flag gives `clients`. */
-  readonly hasFixedClients: boolean;
-}
-
-/** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
-export interface ServiceTest extends Omit<Test, 'workload' | 'client'>, Required<Pick<Test, 'client'>> {
-  readonly workload: Workload;
-}
-
-/** The name of the client function for an operation: `listCharges` for `list-charges`. */
-export function functionNameOf(operation: string): string {
-  return operation.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-}
-
-/** The host names of a role's nodes. */
-export function hostsOf({ nodes }: Pick<Test, 'nodes'>, role: string): readonly string[] {
-  const { count, ids } = nodes[role]!;
-  return ids ?? (count === 1 ? [role] : Array.from({ length: count }, (_, i) => `${role}${i + 1}`));
-}
-
-/** The host names of all nodes. */
-export function allHosts(test: Pick<Test, 'nodes'>): readonly string[] {
-  return Object.keys(test.nodes).flatMap((role) => hostsOf(test, role));
-}
-
-/** The host of each alias, which is in lower case. */
-export function aliasesOf(test: Pick<Test, 'nodes'>): ReadonlyMap<string, string> {
-  return new Map(
-    Object.entries(test.nodes).flatMap(([role, { aliases = [] }]) =>
-      aliases.map((alias) => [alias.toLowerCase(), hostsOf(test, role)[0]!] as const),
-    ),
-  );
-}
-
-/** Whether a node is a store or a fake, which the code under test only uses. */
-export function isDependency({ isStore, aliases }: NodeDefinition): boolean {
-  return isStore === true || aliases !== undefined;
-}
-
-/** The roles that are a `library()`. */
-export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
-  return Object.keys(nodes).filter((role) => nodes[role]!.isLibrary === true);
-}
-
-/** Whether the nodes of a test are programs that speak Maelstrom's protocol. */
-export function hasPrograms({ nodes }: Pick<Test, 'nodes'>): boolean {
-  return Object.values(nodes).some(({ program }) => program !== undefined);
-}
-
-/** Whether the simulation runs a node's real processes under the supervisor, since it has no simulated form of its own. */
-export function isSupervised(node: NodeDefinition): boolean {
-  return node.prepare === undefined && node.live !== undefined;
-}
-
-/** The roles for which `isSupervised` holds. */
-export function supervisedRolesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
-  return Object.keys(nodes).filter((role) => isSupervised(nodes[role]!));
 }

@@ -1,7 +1,7 @@
 // The faults that suit the nodes of a test.
 import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
-import type { NodeDefinition } from '../nodes/node-definition.ts';
-import { hasPrograms, type Test } from './test-definition.ts';
+import type { NodeImplementation } from '../nodes/node-implementation.ts';
+import { hasPrograms, type Test } from './test.ts';
 
 type Nodes = Pick<Test, 'nodes' | 'targets'>;
 
@@ -26,7 +26,7 @@ export function hasUpgrade({ nodes }: Pick<Test, 'nodes'>): boolean {
 /** The roles that faults of a kind may hit. */
 export function rolesHitBy(kind: FaultKind, test: Nodes): readonly string[] {
   const { nodes, targets } = test;
-  const having = (field: keyof NodeDefinition, roles: readonly string[]): readonly string[] =>
+  const having = (field: keyof NodeImplementation, roles: readonly string[]): readonly string[] =>
     roles.filter((role) => nodes[role]![field] !== undefined);
   if (kind === 'terminated-session' || kind === 'read-only') return having('hasSessions', Object.keys(nodes));
   if (kind === 'shutdown') return having('graceMillis', targets);

@@ -2,7 +2,8 @@ import type { FaultStyle } from '../../nemesis/fault-names.ts';
 import { separate } from '../../nemesis/faults/partition.ts';
 import { CLIENTS, type Grudge, type PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { buildTestTopology } from './describe-test.ts';
-import { allHosts, hostsOf, type LiveSettings, type ServiceTest } from './test-definition.ts';
+import { allHosts, hostsOf, type ServiceTest } from './test.ts';
+import type { LiveSettings } from './test-definition.ts';
 
 /** The first two also apply to two hosts. */
 const CLUSTER_SHAPES: readonly PartitionShape[] = ['random-node', 'one-way', 'halves', 'majorities-ring', 'bridge'];

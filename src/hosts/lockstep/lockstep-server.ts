@@ -1,4 +1,4 @@
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../tcp/session.ts';
 import { type Clocks, Scheduler, type ServerCommand } from './scheduler.ts';
 import { UnixSocket } from './unix-socket.ts';

@@ -1,4 +1,4 @@
-import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../../definition/nodes/node-definition.ts';
+import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import type { Segment } from '../../simulation/operating-system.ts';
 import type { Timer } from '../../simulation/timer.ts';
 

@@ -1,4 +1,4 @@
-import type { Connection, ConnectionHandler } from '../../definition/nodes/node-definition.ts';
+import type { Connection, ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 
 /** The client of a session, as a store sees it. */
 export type Peer = Pick<Connection, 'write' | 'close'>;

@@ -1,5 +1,5 @@
 import { adviseOnStore, OTHER_STORES } from '../../definition/nodes/known-packages.ts';
-import type { ConnectionHandler } from '../../definition/nodes/node-definition.ts';
+import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Node } from '../../simulation/node.ts';

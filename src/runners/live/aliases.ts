@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ProcessCommand } from '../../definition/nodes/live-role.ts';
-import { aliasesOf, type Test } from '../../definition/tests/test-definition.ts';
+import { aliasesOf, type Test } from '../../definition/tests/test.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { execute, nodeArgv } from '../../support/processes.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Requirement } from '../../definition/nodes/live-role.ts';
 import { describeMissing, missingRequirements } from '../../definition/nodes/requirements.ts';
-import type { Test } from '../../definition/tests/test-definition.ts';
+import type { Test } from '../../definition/tests/test.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { failureInNamespaces, rights, whyNoNamespaces } from '../../support/machine.ts';
 

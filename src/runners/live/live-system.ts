@@ -1,7 +1,7 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
-import { hostsOf, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import { hostsOf, type ServiceTest } from '../../definition/tests/test.ts';
 import { rolesHitBy } from '../../definition/tests/test-faults.ts';
 import { choosePartitions } from '../../definition/tests/test-partitions.ts';
 import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plan } from '../../definition/plan.ts';
 import type { Ending, RunOptions, RunOutput } from '../../definition/run.ts';
-import type { ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../definition/tests/test.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { inNamespaces, SEARCH_PATH } from '../../support/machine.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';

@@ -4,7 +4,7 @@ import type { RunOutput } from '../../definition/run.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { RunContext, Runner, System } from '../../definition/systems/system.ts';
 import { describeTest } from '../../definition/tests/describe-test.ts';
-import { hostsOf, type Test } from '../../definition/tests/test-definition.ts';
+import { hostsOf, type Test } from '../../definition/tests/test.ts';
 import { definitionOf, type FaultKind, supportsForRealCode } from '../../nemesis/faults/catalogue.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';

@@ -1,5 +1,6 @@
 import { MAX_OPERATIONS } from '../../definition/plan.ts';
-import { allHosts, type MaelstromSettings, type Test } from '../../definition/tests/test-definition.ts';
+import { allHosts, type Test } from '../../definition/tests/test.ts';
+import type { MaelstromSettings } from '../../definition/tests/test-definition.ts';
 import type { EngineName } from '../../hosts/engine.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';

@@ -1,4 +1,4 @@
-import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-definition.ts';
+import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { saveCompiledModules } from '../../hosts/node/process/compile.ts';
 import { assertCanDrain } from '../../hosts/node/process/drain.ts';

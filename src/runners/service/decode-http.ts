@@ -1,4 +1,4 @@
-import type { Decoder } from '../../definition/nodes/node-definition.ts';
+import type { Decoder } from '../../definition/nodes/node-implementation.ts';
 
 const START_LINE = /^(?:([A-Z]+ \S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d{3}[^\r]*))\r\n/;
 const END_OF_HEAD = '\r\n\r\n';

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import type { Decoder } from '../../definition/nodes/node-definition.ts';
+import type { Decoder } from '../../definition/nodes/node-implementation.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 

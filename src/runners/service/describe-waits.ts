@@ -1,4 +1,4 @@
-import type { BootedStore, Decoder } from '../../definition/nodes/node-definition.ts';
+import type { BootedStore, Decoder } from '../../definition/nodes/node-implementation.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Endpoint } from '../../hosts/tcp/endpoint.ts';
 import type { TcpStack } from '../../hosts/tcp/stack.ts';

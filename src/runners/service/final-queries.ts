@@ -1,7 +1,7 @@
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
-import type { Machine, QueryResult } from '../../definition/nodes/node-definition.ts';
+import type { Machine, QueryResult } from '../../definition/nodes/node-implementation.ts';
 import { FINAL_QUERY, finalQueriesOf } from '../../definition/tests/final-queries.ts';
-import type { ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { Recorder } from '../../simulation/recorder.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';

@@ -1,7 +1,7 @@
 import type { HostContext, LiveHost } from '../../definition/nodes/live-role.ts';
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import { PROBE_MILLIS, READY_MILLIS } from '../../definition/nodes/role-life.ts';
-import type { ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../definition/tests/test.ts';
 import { runningProcess } from '../../hosts/node/process/context.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { Decoder, PreparedNode } from '../../definition/nodes/node-definition.ts';
+import type { Decoder, PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -13,7 +13,7 @@ import {
   type ServiceTest,
   supervisedRolesOf,
   type TestOrigin,
-} from '../../definition/tests/test-definition.ts';
+} from '../../definition/tests/test.ts';
 import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
 import type { Host } from '../../simulation/host.ts';

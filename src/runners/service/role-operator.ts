@@ -10,7 +10,7 @@ import {
 } from '../../definition/nodes/role-life.ts';
 import type { Ending } from '../../definition/run.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Exit } from '../../history/text/exit.ts';
 import type { LastOutput } from '../../history/text/last-output.ts';
 import { Future } from '../../simulation/future.ts';

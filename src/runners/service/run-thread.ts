@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
-import type { TestOrigin } from '../../definition/tests/test-definition.ts';
+import type { TestOrigin } from '../../definition/tests/test.ts';
 import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
 import { ModuleError } from '../../support/module-error.ts';

@@ -1,7 +1,8 @@
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { type ClientContract, type Functions, setupFailureOf } from '../../definition/clients/client-functions.ts';
-import type { Machine, SimulatedProcess } from '../../definition/nodes/node-definition.ts';
-import { functionNameOf, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { Machine, SimulatedProcess } from '../../definition/nodes/node-implementation.ts';
+import { functionNameOf } from '../../definition/tests/call-types.ts';
+import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Task } from '../../simulation/task.ts';
 import type { Client } from '../../workloads/client-program.ts';

@@ -1,9 +1,9 @@
 // Which faults a simulated test of services can have, and on which hosts.
-import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { leadingRoleOf } from '../../definition/nodes/role-life.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { describeTest } from '../../definition/tests/describe-test.ts';
-import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test-definition.ts';
+import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
 import { rolesHitBy } from '../../definition/tests/test-faults.ts';
 import { choosePartitions } from '../../definition/tests/test-partitions.ts';
 import type { FaultStyle } from '../../nemesis/fault-names.ts';
@@ -57,7 +57,7 @@ function rolesAimedAt(kind: FaultKind, test: ServiceTest): readonly string[] {
   return rolesHitBy(kind, { ...test, targets: test.targets.length > 0 ? test.targets : supervisedRolesOf(test) });
 }
 
-function whyImmune(kind: FaultKind, node: NodeDefinition): string | undefined {
+function whyImmune(kind: FaultKind, node: NodeImplementation): string | undefined {
   if (kind === 'fail-over')
     return node.live?.promote === undefined || node.count === 1
       ? 'it requires a role with "promote" and several hosts'

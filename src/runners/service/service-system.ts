@@ -1,7 +1,7 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { buildTestTopology, describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
-import { isSupervised, type ServiceTest } from '../../definition/tests/test-definition.ts';
+import { isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
 import { STARTUP } from '../../nemesis/preset.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';

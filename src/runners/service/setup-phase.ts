@@ -1,6 +1,6 @@
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { describeSetupFailure, type Outcome, SETUP_TIMEOUT_MILLIS } from '../../definition/clients/client-functions.ts';
-import type { ServiceTest } from '../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Task } from '../../simulation/task.ts';

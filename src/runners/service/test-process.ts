@@ -2,9 +2,9 @@ import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ClientContract } from '../../definition/clients/client-functions.ts';
-import type { Machine, SimulatedProcess } from '../../definition/nodes/node-definition.ts';
-import type { DefinedTest } from '../../definition/tests/define-test.ts';
-import type { ServiceTest, TestDefinition } from '../../definition/tests/test-definition.ts';
+import type { Machine, SimulatedProcess } from '../../definition/nodes/node-implementation.ts';
+import { contentOf, type DefinedTest } from '../../definition/tests/define-test.ts';
+import type { ServiceTest, TestContent } from '../../definition/tests/test.ts';
 import { describeError } from '../../hosts/node/process/call-stack.ts';
 import { currentProcess, outside } from '../../hosts/node/process/context.ts';
 import { locatePackage, redirectImports } from '../../support/machine.ts';
@@ -35,7 +35,7 @@ export interface TestProcess {
   readonly process: SimulatedProcess;
   readonly contract: ClientContract;
   /** Loads the process's own copy of the test. Only within `process.call`. */
-  load(): Promise<TestDefinition>;
+  load(): Promise<TestContent>;
 }
 
 /** Starts such a process. Its exit ends the run with a ServiceError. */
@@ -54,9 +54,9 @@ export function spawnTestProcess(
     },
   });
   const contract = new ClientContract(test, process.sockets);
-  const load = async (): Promise<TestDefinition> => {
+  const load = async (): Promise<TestContent> => {
     const exports = sharedModules[test.file] ?? (await process.import(test.file));
-    return (exports as Record<string, DefinedTest>)[test.exportName]!.definition;
+    return contentOf((exports as Record<string, DefinedTest>)[test.exportName]!);
   };
   return { process, contract, load };
 }

@@ -3,7 +3,7 @@ import { SETUP_TIMEOUT_MILLIS } from '../../definition/clients/client-functions.
 import { leadingRoleOf } from '../../definition/nodes/role-life.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Timing } from '../../definition/systems/system.ts';
-import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test-definition.ts';
+import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
 import { maxStartupMicros } from '../../nemesis/draw-episodes.ts';
 import type { Turns } from '../../nemesis/draw-fault.ts';
 import { ModuleError } from '../../support/module-error.ts';

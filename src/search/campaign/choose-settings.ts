@@ -85,7 +85,7 @@ function refuseUnreadFlags(system: System, { ops }: PlanOptions): void {
   const { name, options, source, turns } = system;
   if (source?.options['live'] === true && !capabilitiesOf(system).isLive)
     throw new UsageError(`${name} has no live form: only tests of node(), command() and stores have one.`);
-  const [unread] = Object.keys(source?.options ?? {});
+  const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
   if (ops !== undefined && turns !== undefined)

@@ -61,7 +61,7 @@ let compiled: ValidateFunction<ResultsLine> | undefined;
 export function parseResultsLine(text: string): ResultsLine | { readonly problem: string } {
   let content: unknown;
   try {
-    content = JSON.parse(text);
+    content = upgradeResultsLine(JSON.parse(text));
   } catch {
     return { problem: 'invalid JSON' };
   }
@@ -72,8 +72,7 @@ export function parseResultsLine(text: string): ResultsLine | { readonly problem
 }
 
 /** Validates a line that is parsed already, without its checksum. */
-export function validateResultsLine(given: unknown): ResultsLine | { readonly problem: string } {
-  const content = upgradeResultsLine(given);
+export function validateResultsLine(content: unknown): ResultsLine | { readonly problem: string } {
   compiled ??= compileSchema<ResultsLine>('campaign');
   if (compiled(content)) return content;
   const [error] = compiled.errors ?? [];

@@ -1,5 +1,5 @@
 import type { Requirement } from '../../definition/nodes/live-role.ts';
-import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { defineTest, type DefinedTest } from '../../definition/tests/define-test.ts';
 import type { ClientContext, TestDefinition } from '../../definition/tests/test-definition.ts';
 import { waitUntil } from '../requests.ts';
@@ -40,16 +40,19 @@ export function contactHost({ hosts, index }: ClientContext): string {
 }
 
 /** Adds a step that creates the tables of a test on the store's first host, and the packages that its client needs. */
-export function withSetUp(
+export function withTables(
   store: NodeDefinition,
   create: (address: string) => Promise<unknown>,
   ...packages: Requirement[]
 ): NodeDefinition {
-  const live = store.live!;
+  const live = implementationOf(store).live!;
   const afterReady: typeof live.afterReady = async (context) => {
     await live.afterReady?.(context);
     // A new cluster may refuse requests until its nodes know each other.
     await waitUntil('the tables are created', () => create(context.hosts[0]!.address));
   };
-  return { ...store, live: { ...live, afterReady, requires: [...(live.requires ?? []), ...packages] } };
+  return defineNode({
+    ...implementationOf(store),
+    live: { ...live, afterReady, requires: [...(live.requires ?? []), ...packages] },
+  });
 }

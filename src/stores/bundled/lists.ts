@@ -1,4 +1,5 @@
 import { NO_LOST_COMMIT } from '../../checkers/commits/no-lost-commit.ts';
+import type { IsolationLevel } from '../../checkers/isolation/level.ts';
 import { outcomeOf, Refused } from '../../definition/clients/client-errors.ts';
 import type { TestDefinition } from '../../definition/tests/test-definition.ts';
 import { listAppend } from '../../workloads/catalogue/transactions.ts';
@@ -8,7 +9,7 @@ export type Step =
   readonly ['append', key: number, element: number] | readonly ['r', key: number, list: readonly number[] | null];
 
 /** Transactions on lists that must satisfy an isolation level. */
-export function lists(isolation: string): Required<Pick<TestDefinition, 'workload' | 'guarantees'>> {
+export function lists(isolation: IsolationLevel): Required<Pick<TestDefinition, 'workload' | 'guarantees'>> {
   return { workload: listAppend({ isolation }), guarantees: [NO_LOST_COMMIT] };
 }
 

@@ -1,4 +1,4 @@
-import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
@@ -46,5 +46,5 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
     },
     ready: async ({ host }) => (await query(host.name, STATE)) === 'Synced',
   });
-  return { ...store, supervised: { processes: refuseSimulation } };
+  return defineNode({ ...implementationOf(store), supervised: { processes: refuseSimulation } });
 }

@@ -1,6 +1,6 @@
 import type * as Mysql from 'mysql2/promise';
 import { outcomeOf, Refused } from '../../definition/clients/client-errors.ts';
-import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { lists } from '../bundled/lists.ts';
 import { registerFunctions, REGISTERS } from '../bundled/registers.ts';
 import type { ServerSettings } from '../command-store.ts';
@@ -10,7 +10,8 @@ import { galera } from './galera.ts';
 
 const ELECTION_MILLIS = 3_000;
 
-const cluster = (settings: ServerSettings) => withSetUp(galera({ settings: { ...LIMITS, ...settings } }), createTables);
+const cluster = (settings: ServerSettings) =>
+  withTables(galera({ settings: { ...LIMITS, ...settings } }), createTables);
 
 /** Whether an update changed a row. After a conflict with another node, the connection remains usable. */
 async function update(db: Mysql.Connection, sql: string, values: unknown[]): Promise<boolean> {

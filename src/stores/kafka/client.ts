@@ -1,6 +1,7 @@
 import type * as KafkaJs from 'kafkajs';
 import type { ClientFunctions } from '../../definition/tests/test-definition.ts';
 import { importPackage } from '../../support/machine.ts';
+import type { KafkaCalls, KafkaRecord } from '../../workloads/catalogue/messaging.ts';
 
 export const PORT = 9092;
 export const TOPIC = 'records';
@@ -9,8 +10,6 @@ const SEND_MILLIS = 1_500;
 /** Brokers that have just started can take many seconds to answer. */
 const ADMIN_MILLIS = 10_000;
 const FETCH_BYTES = 2 ** 20;
-
-type PlacedRecord = readonly [offset: number, value: number];
 
 interface Fetched {
   readonly highWatermark: string;
@@ -43,7 +42,7 @@ export async function administer<T>(host: string, work: (admin: KafkaJs.Admin) =
 }
 
 /** The functions of the Kafka workload for the client with this number. Each poll reads to the end of every partition. */
-export async function kafkaClient(host: string, client: number, acks: number): Promise<ClientFunctions<object>> {
+export async function kafkaClient(host: string, client: number, acks: number): Promise<ClientFunctions<KafkaCalls>> {
   const producer = (await kafkaAt(host, SEND_MILLIS)).producer({ allowAutoTopicCreation: false });
   await producer.connect();
   const positions = positionsByProcess.get(process) ?? new Map<string, number>();
@@ -52,7 +51,7 @@ export async function kafkaClient(host: string, client: number, acks: number): P
   return {
     // Every client reads all partitions.
     assign: () => undefined,
-    async send([[, partition, value]]: [['send', string, number]]) {
+    async send([[, partition, value]]) {
       const messages = [{ partition: Number(partition), value: String(value) }];
       const [reply] = await producer.send({ topic: TOPIC, acks, timeout: SEND_MILLIS, messages });
       return [['send', partition, [Number(reply?.baseOffset), value]]];
@@ -89,12 +88,12 @@ async function clusterAt(host: string): Promise<KafkaJs.Cluster> {
 async function readLogs(
   host: string,
   startOf: (partition: number) => number,
-): Promise<ReadonlyMap<number, readonly PlacedRecord[]>> {
+): Promise<ReadonlyMap<number, readonly KafkaRecord[]>> {
   const cluster = await clusterAt(host);
   try {
     await cluster.connect();
     await cluster.addTargetTopic(TOPIC);
-    const logs = new Map<number, readonly PlacedRecord[]>();
+    const logs = new Map<number, readonly KafkaRecord[]>();
     for (const { partitionId, leader } of cluster.findTopicPartitionMetadata(TOPIC)) {
       const broker = await cluster.findBroker({ nodeId: String(leader) });
       logs.set(partitionId, await readLog(broker, partitionId, startOf(partitionId)));
@@ -105,8 +104,8 @@ async function readLogs(
   }
 }
 
-async function readLog(leader: KafkaJs.Broker, partition: number, start: number): Promise<readonly PlacedRecord[]> {
-  const records: PlacedRecord[] = [];
+async function readLog(leader: KafkaJs.Broker, partition: number, start: number): Promise<readonly KafkaRecord[]> {
+  const records: KafkaRecord[] = [];
   for (let next = start; ;) {
     const partitions = [{ partition, fetchOffset: String(next), maxBytes: FETCH_BYTES }];
     const reply = await leader.fetch({ maxWaitTime: 0, topics: [{ topic: TOPIC, partitions }] });

@@ -1,5 +1,5 @@
 import { kafka } from '../../workloads/catalogue/messaging.ts';
-import { type Claim, contactHost, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { type Claim, contactHost, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { administer, kafkaClient, TOPIC } from './client.ts';
 import { kafkaCluster } from './kafka.ts';
 
@@ -21,7 +21,7 @@ const UNTESTED = ['atomic-transactions', 'complete-polls', 'committed-offsets'];
 function setting(acks: number, claim: Claim): Setting {
   return defineSetting('kafka', 4_000, {
     ...claim,
-    nodes: { n: withSetUp(kafkaCluster(), createTopic) },
+    nodes: { n: withTables(kafkaCluster(), createTopic) },
     workload: { ...records, guarantees: records.guarantees.filter(({ name }) => !UNTESTED.includes(name)) },
     ...(acks === 1 && { faults: ['partition'] }),
     client: (context) => kafkaClient(contactHost(context), context.index, acks),

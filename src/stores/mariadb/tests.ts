@@ -1,14 +1,15 @@
-import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import type { IsolationLevel } from '../../checkers/isolation/level.ts';
+import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { lists } from '../bundled/lists.ts';
 import type { ServerSettings } from '../command-store.ts';
 import { createTables, LIMITS, listClient } from './client.ts';
 import { mariadb } from './mariadb.ts';
 
-function setting(settings: ServerSettings, isolation: string, claim: Claim): Setting {
+function setting(settings: ServerSettings, isolation: IsolationLevel, claim: Claim): Setting {
   return defineSetting('mariadb', 1_500, {
     ...claim,
     ...lists(isolation),
-    nodes: { db: withSetUp(mariadb({ settings: { ...LIMITS, ...settings } }), createTables) },
+    nodes: { db: withTables(mariadb({ settings: { ...LIMITS, ...settings } }), createTables) },
     client: ({ home }) => listClient(home('db')),
   });
 }

@@ -1,6 +1,6 @@
 import type * as Mongo from 'mongodb';
 import { set } from '../../workloads/catalogue/objects.ts';
-import { type Claim, contactHost, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { type Claim, contactHost, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { lists, type ListSession, type Step, transact } from '../bundled/lists.ts';
 import { registerFunctions, REGISTERS } from '../bundled/registers.ts';
 import { connect, run } from './connection.ts';
@@ -34,7 +34,7 @@ async function createCollection(host: string): Promise<void> {
 const replicaSet = mongodb({ settings: { transactionLifetimeLimitSeconds: 3 } });
 
 /** The timeout includes the setup of a client, which opens several connections. */
-const BASE = { timeoutMillis: 2_500, nodes: { n: withSetUp(replicaSet, createCollection) } };
+const BASE = { timeoutMillis: 2_500, nodes: { n: withTables(replicaSet, createCollection) } };
 
 function onRegisters(level: Mongo.ReadConcernLevel, claim: Claim): Setting {
   return defineSetting('mongodb', ELECTION_MILLIS, {

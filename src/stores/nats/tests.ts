@@ -1,5 +1,5 @@
 import { set } from '../../workloads/catalogue/objects.ts';
-import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { connect, describeStreams, manage } from './connection.ts';
 import { nats } from './nats.ts';
 
@@ -13,7 +13,7 @@ function createStream(host: string): Promise<unknown> {
 function setting(syncsAlways: boolean, claim: Claim): Setting {
   return defineSetting('nats', 8_000, {
     ...claim,
-    nodes: { n: withSetUp(nats(syncsAlways ? { settings: { sync_interval: 'always' } } : {}), createStream) },
+    nodes: { n: withTables(nats(syncsAlways ? { settings: { sync_interval: 'always' } } : {}), createStream) },
     workload: set({ onlyFinalReads: true }),
     faults: ['power-loss'],
     async client({ home }) {

@@ -1,4 +1,4 @@
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import type { LockWait } from './lock-waits.ts';
 import type { Rows } from './wire.ts';

@@ -2,7 +2,7 @@ import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../definition/nodes/live-role.ts';
-import type { SupervisedRole } from '../../definition/nodes/node-definition.ts';
+import type { SupervisedRole } from '../../definition/nodes/node-implementation.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { nodeArgv } from '../../support/processes.ts';

@@ -1,7 +1,7 @@
 import type { Extension } from '@electric-sql/pglite';
 import type * as Library from '@electric-sql/pglite';
 import { serialize } from 'pg-protocol';
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { mix } from '../../simulation/hash.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';

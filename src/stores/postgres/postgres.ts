@@ -1,4 +1,5 @@
-import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
 import { decodePostgres } from './decoder.ts';
@@ -49,15 +50,15 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   if (typeof keepMigrated !== 'boolean')
     throw new TypeError(`postgres(): keepMigrated must be true or false, not ${JSON.stringify(keepMigrated)}`);
   const schema = [options.schema ?? []].flat();
-  const store: NodeDefinition = {
+  const store: NodeImplementation = {
     count: options.count ?? 1,
     isStore: true,
     query: queryPostgres,
     hasSessions: true,
     live: livePostgres(schema, options),
   };
-  if (needsCommand('postgres', options)) return { ...store, supervised: supervisedPostgres(options) };
-  return {
+  if (needsCommand('postgres', options)) return defineNode({ ...store, supervised: supervisedPostgres(options) });
+  return defineNode({
     ...store,
     async prepare({ directory }) {
       const files = readSchema(schema, directory);
@@ -78,5 +79,5 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
         close: () => engine.close?.(),
       };
     },
-  };
+  });
 }

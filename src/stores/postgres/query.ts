@@ -1,7 +1,7 @@
 import { DatabaseError, serialize } from 'pg-protocol';
 import type { BackendMessage, DataRowMessage, Field, RowDescriptionMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
-import type { Querier, QueryResult } from '../../definition/nodes/node-definition.ts';
+import type { Querier, QueryResult } from '../../definition/nodes/node-implementation.ts';
 import { PORT, POSTGRES } from './engine.ts';
 
 /** The classes of SQLSTATE that concern the server or other sessions, not the query. */

@@ -1,5 +1,5 @@
 import { serialize } from 'pg-protocol';
-import type { ConnectionHandler } from '../../definition/nodes/node-definition.ts';
+import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { POSTGRES } from './engine.ts';
 import { queryPostgres } from './query.ts';

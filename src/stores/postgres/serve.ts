@@ -1,5 +1,5 @@
 import { DatabaseError } from 'pg-protocol';
-import type { BootedStore, Machine } from '../../definition/nodes/node-definition.ts';
+import type { BootedStore, Machine } from '../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor, type Peer } from '../../hosts/tcp/session.ts';
 import { SessionTable } from '../simulated/session-table.ts';

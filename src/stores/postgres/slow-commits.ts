@@ -1,5 +1,5 @@
 import { serialize } from 'pg-protocol';
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { encode, endsRequest, type Message, messageReader, sqlOf } from './wire.ts';
 

@@ -1,6 +1,6 @@
 import type * as Pg from 'pg';
 import { importPackage } from '../../support/machine.ts';
-import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { lists, type ListSession, type Step, transact } from '../bundled/lists.ts';
 import type { StoreOptions } from '../command-store.ts';
 import { findHost } from '../requests.ts';
@@ -59,7 +59,7 @@ function setting({ count = 1, settings }: StoreOptions, level: string, claim: Cl
     ...claim,
     ...lists(isReplicated ? 'strict-serializable' : 'serializable'),
     ...(isReplicated && { faults: ['fail-over'] }),
-    nodes: { db: withSetUp(db, (host) => query(host, CREATE), PG) },
+    nodes: { db: withTables(db, (host) => query(host, CREATE), PG) },
     async client({ home, hosts }) {
       const primary = isReplicated ? await findHost(hosts('db'), acceptsWrites) : home('db');
       if (primary === undefined) throw new Error('no node accepts writes');

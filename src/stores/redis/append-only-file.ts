@@ -1,4 +1,4 @@
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Peer } from '../../hosts/tcp/session.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';

@@ -1,5 +1,5 @@
 // redis-parser reads only RESP2, and current clients speak RESP3.
-import type { Decoder } from '../../definition/nodes/node-definition.ts';
+import type { Decoder } from '../../definition/nodes/node-implementation.ts';
 import { abbreviate, MAX_LINE_LENGTH, quote } from '../simulated/abbreviate.ts';
 
 /** A value of RESP2 or RESP3. */

@@ -1,4 +1,4 @@
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import type { DemotableSession, Peer } from '../../hosts/tcp/session.ts';
 
 /** An implementation of Redis. Persistence and replication work on its records, which only the engine can read. */

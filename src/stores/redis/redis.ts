@@ -1,4 +1,5 @@
-import type { BootedStore, Machine, NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import type { BootedStore, Machine } from '../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
@@ -57,8 +58,8 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     throw new Error('redis() takes neither `replica` nor `password` with a `count` above 1');
   const store = { count, isStore: true, hasSessions: true, live: liveRedis(options) } as const;
   const isCommand = needsCommand('redis', options);
-  if (isCommand && replica === undefined) return { ...store, supervised: { decoder: decodeRedis } };
-  return {
+  if (isCommand && replica === undefined) return defineNode({ ...store, supervised: { decoder: decodeRedis } });
+  return defineNode({
     ...store,
     async prepare({ role, directory }) {
       if (isCommand)
@@ -75,17 +76,17 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
         close: () => engine.close?.(),
       };
     },
-  };
+  });
 }
 
 /** The replica of the `redis({ replica })` node that names it. It serves no clients under its own name. */
 export function redisReplica(): NodeDefinition {
-  return {
+  return defineNode({
     count: 1,
     isStore: true,
     live: LIVE_REPLICA,
     prepare: () => Promise.resolve({ boot: bootReplica, decoder: decodeReplication }),
-  };
+  });
 }
 
 function boot(

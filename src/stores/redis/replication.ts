@@ -1,6 +1,6 @@
 // Asynchronous replication of records. On each connection, the replica first sends all records that it has, as one line
 // of JSON. The primary then sends each record that the replica lacks, as one line.
-import type { Connection, Decoder, Machine } from '../../definition/nodes/node-definition.ts';
+import type { Connection, Decoder, Machine } from '../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { AppendOnlyFile } from './append-only-file.ts';

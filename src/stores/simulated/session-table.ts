@@ -1,4 +1,4 @@
-import type { Machine } from '../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../definition/nodes/node-implementation.ts';
 import type { DemotableSession, Peer, Session } from '../../hosts/tcp/session.ts';
 import { SESSION_DEMOTED, SESSION_TERMINATED, type StoreSessions } from '../../simulation/operating-system.ts';
 

@@ -1,4 +1,4 @@
-import { type Claim, defineSetting, type Setting, withSetUp } from '../bundled/defaults.ts';
+import { type Claim, defineSetting, type Setting, withTables } from '../bundled/defaults.ts';
 import { KEYS, registerFunctions, REGISTERS } from '../bundled/registers.ts';
 import { ZooKeeperSession } from './session.ts';
 import { zookeeper } from './zookeeper.ts';
@@ -16,7 +16,7 @@ function setting(writesBeforeRead: boolean, claim: Claim): Setting {
   return defineSetting('zookeeper', 4_000, {
     ...claim,
     ...REGISTERS,
-    nodes: { n: withSetUp(zookeeper(), createKeys) },
+    nodes: { n: withTables(zookeeper(), createKeys) },
     async client({ home }) {
       const session = await ZooKeeperSession.open(home('n'));
       const functions = registerFunctions({

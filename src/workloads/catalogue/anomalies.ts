@@ -5,16 +5,17 @@ import { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-r
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
-import { IsolationError, parseLevel } from '../../checkers/isolation/level.ts';
+import { IsolationError, type IsolationLevel, parseLevel } from '../../checkers/isolation/level.ts';
 import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
+import type { TransactionCalls, WriteStep } from './transactions.ts';
 
 export interface LevelOptions {
   /** The isolation level, which must forbid the anomaly. Default: `strict-serializable`; for `g2`, `serializable`. */
-  readonly isolation?: string;
+  readonly isolation?: IsolationLevel;
 }
 
 export interface BankWorkloadOptions extends LevelOptions {
@@ -25,6 +26,13 @@ export interface BankWorkloadOptions extends LevelOptions {
   readonly initial?: unknown;
   /** Whether accounts may be overdrawn. Default: false. */
   readonly negativeBalances?: boolean;
+}
+
+/** The argument of `transfer`. Accounts are the keys of `initial`, or else numbers. */
+export interface Transfer {
+  readonly from: string | number;
+  readonly to: string | number;
+  readonly amount: number;
 }
 
 const BAD_READS: Guarantee['anomalies'] = {
@@ -38,7 +46,10 @@ const BAD_READS: Guarantee['anomalies'] = {
  *
  * @throws IsolationError for an unknown level or invalid balances
  */
-export function bank(options: BankWorkloadOptions = {}): Workload {
+export function bank(options: BankWorkloadOptions = {}): Workload<{
+  transfer(transfer: Transfer): unknown;
+  read(): Readonly<Record<string, number>>;
+}> {
   checkOptions('bank', options, { isolation: undefined, initial: undefined, negativeBalances: undefined });
   const { isolation, initial, negativeBalances = false } = options;
   const level = parseLevel(isolation ?? 'strict-serializable');
@@ -84,7 +95,7 @@ export function bank(options: BankWorkloadOptions = {}): Workload {
 }
 
 /** Jepsen's long-fork: a `txn` either writes one key, once, or reads both keys of a pair. */
-export function longFork(options: LevelOptions = {}): Workload {
+export function longFork(options: LevelOptions = {}): Workload<TransactionCalls<WriteStep>> {
   checkOptions('longFork', options, { isolation: undefined });
   const { isolation = 'strict-serializable' } = options;
   const level = parseLevel(isolation);
@@ -118,7 +129,9 @@ export function longFork(options: LevelOptions = {}): Workload {
 }
 
 /** Jepsen's causal-reverse: `write` inserts a row with a unique value, and `read` returns the values of all rows. */
-export function causalReverse(options: LevelOptions = {}): Workload {
+export function causalReverse(
+  options: LevelOptions = {},
+): Workload<{ write(value: number): unknown; read(): readonly number[] }> {
   checkOptions('causalReverse', options, { isolation: undefined });
   const { isolation = 'strict-serializable' } = options;
   const level = parseLevel(isolation);
@@ -152,7 +165,9 @@ export function causalReverse(options: LevelOptions = {}): Workload {
  * Jepsen's adya workload: `insert` of `[key, [id, null]]` or `[key, [null, id]]` adds a row to the first or the second
  * of two tables, and fails with `already exists` if a predicate query finds the key in either.
  */
-export function g2(options: LevelOptions = {}): Workload {
+export function g2(
+  options: LevelOptions = {},
+): Workload<{ insert(row: readonly [key: number, ids: readonly [number, null] | readonly [null, number]]): unknown }> {
   checkOptions('g2', options, { isolation: undefined });
   const { isolation = 'serializable' } = options;
   const level = parseLevel(isolation);

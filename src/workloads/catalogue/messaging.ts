@@ -61,7 +61,10 @@ const FINAL_FETCHES = 4;
  * after: item }` move it first. The last fails with `unknown item` if the stream does not have that item. With
  * `atLeastOnce`, a fetch may also return items at or before the consumer's position.
  */
-export function stream(options: QueueOptions = {}): Workload {
+export function stream(options: QueueOptions = {}): Workload<{
+  publish(item: number): unknown;
+  fetch(position: { readonly from: 'start' | 'end' } | { readonly after: number } | null): readonly number[];
+}> {
   checkOptions('stream', options, { atLeastOnce: undefined });
   return {
     name: 'stream',
@@ -96,6 +99,18 @@ export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
   readonly finalPolls?: number;
 }
 
+/** A record in a partition. */
+export type KafkaRecord = readonly [offset: number, value: number];
+
+/** The client functions of the Kafka workload. */
+export interface KafkaCalls {
+  assign(partitions: readonly string[]): unknown;
+  send(
+    steps: readonly [readonly ['send', partition: string, value: number]],
+  ): readonly [readonly ['send', partition: string, record: KafkaRecord]];
+  poll(): readonly [readonly ['poll', recordsByPartition: Readonly<Record<string, readonly KafkaRecord[]>>]];
+}
+
 export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads', 'finalPolls'] as const;
 
 /**
@@ -103,7 +118,7 @@ export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads',
  * value]]` returns `[["send", partition, [offset, value]]]`, and `poll` of `[["poll"]]` returns `[["poll", { partition:
  * [[offset, value], …] }]]`. Recorded histories may also have `txn`, `subscribe` and Jepsen's client-side operations.
  */
-export function kafka(options: KafkaOptions = {}): Workload {
+export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
   checkOptionNames('kafka()', options, KAFKA_OPTIONS);
   const { partitions = 2, maxWritesPerKey, onlyFinalReads = false, finalPolls = FINAL_FETCHES } = options;
   const poll: DrawnOperation = ['poll', [['poll']]];

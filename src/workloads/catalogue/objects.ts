@@ -15,17 +15,24 @@ import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
 import { checkOptionNames, checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
-export interface SetOptions {
+export interface SetOptions<Broadcast extends boolean = boolean> {
   /** Whether the set is read only at the end. In a long run, reads are most of the history otherwise. Default: false. */
   readonly onlyFinalReads?: boolean;
   /** The percentage of operations that are reads. Default: 20. */
   readonly readPercent?: number;
   /** Whether additions are named `broadcast`. Default: false. */
-  readonly broadcast?: boolean;
+  readonly broadcast?: Broadcast;
 }
 
+/** The client functions of a set. */
+export type SetCalls<Broadcast extends boolean = false> = Broadcast extends true
+  ? { broadcast(element: number): unknown; read(): readonly number[] }
+  : { add(element: number): unknown; read(): readonly number[] };
+
 /** A set whose reads may be stale until the end: `add` (or `broadcast`) of an element, and `read` of all as a list. */
-export function set(options: SetOptions = {}): Workload<{ add(element: number): unknown; read(): readonly number[] }> {
+export function set<Broadcast extends boolean = false>(
+  options: SetOptions<Broadcast> = {},
+): Workload<SetCalls<NoInfer<Broadcast>>> {
   checkOptions('set', options, { onlyFinalReads: undefined, readPercent: undefined, broadcast: undefined });
   const { onlyFinalReads = false, readPercent = 20, broadcast = false } = options;
   const add = broadcast ? 'broadcast' : 'add';

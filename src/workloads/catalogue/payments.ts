@@ -28,7 +28,7 @@ export interface PaymentsOptions {
   readonly provider?: boolean;
 }
 
-interface PaymentCalls {
+export interface PaymentCalls {
   charge(charge: Charge): unknown;
   listCharges(query: Pick<Charge, 'account'>): readonly Pick<Charge, 'idempotencyKey' | 'amount'>[];
 }

@@ -48,9 +48,9 @@ const WITH_SYNONYMS: Workload['operations'] = {
 };
 
 /** `KeyOptions` apply to independent registers, and make their keys integers. By default they are `x`, `y` and `z`. */
-export interface RegisterOptions extends KeyOptions, LinearizableOptions {
+export interface RegisterOptions<Independent extends boolean = boolean> extends KeyOptions, LinearizableOptions {
   /** Whether there are several registers, so that each value is a pair `[key, value]`. Default: false. */
-  readonly independent?: boolean;
+  readonly independent?: Independent;
   /**
    * Whether every second client only reads. A node that is cut off may serve stale reads, but a client that also writes
    * is blocked there most of the time. Default: false.
@@ -58,8 +58,26 @@ export interface RegisterOptions extends KeyOptions, LinearizableOptions {
   readonly readers?: boolean;
 }
 
+/** A value, or with independent registers a pair of a key and a value. */
+export type Keyed<Independent extends boolean, Value> = Independent extends true
+  ? readonly [key: string | number, value: Value]
+  : Value;
+
+/** The client functions of a register. */
+export interface RegisterCalls<Independent extends boolean = false> {
+  read(input: Keyed<Independent, null>): Keyed<Independent, number | null>;
+  write(input: Keyed<Independent, number>): unknown;
+}
+
+/** The client functions of a register with compare-and-set. */
+export interface CasRegisterCalls<Independent extends boolean = false> extends RegisterCalls<Independent> {
+  cas(input: Keyed<Independent, readonly [expected: number, value: number]>): unknown;
+}
+
 /** A linearizable register, initially `null`: `read`, and `write` of a unique value. */
-export function register(options: RegisterOptions = {}): Workload {
+export function register<Independent extends boolean = false>(
+  options: RegisterOptions<Independent> = {},
+): Workload<RegisterCalls<NoInfer<Independent>>> {
   checkOptionNames('register()', options, REGISTER_OPTIONS);
   return {
     name: 'register',
@@ -70,7 +88,9 @@ export function register(options: RegisterOptions = {}): Workload {
 }
 
 /** {@link register} with `cas` of `[expected, value]`, which fails with `precondition failed` if it finds another value. */
-export function casRegister(options: RegisterOptions = {}): Workload {
+export function casRegister<Independent extends boolean = false>(
+  options: RegisterOptions<Independent> = {},
+): Workload<CasRegisterCalls<NoInfer<Independent>>> {
   checkOptionNames('casRegister()', options, REGISTER_OPTIONS);
   return {
     name: 'cas-register',
@@ -84,7 +104,7 @@ export function casRegister(options: RegisterOptions = {}): Workload {
  * Maelstrom's lin-kv: independent {@link casRegister}s. The errors `key-does-not-exist` (20) and `precondition-failed`
  * (22) are checked as observations of the key.
  */
-export function linKv(options: Omit<RegisterOptions, 'independent'> = {}): Workload {
+export function linKv(options: Omit<RegisterOptions, 'independent'> = {}): Workload<CasRegisterCalls<true>> {
   checkOptionNames('linKv()', options, LIN_KV_OPTIONS);
   return {
     ...casRegister({ ...options, independent: true }),
@@ -101,10 +121,13 @@ export interface ReplicaReadOptions {
   readonly initial?: unknown;
 }
 
+export interface SessionsOptions extends ReplicaReadOptions {
+  /** Default: all four. */
+  readonly guarantees?: readonly SessionGuarantee[];
+}
+
 /** Registers with the session guarantees (default: all four): `read` and `write` of `[key, value]`. */
-export function sessions(
-  options: ReplicaReadOptions & { readonly guarantees?: readonly SessionGuarantee[] } = {},
-): Workload {
+export function sessions(options: SessionsOptions = {}): Workload<RegisterCalls<true>> {
   checkOptions('sessions', options, { cache: undefined, initial: undefined, guarantees: SESSION_GUARANTEES });
   const { guarantees = SESSION_GUARANTEES } = options;
   return {
@@ -123,7 +146,7 @@ export interface StalenessWorkloadOptions extends ReplicaReadOptions {
 }
 
 /** Registers whose reads may lag by a bound: `read` and `write` of `[key, value]`. */
-export function staleness(options: StalenessWorkloadOptions): Workload {
+export function staleness(options: StalenessWorkloadOptions): Workload<RegisterCalls<true>> {
   checkOptions('staleness', options, { cache: undefined, initial: undefined, maxStaleness: undefined });
   return {
     name: 'bounded-staleness',

@@ -37,39 +37,54 @@ const SINGLE: Workload['operations'] = {
 /** All keys are replaced after this many writes, so that lists and searches stay short. */
 const WRITES_PER_GENERATION = 60;
 
+/** A step that reads a key. Its value is `null` in the invocation, and for a key without a value. */
+export type ReadStep<Value = null> = readonly ['r', key: number, value: Value | null];
+
+/** A step that writes a register. */
+export type WriteStep = readonly ['w', key: number, value: number];
+
+/** The client function of a transactional workload. It returns its steps, with the values that it has read. */
+export interface TransactionCalls<Update, Value = number> {
+  txn(steps: readonly (ReadStep | Update)[]): readonly (ReadStep<Value> | Update)[];
+}
+
 /** Elle's list-append: `txn` of the steps `["append", key, element]` and `["r", key, null]`, which returns the list. */
-export function listAppend(options: TransactionOptions = {}): Workload {
+export function listAppend(
+  options: TransactionOptions = {},
+): Workload<TransactionCalls<readonly ['append', key: number, element: number], readonly number[]>> {
   checkOptionNames('listAppend()', options, TRANSACTION_OPTIONS);
   return transactional('list-append', TXN, options, (_random, key, value) => ['append', key, value]);
 }
 
 /** Elle's rw-register: `txn` of the steps `["w", key, value]` with unique values and `["r", key, null]`. */
-export function rwRegister(options: TransactionOptions = {}): Workload {
+export function rwRegister(options: TransactionOptions = {}): Workload<TransactionCalls<WriteStep>> {
   checkOptionNames('rwRegister()', options, TRANSACTION_OPTIONS);
   return transactional('rw-register', { ...TXN, ...SINGLE }, options, (_random, key, value) => ['w', key, value]);
 }
 
 /** {@link rwRegister} with `["delete", key]`. Recorded histories may also have counters, ranges and predicates. */
-export function keyValue(options: TransactionOptions = {}): Workload {
+export function keyValue(
+  options: TransactionOptions = {},
+): Workload<TransactionCalls<WriteStep | readonly ['delete', key: number]>> {
   checkOptionNames('keyValue()', options, TRANSACTION_OPTIONS);
   return transactional(
     'key-value',
     { ...TXN, ...SINGLE, inc: { access: 'write' }, delete: { access: 'write' } },
     options,
     (random, key, value) =>
-      mix<readonly unknown[]>(random, [
+      mix<WriteStep | readonly ['delete', number]>(random, [
         [4, () => ['w', key, value]],
         [1, () => ['delete', key]],
       ]),
   );
 }
 
-function transactional(
+function transactional<Update extends readonly unknown[], Value>(
   name: TransactionKind,
   operations: Workload['operations'],
   { keyCount = 3, maxWritesPerKey, maxTxnLength = 4, ...options }: TransactionOptions,
-  write: (random: Random, key: number, value: number) => readonly unknown[],
-): Workload {
+  write: (random: Random, key: number, value: number) => NoInfer<Update>,
+): Workload<TransactionCalls<Update, Value>> {
   return {
     name,
     operations,

@@ -6,8 +6,10 @@ import { command } from '../../../src/definition/nodes/command.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
 import type { Ending } from '../../../src/definition/run.ts';
 import type { System } from '../../../src/definition/systems/system.ts';
+import { contentOf } from '../../../src/definition/tests/define-test.ts';
 import { asServiceTest, completeTest } from '../../../src/definition/tests/load-test.ts';
-import type { ServiceTest, TestDefinition } from '../../../src/definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../../src/definition/tests/test.ts';
+import type { TestDefinition } from '../../../src/definition/tests/test-definition.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
@@ -27,7 +29,9 @@ export function counterTest(changes: Partial<TestDefinition> = {}): ServiceTest 
     timeLimitMillis: 7_000,
     ...changes,
   };
-  return asServiceTest(completeTest(definition, { file: 'tally.ts', exportName: 'default', overrides: {} }));
+  return asServiceTest(
+    completeTest(contentOf({ definition }), { file: 'tally.ts', exportName: 'default', overrides: {} }),
+  );
 }
 
 /** The behaviour of a made-up server. By default it is correct, and refuses all requests during faults. */

@@ -23,8 +23,16 @@ const LOST_UPDATE = /lost-update|G-single/;
 const partition = (seconds: number): ShortFault => ['partition', seconds];
 const crash: ShortFault = ['crash', 1];
 
+/** A safe and an unsafe variant of a cluster and of a single server, which each change must pass. */
+export const MAIN_STORE_CASES: readonly StoreCase[] = [
+  { store: 'etcd', variant: 'linearizable', faults: [partition(4), crash] },
+  { store: 'etcd', variant: 'serializable', faults: [partition(4)], violates: STALE_READ, asNobody: true },
+  { store: 'postgres', variant: 'serializable', faults: [['crash', 2, 'db']] },
+  { store: 'postgres', variant: 'read-committed', faults: [], violates: ['serializable', LOST_UPDATE] },
+];
+
 /** The slowest come first, so that concurrent runs end at about the same time. */
-export const STORE_CASES: readonly StoreCase[] = [
+export const OTHER_STORE_CASES: readonly StoreCase[] = [
   { store: 'kafka', variant: 'acks-all', faults: [partition(7)] },
   { store: 'galera', variant: 'sync-wait', faults: [['partition', 4, 'n1']] },
   { store: 'mongodb', variant: 'majority', faults: [partition(5)] },
@@ -42,14 +50,10 @@ export const STORE_CASES: readonly StoreCase[] = [
   { store: 'redis-cluster', variant: 'default', faults: [partition(5)], violates: LOST_ELEMENT },
   { store: 'redis', variant: 'default', faults: [partition(5)], violates: LOST_COMMIT },
   { store: 'redis', variant: 'min-replicas', faults: [partition(5)], violates: LOST_COMMIT, asNobody: true },
-  { store: 'etcd', variant: 'linearizable', faults: [partition(4), crash] },
-  { store: 'etcd', variant: 'serializable', faults: [partition(4)], violates: STALE_READ, asNobody: true },
   { store: 'postgres', variant: 'synchronous-standby', faults: [['fail-over', 2]], asNobody: true },
   { store: 'postgres', variant: 'asynchronous-standby', faults: [['fail-over', 2]], violates: LOST_COMMIT },
-  { store: 'postgres', variant: 'serializable', faults: [['crash', 2, 'db']] },
   { store: 'mariadb', variant: 'serializable', faults: [['crash', 2, 'db']] },
   { store: 'mariadb', variant: 'snapshot', faults: [['crash', 2, 'db']], asNobody: true },
   { store: 'mariadb', variant: 'repeatable-read', faults: [], violates: ['snapshot-isolation', LOST_UPDATE] },
   { store: 'postgres', variant: 'repeatable-read', faults: [], violates: ['serializable', /G2-item/] },
-  { store: 'postgres', variant: 'read-committed', faults: [], violates: ['serializable', LOST_UPDATE] },
 ];

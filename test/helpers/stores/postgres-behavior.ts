@@ -1,6 +1,6 @@
 import type * as Pg from 'pg';
 import { expect, it } from 'vitest';
-import type { PreparedNode } from '../../../src/definition/nodes/node-definition.ts';
+import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
 import { postgres } from '../../../src/stores/postgres/postgres.ts';
 import { during, on } from '../service-run.ts';
 import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';

@@ -1,7 +1,7 @@
 import type * as NodeRedis from '@redis/client';
 import type * as Ioredis from 'ioredis';
 import { afterAll, expect, it } from 'vitest';
-import type { PreparedNode } from '../../../src/definition/nodes/node-definition.ts';
+import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import { redis, type RedisOptions, redisReplica } from '../../../src/stores/redis/redis.ts';
 import { during, on } from '../service-run.ts';

@@ -1,5 +1,5 @@
 // Talks to an engine of `redis()` without a client library or a network, so that both engines see the same times.
-import type { Machine } from '../../../src/definition/nodes/node-definition.ts';
+import type { Machine } from '../../../src/definition/nodes/node-implementation.ts';
 import { parseValue, type Value } from '../../../src/stores/redis/decoder.ts';
 import type { RedisEngine } from '../../../src/stores/redis/engine.ts';
 import { MICROS_PER_MILLI } from '../../../src/support/units.ts';

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import type { Machine, NodeDefinition, PreparedNode } from '../../../src/definition/nodes/node-definition.ts';
+import { implementationOf, type NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
+import type { Machine, PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
 import { packageFile } from '../../../src/support/package-files.ts';
 import { runHosts, type RunOptions } from '../service-run.ts';
 
@@ -12,7 +13,7 @@ export const START_MILLIS: number = Date.UTC(2030, 0, 1);
 export type Load = <Module>(name: string) => Promise<Module>;
 
 export function prepare(definition: NodeDefinition, directory: string = ROOT): Promise<PreparedNode> {
-  return definition.prepare!({ role: 'store', directory });
+  return implementationOf(definition).prepare!({ role: 'store', directory });
 }
 
 /** Runs a function as a simulated process on the host `app`, beside stores, and returns its result. */

@@ -14,7 +14,9 @@ function listNames(text: string): string[] {
 }
 
 test('the page lists each value of the stable entry once, and no other', () => {
-  expect(listNames(SECTIONS.join('')).sort()).toEqual(Object.keys(stable).sort());
+  const { workloads, ...others } = stable;
+  const names = [...Object.keys(others), ...Object.keys(workloads).map((name) => `workloads.${name}`)];
+  expect(listNames(SECTIONS.join('')).sort()).toEqual(names.sort());
 });
 
 test('the stable entry has at most 80 values', () => {

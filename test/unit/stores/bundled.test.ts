@@ -4,7 +4,7 @@ import { isRejection, Refused } from '../../../src/definition/clients/client-err
 import { asServiceTest, loadTests } from '../../../src/definition/tests/load-test.ts';
 import { type ListSession, type Step, transact } from '../../../src/stores/bundled/lists.ts';
 import { STORE_NAMES, storeFile } from '../../../src/stores/catalogue.ts';
-import { STORE_CASES } from '../../helpers/live/store-cases.ts';
+import { MAIN_STORE_CASES, OTHER_STORE_CASES } from '../../helpers/live/store-cases.ts';
 
 const PAGE = readFileSync(new URL('../../../docs/reference/live-stores.md', import.meta.url), 'utf8');
 
@@ -36,7 +36,7 @@ describe.each(STORE_NAMES)('%s', (store) => {
 
   test('the live tier tests the expected verdict of each variant', async () => {
     const expected = [...(await loadTests(storeFile(store)))].map(([variant, one]) => `${variant} ${one.expect}`);
-    const cases = STORE_CASES.filter((one) => one.store === store);
+    const cases = [...MAIN_STORE_CASES, ...OTHER_STORE_CASES].filter((one) => one.store === store);
     const tested = cases.map(({ variant, violates }) => `${variant} ${violates ? 'violated' : 'holds'}`);
     expect(tested.toSorted()).toEqual(expected.toSorted());
   });

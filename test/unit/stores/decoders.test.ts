@@ -1,6 +1,6 @@
 import { serialize } from 'pg-protocol';
 import { describe, expect, it } from 'vitest';
-import type { Decoder } from '../../../src/definition/nodes/node-definition.ts';
+import type { Decoder } from '../../../src/definition/nodes/node-implementation.ts';
 import { decodePostgres } from '../../../src/stores/postgres/decoder.ts';
 import { encode } from '../../../src/stores/postgres/wire.ts';
 import { decodeRedis } from '../../../src/stores/redis/decoder.ts';

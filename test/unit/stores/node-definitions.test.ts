@@ -2,17 +2,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import * as capcheck from '../../../src/api/index.ts';
-import type { NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
-import { isSupervised } from '../../../src/definition/tests/test-definition.ts';
+import { implementationOf, type NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
+import { isSupervised } from '../../../src/definition/tests/test.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 const { postgres, redis, etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats } = capcheck;
 const COMMANDS = { etcd, zookeeper, redisCluster, mariadb, galera, mongodb, kafkaCluster, nats };
-const simulate = (node: NodeDefinition) => node.prepare!({ role: 'db', directory: '.' });
+const simulate = (node: NodeDefinition) => implementationOf(node).prepare!({ role: 'db', directory: '.' });
 
 describe.each(Object.entries({ ...COMMANDS, postgres, redis }))('%s()', (name, define) => {
   test('is a store', () => {
-    expect(define().isStore).toBe(true);
+    expect(implementationOf(define()).isStore).toBe(true);
   });
 
   test('refuses unknown options and invalid values', () => {
@@ -39,11 +39,11 @@ test.each<[string, NodeDefinition]>([
   ['redis({ count: 3 })', redis({ count: 3 })],
   ['redis({ settings })', redis({ settings: { maxmemory: '1mb' } })],
 ])('the simulation supervises %s', (_call, node) => {
-  expect(isSupervised(node)).toBe(true);
+  expect(isSupervised(implementationOf(node))).toBe(true);
 });
 
 test.each([postgres, redis])('a single server without settings keeps its simulated form', (define) => {
-  expect(isSupervised(define({ count: 1, settings: {} }))).toBe(false);
+  expect(isSupervised(implementationOf(define({ count: 1, settings: {} })))).toBe(false);
 });
 
 test('options that a supervised store cannot honour are refused', async () => {
@@ -60,7 +60,7 @@ test.each([
   ['redisCluster', 'redis.conf', 'cluster-node-timeout', 'cluster-node-timeout 77'],
 ] as const)("a setting of %s() replaces capcheck's own in %s", async (name, file, setting, line) => {
   const host = { name: 'db', address: '10.0.0.1', bind: '10.0.0.1', data: temporaryFolder() };
-  const { live } = COMMANDS[name]({ settings: { [setting]: 77 } });
+  const { live } = implementationOf(COMMANDS[name]({ settings: { [setting]: 77 } }));
   await live!.prepare!({ hosts: [host], hostsOf: () => [], directory: '.' });
   const lines = readFileSync(join(host.data, file), 'utf8').split('\n');
   expect(lines.filter((text) => text.startsWith(setting))).toEqual([line]);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { PreparedNode, ProcessOptions } from '../../../src/definition/nodes/node-definition.ts';
+import type { PreparedNode, ProcessOptions } from '../../../src/definition/nodes/node-implementation.ts';
 import { postgres } from '../../../src/stores/postgres/postgres.ts';
 import { on } from '../../helpers/service-run.ts';
 import { connectPostgres, increment, prepareAccounts, testPostgres } from '../../helpers/stores/postgres-behavior.ts';

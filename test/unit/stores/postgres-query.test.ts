@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Connection, ConnectionHandler, QueryResult } from '../../../src/definition/nodes/node-definition.ts';
+import type { Connection, ConnectionHandler, QueryResult } from '../../../src/definition/nodes/node-implementation.ts';
 import { queryPostgres } from '../../../src/stores/postgres/query.ts';
 import { encode } from '../../../src/stores/postgres/wire.ts';
 

@@ -1,27 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import {
-  bank,
-  casRegister,
-  type Charge,
-  counter,
-  defineSystem,
-  type Host,
-  kafka,
-  lock,
-  type Message,
-  payments,
-  queue,
-  register,
-  type Request,
-  set,
-  stream,
-  type Workload,
-} from 'capcheck';
+import { type Charge, defineSystem, type Host, type Message, type Request, type Workload, workloads } from 'capcheck';
 import { checkClaim } from 'capcheck/unstable/checkers';
 import { drawPlan, simulate } from 'capcheck/unstable/search';
 import { Random } from 'capcheck/unstable/simulation';
 import { expect, test } from 'vitest';
+import { bank } from '../../../src/workloads/catalogue/anomalies.ts';
+import { queue } from '../../../src/workloads/catalogue/messaging.ts';
+import { lock } from '../../../src/workloads/catalogue/objects.ts';
+import { payments } from '../../../src/workloads/catalogue/payments.ts';
 
 type Result = { readonly type: 'ok' | 'fail'; readonly value: unknown; readonly error?: string };
 type Perform = Message<'perform', Result> & { readonly f: string; readonly value: unknown; readonly client: string };
@@ -117,11 +104,11 @@ function verdictsOf(workload: Workload, create: () => Store): readonly string[] 
 }
 
 test.each([
-  ['payments', payments(), ledger],
-  ['lock', lock(), mutex],
-  ['queue', queue(), fifo],
-  ['bank', bank({ initial: { a: 10, b: 10 } }), accounts],
-  ['stream', stream(), log],
+  ['payments', workloads.payments(), ledger],
+  ['lock', workloads.lock(), mutex],
+  ['queue', workloads.queue(), fifo],
+  ['bank', workloads.bank({ initial: { a: 10, b: 10 } }), accounts],
+  ['stream', workloads.stream(), log],
 ])('%s passes a correct store and detects a buggy one', (_, workload, store) => {
   expect(verdictsOf(workload, () => store(false))).toEqual(workload.guarantees.map(() => 'holds'));
   expect(verdictsOf(workload, () => store(true))).toContain('violated');
@@ -129,10 +116,10 @@ test.each([
 
 test.each<[(options: object) => Workload, string, string]>([
   [queue, 'atleastOnce', 'atLeastOnce'],
-  [counter, 'eventually', 'eventual'],
+  [workloads.counter, 'eventually', 'eventual'],
   [payments, 'account', 'accounts'],
-  [register, 'independant', 'independent'],
-  [casRegister, 'independant', 'independent'],
+  [workloads.register, 'independant', 'independent'],
+  [workloads.casRegister, 'independant', 'independent'],
 ])('%o rejects the option %s', (create, given, meant) => {
   expect(() => create({ [given]: true })).toThrow(
     `unknown option of ${create.name}() "${given}". Did you mean "${meant}"?`,
@@ -160,12 +147,12 @@ function namesOf(workload: Workload, client: number): ReadonlySet<string> {
 }
 
 test('with `readers`, every second client of a register only reads', () => {
-  const workload = casRegister({ readers: true });
+  const workload = workloads.casRegister({ readers: true });
   expect(namesOf(workload, 2)).toEqual(new Set(['read', 'write', 'cas']));
   expect(namesOf(workload, 3)).toEqual(new Set(['read']));
 });
 
 test('with `onlyFinalReads`, sets and logs are not read during the run', () => {
-  expect(namesOf(set({ onlyFinalReads: true }), 0)).toEqual(new Set(['add']));
-  expect(namesOf(kafka({ onlyFinalReads: true }), 0)).toEqual(new Set(['assign', 'send']));
+  expect(namesOf(workloads.set({ onlyFinalReads: true }), 0)).toEqual(new Set(['add']));
+  expect(namesOf(workloads.kafka({ onlyFinalReads: true }), 0)).toEqual(new Set(['assign', 'send']));
 });

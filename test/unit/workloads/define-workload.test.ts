@@ -111,10 +111,9 @@ test('the types of inputs reach the client and the invariants', () => {
       list: (nothing) => expectTypeOf(nothing).toBeNull(),
     }),
     guarantees: [
-      invariant('typed', ({ ok, final }) => {
+      invariant('typed', ({ ok }) => {
         expectTypeOf(ok('create')[0]!.input).toEqualTypeOf<{ title: string }>();
         expectTypeOf(ok).parameter(0).toEqualTypeOf<'create' | 'rename' | 'list'>();
-        return final('list').some(({ id }) => id === 1);
       }),
     ],
   });

@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import net from 'node:net';
 import { nextTick } from 'node:process';
-import type { ConnectionHandler } from '../../../definition/nodes/node-definition.ts';
+import type { ConnectionHandler } from '../../../definition/nodes/node-implementation.ts';
 import type { Endpoint } from '../../tcp/endpoint.ts';
 import type { ProcessContext } from '../process/context.ts';
 import { copyModule, type Patch, patchMethod, refusals } from './patch.ts';

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import realProcess from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import util from 'node:util';
-import type { OutputStream } from '../../../definition/nodes/node-definition.ts';
+import type { OutputStream } from '../../../definition/nodes/node-implementation.ts';
 import type { ProcessContext } from '../process/context.ts';
 import { defineLazily, refusals } from './patch.ts';
 

@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 import { Duplex } from 'node:stream';
-import type { ConnectionErrorCode, ConnectionHandler } from '../../../definition/nodes/node-definition.ts';
+import type { ConnectionErrorCode, ConnectionHandler } from '../../../definition/nodes/node-implementation.ts';
 import type { Endpoint } from '../../tcp/endpoint.ts';
 import { currentSource } from '../process/call-stack.ts';
 import { type Cancellable, type ProcessContext, runningProcess } from '../process/context.ts';

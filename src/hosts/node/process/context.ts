@@ -1,4 +1,9 @@
-import type { Machine, OutputStream, ProcessOptions, SocketCounts } from '../../../definition/nodes/node-definition.ts';
+import type {
+  Machine,
+  OutputStream,
+  ProcessOptions,
+  SocketCounts,
+} from '../../../definition/nodes/node-implementation.ts';
 import type { Disk } from '../../../simulation/disk.ts';
 import type { TcpStack } from '../../tcp/stack.ts';
 

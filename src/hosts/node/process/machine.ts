@@ -6,7 +6,7 @@ import type {
   ProcessOptions,
   SimulatedProcess,
   StopReason,
-} from '../../../definition/nodes/node-definition.ts';
+} from '../../../definition/nodes/node-implementation.ts';
 import { effectReader } from '../../../history/effects.ts';
 import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../../simulation/clock.ts';
 import type { Disk } from '../../../simulation/disk.ts';

@@ -6,7 +6,7 @@ import type {
   ProcessExit,
   ProcessOptions,
   SimulatedProcess,
-} from '../../../definition/nodes/node-definition.ts';
+} from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Future } from '../../../simulation/future.ts';
 import { createBuiltin } from '../platform/builtins.ts';

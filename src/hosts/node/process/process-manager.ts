@@ -1,5 +1,5 @@
 import { inspect, stripVTControlCharacters } from 'node:util';
-import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-definition.ts';
+import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { errorLineOf, type Exit, oneLine } from '../../../history/text/exit.ts';
 import { describeError } from './call-stack.ts';

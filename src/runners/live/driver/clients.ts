@@ -10,7 +10,8 @@ import {
   setupFailureOf,
 } from '../../../definition/clients/client-functions.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import type { ClientContext, ServiceTest } from '../../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../../definition/tests/test.ts';
+import type { ClientContext } from '../../../definition/tests/test-definition.ts';
 import { within } from '../../../support/within.ts';
 import type { Completion, DrawnOperation, PlannedOperation } from '../../../workloads/planned-operation.ts';
 import { Random } from '../../../workloads/random.ts';

@@ -13,7 +13,7 @@ import {
   startOrderOf,
 } from '../../../definition/nodes/role-life.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import { aliasesOf, hostsOf, type ServiceTest } from '../../../definition/tests/test-definition.ts';
+import { aliasesOf, hostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { asNobody } from '../../../support/machine.ts';

@@ -1,9 +1,9 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FINAL_ATTEMPTS, RETRY_MICROS } from '../../../checkers/recovery/recovery.ts';
-import type { ConnectionErrorCode, QueryResult } from '../../../definition/nodes/node-definition.ts';
+import type { ConnectionErrorCode, QueryResult } from '../../../definition/nodes/node-implementation.ts';
 import { FINAL_QUERY, finalQueriesOf, type PlannedQuery } from '../../../definition/tests/final-queries.ts';
-import type { ServiceTest } from '../../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../../definition/tests/test.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { within } from '../../../support/within.ts';
 import type { Journal } from './journal.ts';

@@ -1,6 +1,6 @@
 import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
-import type { TestOrigin } from '../../../definition/tests/test-definition.ts';
+import type { TestOrigin } from '../../../definition/tests/test.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { OutputLine } from '../../../history/text/output-lines.ts';
 

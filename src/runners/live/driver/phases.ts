@@ -3,7 +3,7 @@ import { declarationsFor } from '../../../checkers/core/claims/declare.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import type { ServiceTest } from '../../../definition/tests/test-definition.ts';
+import type { ServiceTest } from '../../../definition/tests/test.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
 import { Clients, runSetup } from './clients.ts';
 import { type Cluster, NotReadyError } from './cluster.ts';

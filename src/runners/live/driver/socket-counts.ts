@@ -1,7 +1,7 @@
 // All clients of a live run share one process, so their use of sockets is told apart by the asynchronous context.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Socket } from 'node:net';
-import type { SocketCounts } from '../../../definition/nodes/node-definition.ts';
+import type { SocketCounts } from '../../../definition/nodes/node-implementation.ts';
 
 const current = new AsyncLocalStorage<SocketCounts>();
 /** The client that connected each socket. */

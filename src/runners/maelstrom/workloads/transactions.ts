@@ -1,4 +1,5 @@
 import { vacuousIf } from '../../../checkers/core/untested.ts';
+import { parseLevel } from '../../../checkers/isolation/level.ts';
 import { sameValue } from '../../../history/canonical.ts';
 import type { History } from '../../../history/history.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
@@ -17,8 +18,8 @@ type Step = readonly [f: string, key: number, value: unknown];
  */
 export function transactions(name: string, options: MaelstromOptions): ProgramWorkloadDefinition {
   const { consistencyModels = ['strict-serializable'], maxTxnLength = 4 } = options;
-  const workloads = consistencyModels.map((isolation) =>
-    workloadNamed(name, { isolation, maxTxnLength, ...keyOptions(options) }),
+  const workloads = consistencyModels.map((model) =>
+    workloadNamed(name, { isolation: parseLevel(model), maxTxnLength, ...keyOptions(options) }),
   );
   const [workload] = workloads;
   if (workload === undefined) throw new RangeError('--consistency-models needs at least one model');

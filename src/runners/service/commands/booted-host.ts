@@ -1,5 +1,5 @@
 import CRC32 from 'crc-32';
-import type { OutputStream, ProcessExit, StopReason } from '../../../definition/nodes/node-definition.ts';
+import type { OutputStream, ProcessExit, StopReason } from '../../../definition/nodes/node-implementation.ts';
 import type { Message, Report } from '../../../hosts/linux/messages.ts';
 import type { Launch, Session, StepListener } from '../../../hosts/linux/session.ts';
 import type { Cancellable } from '../../../hosts/node/process/context.ts';

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { aliasesOf, allHosts, type Test } from '../../../definition/tests/test-definition.ts';
+import { aliasesOf, allHosts, type Test } from '../../../definition/tests/test.ts';
 import { entriesOfTmp } from '../../../hosts/linux/entries-of-tmp.ts';
 import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../../hosts/linux/session.ts';
 import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { DISK_MEBIBYTES } from '../../../definition/nodes/live-role.ts';
 import { READY_MILLIS, startOrderOf } from '../../../definition/nodes/role-life.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { hostsOf, type Test } from '../../../definition/tests/test-definition.ts';
+import { hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../../hosts/linux/session.ts';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { entryFile, PROGRAMS } from '../../../support/package-files.ts';

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { LiveHost, RoleContext } from '../../../definition/nodes/live-role.ts';
-import { allHosts, hostsOf, type Test } from '../../../definition/tests/test-definition.ts';
+import { allHosts, hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { HOST_FOLDER } from '../../../hosts/linux/session.ts';
 import { addressOf } from '../../../hosts/tcp/addresses.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';

@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import type { Connection, ConnectionHandler } from '../../../definition/nodes/node-definition.ts';
+import type { Connection, ConnectionHandler } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Message, Report } from '../../../hosts/linux/messages.ts';
 import type { Hardware } from '../../../hosts/node/process/context.ts';

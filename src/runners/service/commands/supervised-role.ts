@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { DISK_MEBIBYTES, type LiveRole } from '../../../definition/nodes/live-role.ts';
-import type { PreparedNode } from '../../../definition/nodes/node-definition.ts';
+import type { PreparedNode } from '../../../definition/nodes/node-implementation.ts';
 import { missingRequirements } from '../../../definition/nodes/requirements.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { hostsOf, supervisedRolesOf, type Test } from '../../../definition/tests/test-definition.ts';
+import { hostsOf, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
 import { whyNoHosts } from '../../../hosts/linux/availability.ts';
 import type { Launch, Session } from '../../../hosts/linux/session.ts';
 import type { BootedMachine } from '../../../hosts/node/process/machine.ts';

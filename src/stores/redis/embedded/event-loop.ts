@@ -1,5 +1,5 @@
 import type * as Library from 'js-redis-server/core';
-import type { Machine } from '../../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { DemotableSession, Peer } from '../../../hosts/tcp/session.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';

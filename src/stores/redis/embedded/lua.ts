@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { LuaReplyValue } from 'js-redis-server/core';
-import type { Machine } from '../../../definition/nodes/node-definition.ts';
+import type { Machine } from '../../../definition/nodes/node-implementation.ts';
 import { bytesOf } from './call.ts';
 import { refuseFeature } from './event-loop.ts';
 import { REFUSAL, withLongIntegers } from './lua-integers.ts';

@@ -21,8 +21,8 @@ function fileWith(name: string, text: string): string {
 }
 
 const TEST = `
-import { command, counter, defineTest, listAppend } from 'capcheck';
-const base = { workload: counter(), client: () => ({}) };
+import { command, defineTest, workloads } from 'capcheck';
+const base = { workload: workloads.counter(), client: () => ({}) };
 export default defineTest({ ...base, nodes: { api: command(['server']) } });
 export const twoNodes = defineTest({ ...base, nodes: { api: command(['server'], { count: 2 }) } });
 const requires = [{ program: 'no-such-server', install: 'make it' }];
@@ -111,6 +111,6 @@ test('commands that need the simulation reject a live case, and the reverse', as
 });
 
 test('an unknown isolation level is rejected when the file is loaded, not after the run', async () => {
-  const text = TEST.replace('counter()', "listAppend({ isolation: 'snapshot' })");
+  const text = TEST.replace('workloads.counter()', "workloads.listAppend({ isolation: 'snapshot' })");
   await expectRejection(['live', fileWith('tally.ts', text)], 'snapshot-isolation');
 });

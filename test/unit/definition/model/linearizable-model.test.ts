@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Refused } from '../../../../src/definition/clients/client-errors.ts';
 import { linearizableModel, type ModelDefinition } from '../../../../src/definition/model/linearizable-model.ts';
 import { defineWorkload } from '../../../../src/workloads/define-workload.ts';
-import { refused, serviceHistory, succeeded, timedOut } from '../../../helpers/service-history.ts';
+import { observed, refused, serviceHistory, succeeded, timedOut } from '../../../helpers/service-history.ts';
 
 const WORKLOAD = defineWorkload({ create: {}, remove: { rejections: ['not found'] }, list: { access: 'read' } });
 
@@ -77,4 +77,17 @@ test('a model must have the operations of the workload, and be synchronous', () 
   expect(() => decide([create(1, 'a')], { lsit: () => [] })).toThrow('Did you mean "list"?');
   expect(() => decide([create(1, 'a')], { list: undefined as never })).toThrow('has no function list');
   expect(() => decide([create(1, 'a')], { create: async () => undefined })).toThrow('returned a promise');
+});
+
+test('the initial state can follow from the result of the setup', () => {
+  const check = (initial: (id: number) => Notes, ...steps: Steps) =>
+    linearizableModel<Notes, object, number>({ initial, operations: OPERATIONS }).check(
+      serviceHistory(WORKLOAD, ...steps),
+    ).verdict;
+  const withFixture = (id: number): Notes => new Map([[id, { id, title: 'fixture' }]]);
+  const steps = [create(1, 'a'), list([7, 'fixture'], [1, 'a'])];
+  expect(check(withFixture, observed('nemesis', 'setup', 7), ...steps)).toBe('holds');
+  expect(check(withFixture, observed('nemesis', 'setup', 8), ...steps)).toBe('violated');
+  expect(check(withFixture, ...steps)).toBe('unknown');
+  expect(() => check(() => 0 as never, observed('nemesis', 'setup', 7))).toThrow('"initial" must be an object');
 });

@@ -1,6 +1,6 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import { maelstromNode } from '../../../../src/definition/nodes/maelstrom-node.ts';
-import type { NodeDefinition } from '../../../../src/definition/nodes/node-definition.ts';
+import { defineNode, implementationOf, type NodeDefinition } from '../../../../src/definition/nodes/node-definition.ts';
 import { defineTest } from '../../../../src/definition/tests/define-test.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
@@ -8,10 +8,11 @@ import { Simulation } from '../../../../src/simulation/simulation.ts';
 import { type Charge, payments } from '../../../../src/workloads/catalogue/payments.ts';
 import { serviceTest, unstartedSystem } from '../../../helpers/service-test.ts';
 
-const server = (count: number): NodeDefinition => ({ count, prepare: () => Promise.reject(new Error('not run')) });
+const server = (count: number): NodeDefinition =>
+  defineNode({ count, prepare: () => Promise.reject(new Error('not run')) });
 
 const VALID: TestDefinition = {
-  nodes: { db: { ...server(1), isStore: true }, api: server(2) },
+  nodes: { db: defineNode({ ...implementationOf(server(1)), isStore: true }), api: server(2) },
   workload: payments(),
   client: () => ({}),
 };
@@ -25,10 +26,11 @@ function crashedNodes(definition: TestDefinition): readonly string[] {
 test.each([
   [{ timeout: 5 }, 'unknown defineTest option "timeout"'],
   [{ clients: 0 }, '"clients" must be an integer of at least 1, not 0.'],
-  [{ workload: payments }, '"workload" must be a workload, such as payments()'],
+  [{ workload: payments }, '"workload" must be a workload, such as workloads.payments()'],
   [{ client: {} }, '"client" must be a function'],
   [{ setup: {} }, '"setup" must be a function'],
   [{ faults: ['crsh'] }, 'unknown fault "crsh". Did you mean "crash"?'],
+  [{ guarantees: () => undefined }, 'or a function that returns one'],
   [{ maelstrom: { rate: 5 } }, '"maelstrom" applies only to tests of maelstromNode()'],
   [{ nodes: { n: maelstromNode('node.py') } }, '"client" does not apply to tests of maelstromNode()'],
   [{ nodes: { n: maelstromNode('node.py'), db: server(1) } }, '"nodes.db" cannot share a test with maelstromNode()'],

@@ -27,7 +27,7 @@ test.each([
 });
 
 test('each kind hits only the roles that can have it', () => {
-  const all = { nodes: { api, next, cache }, targets: ['api', 'next', 'cache'] };
+  const all = serviceTest({ ...BASE, nodes: { api, next, cache }, targets: ['api', 'next', 'cache'] });
   expect(rolesHitBy('shutdown', all)).toEqual(['api', 'next']);
   expect(rolesHitBy('rolling-upgrade', all)).toEqual(['next']);
   expect(rolesHitBy('read-only', { ...all, targets: ['api'] })).toEqual(['cache']);

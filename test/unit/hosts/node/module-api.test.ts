@@ -3,6 +3,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { node, type NodeOptions } from '../../../../src/definition/nodes/node.ts';
+import { implementationOf } from '../../../../src/definition/nodes/node-definition.ts';
 import { writeProject } from '../../../helpers/project.ts';
 import { runHosts, runPrograms } from '../../../helpers/service-run.ts';
 
@@ -52,7 +53,7 @@ describe('the option replace', () => {
 
   async function run(replace: NonNullable<NodeOptions['replace']>, files: object = {}) {
     const directory = realpathSync(writeProject({ ...FILES, ...files }));
-    const app = await node('./app.mjs', { replace }).prepare!({ role: 'app', directory });
+    const app = await implementationOf(node('./app.mjs', { replace })).prepare!({ role: 'app', directory });
     const { output } = await runHosts({ app });
     return { output: output['app'], notes: app.caveatsOfRun!() };
   }
@@ -77,7 +78,7 @@ describe('the option replace', () => {
   });
 
   it('is declared as not applying to a live run', () => {
-    expect(node('./app.js', { replace: { native: 'pure' } }).live!.caveats).toEqual([
+    expect(implementationOf(node('./app.js', { replace: { native: 'pure' } })).live!.caveats).toEqual([
       expect.stringContaining('loads the real "native"'),
     ]);
   });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readFaultStates } from '../../../../src/checkers/core/cluster/fault-states.ts';
 import { node } from '../../../../src/definition/nodes/node.ts';
+import { implementationOf } from '../../../../src/definition/nodes/node-definition.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
 import { deploymentEvents, versionedNames } from '../../../../src/report/html/case/deployment.ts';
@@ -139,7 +140,7 @@ describe('a rolling upgrade', () => {
         join(directory, `${version}.cjs`),
         `console.log('${version}'); process.on('SIGTERM', () => setTimeout(() => console.log('drained'), 500))`,
       );
-    const host = await node('v1.cjs', { upgrade: 'v2.cjs' }).prepare!({ role: 'api', directory });
+    const host = await implementationOf(node('v1.cjs', { upgrade: 'v2.cjs' })).prepare!({ role: 'api', directory });
     return runHosts({ a: host, b: host }, { faults: [UPGRADE], healMs });
   }
 
@@ -172,7 +173,7 @@ describe('a rolling upgrade', () => {
   it('refuses a missing second version before any run', async () => {
     const directory = temporaryFolder();
     writeFileSync(join(directory, 'v1.cjs'), '');
-    const prepared = node('v1.cjs', { upgrade: 'v2.cjs' }).prepare!({ role: 'api', directory });
+    const prepared = implementationOf(node('v1.cjs', { upgrade: 'v2.cjs' })).prepare!({ role: 'api', directory });
     await expect(prepared).rejects.toThrow(/^api: file not found: .*v2\.cjs/);
   });
 });

@@ -31,7 +31,7 @@ test('names are plain where the names of the run are', () => {
 
 test('a run outside the fault model gets a different page from the same seed within it', () => {
   expect(casePageName(sampleResult({ outsideFaultModel: 'two-disks', seed: 1 }))).toBe(
-    'case-spanner-past-two-disks-1.html',
+    'case-spanner-outside-two-disks-1.html',
   );
 });
 

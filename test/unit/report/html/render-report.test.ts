@@ -43,7 +43,7 @@ function page(file: string): string {
 test('writes one page per failing case and per system, and the index last', () => {
   expect(PAGES.map(({ file }) => file)).toEqual([
     'case-spanner-split-brain-99.html',
-    'case-spanner-past-clock-beyond-uncertainty-5.html',
+    'case-spanner-outside-clock-beyond-uncertainty-5.html',
     'case-spanner-unsafe-snapshot-split-brain-17.html',
     'case-dynamo-last-writer-wins-everything-204.html',
     'system-spanner.html',

@@ -26,6 +26,7 @@ test('one document, without the per-system scores that follow from the settings'
         {
           "message": "quorum of 0 servers
       in event 12",
+          "reproduce": "npx capcheck replay spanner --seed 4 --faults split-brain --ops 200",
           "request": {
             "operations": 200,
             "outsideFaultModel": null,

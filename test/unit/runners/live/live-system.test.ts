@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { uniqueIds } from '../../../../src/api/index.ts';
+import { workloads } from '../../../../src/api/index.ts';
 import { command } from '../../../../src/definition/nodes/command.ts';
 import type { Plan } from '../../../../src/definition/plan.ts';
-import { defineTest } from '../../../../src/definition/tests/define-test.ts';
+import { contentOf, defineTest } from '../../../../src/definition/tests/define-test.ts';
 import { asServiceTest, completeTest } from '../../../../src/definition/tests/load-test.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
@@ -16,14 +16,14 @@ const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
 
 const SHOP: TestDefinition = {
   nodes: { db: redis(), api: command(['api'], { count: 3 }) },
-  workload: uniqueIds(),
+  workload: workloads.uniqueIds(),
   client: () => ({}),
 };
 
 /** Draws a plan as on a machine that can inject every live fault. */
 function planWith(changes: Partial<TestDefinition>, options: Partial<DrawOptions> = {}): Plan {
   const origin = { file: 'shop.ts', exportName: 'default', overrides: {} };
-  const system = liveSystem(asServiceTest(completeTest({ ...SHOP, ...changes }, origin)));
+  const system = liveSystem(asServiceTest(completeTest(contentOf({ definition: { ...SHOP, ...changes } }), origin)));
   const runner = system.runner!;
   const supports: typeof runner.supports = (kind) => LIVE_KINDS.some((one) => one === kind) || runner.supports(kind);
   return drawPlan({ ...system, runner: { ...runner, supports } }, { seed: 1, preset: 'default', ...options });

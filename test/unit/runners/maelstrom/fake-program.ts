@@ -1,5 +1,6 @@
 import { maelstromNode } from '../../../../src/definition/nodes/maelstrom-node.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
+import { contentOf } from '../../../../src/definition/tests/define-test.ts';
 import { completeTest } from '../../../../src/definition/tests/load-test.ts';
 import type { MaelstromSettings } from '../../../../src/definition/tests/test-definition.ts';
 import { flagOf } from '../../../../src/history/text/plain-text.ts';
@@ -96,7 +97,7 @@ export function fakeProgram(handle: Handler, flags: FakeFlags = {}, name: Engine
     recoveryMillis: recovery * 1000,
     maelstrom: { rate: 10, ...settings },
   };
-  const test = completeTest(definition, { file: 'fake.ts', exportName: 'default', overrides: {} });
+  const test = completeTest(contentOf({ definition }), { file: 'fake.ts', exportName: 'default', overrides: {} });
   const system = maelstromSystem(test, flagOf, () => ({ engine, hash: '0123', reason: undefined }));
   const run = (seed = 1): CheckedRun =>
     simulatePlan(system, drawPlan(system, { ...system.defaults, seed }), { trace: true });

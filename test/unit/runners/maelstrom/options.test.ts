@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { maelstromNode } from '../../../../src/definition/nodes/maelstrom-node.ts';
 import { node } from '../../../../src/definition/nodes/node.ts';
-import { defineTest } from '../../../../src/definition/tests/define-test.ts';
+import { contentOf, defineTest } from '../../../../src/definition/tests/define-test.ts';
 import { completeTest } from '../../../../src/definition/tests/load-test.ts';
-import type { Test } from '../../../../src/definition/tests/test-definition.ts';
+import type { Test } from '../../../../src/definition/tests/test.ts';
 import { flagOf } from '../../../../src/history/text/plain-text.ts';
 import { maelstromSystem } from '../../../../src/runners/maelstrom/maelstrom-system.ts';
 import { readOptions } from '../../../../src/runners/maelstrom/options.ts';
@@ -14,7 +14,7 @@ const VALID = { nodes: { n: maelstromNode('./kv', { count: 3 }) }, workload: 'li
 
 function load(changes: object): Test {
   const { definition } = defineTest({ ...VALID, ...changes });
-  return completeTest(definition, { file: 'kv.ts', exportName: 'default', overrides: {} });
+  return completeTest(contentOf({ definition }), { file: 'kv.ts', exportName: 'default', overrides: {} });
 }
 
 test("the defaults are Maelstrom's", () => {

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { node } from '../../../../src/definition/nodes/node.ts';
-import type { Machine } from '../../../../src/definition/nodes/node-definition.ts';
+import type { Machine } from '../../../../src/definition/nodes/node-implementation.ts';
 import { ServiceClient } from '../../../../src/runners/service/service-client.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import type { Completion, PlannedOperation } from '../../../../src/workloads/planned-operation.ts';

@@ -2,7 +2,7 @@ import { realpathSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { node } from '../../../../src/definition/nodes/node.ts';
-import type { Machine } from '../../../../src/definition/nodes/node-definition.ts';
+import type { Machine } from '../../../../src/definition/nodes/node-implementation.ts';
 import { BackOff } from '../../../../src/runners/service/back-off.ts';
 import { ServiceClient } from '../../../../src/runners/service/service-client.ts';
 import { queue } from '../../../../src/workloads/catalogue/messaging.ts';

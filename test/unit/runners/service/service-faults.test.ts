@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { command, etcd, mariadb, node, postgres, redis, set } from '../../../../src/api/index.ts';
+import { command, etcd, mariadb, node, postgres, redis, workloads } from '../../../../src/api/index.ts';
 import { whyUnsupported } from '../../../../src/definition/systems/look-up.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
@@ -9,7 +9,7 @@ import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { serviceTest, unstartedSystem } from '../../../helpers/service-test.ts';
 
 const systemOf = (nodes: TestDefinition['nodes'], options: Partial<TestDefinition> = {}): System =>
-  unstartedSystem(serviceTest({ nodes, workload: set(), client: () => ({}), ...options }));
+  unstartedSystem(serviceTest({ nodes, workload: workloads.set(), client: () => ({}), ...options }));
 const plansOf = (system: System, preset: string) =>
   Array.from({ length: 40 }, (_, seed) => drawPlan(system, { seed, preset, operations: 60 }));
 const faultsOf = (system: System, preset: string) => plansOf(system, preset).flatMap(({ faults }) => faults);

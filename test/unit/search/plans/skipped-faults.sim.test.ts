@@ -3,6 +3,7 @@ import { scoreRuns } from '../../../../src/checkers/core/claims/scorecard.ts';
 import { node } from '../../../../src/definition/nodes/node.ts';
 import { defineSystem } from '../../../../src/definition/systems/define-system.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
+import { contentOf } from '../../../../src/definition/tests/define-test.ts';
 import { asServiceTest, completeTest } from '../../../../src/definition/tests/load-test.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
 import type { History } from '../../../../src/history/history.ts';
@@ -57,7 +58,10 @@ function service(
 ): Subject {
   const nodes = { api: { ...node('none.js', { count }), ...(isStore && { isStore }) } };
   const origin = { file: 'shop.ts', exportName: 'default', overrides: {} };
-  const test = completeTest({ nodes, workload: counter(), faults, client: () => ({}) }, origin);
+  const test = completeTest(
+    contentOf({ definition: { nodes, workload: counter(), faults, client: () => ({}) } }),
+    origin,
+  );
   const system = unstartedSystem(asServiceTest(test));
   const holds = { ...counter().guarantees[0]!, check: () => ({ verdict: 'holds', exercised: {} }) as const };
   const build: System['build'] = (simulation, { topology }) => {

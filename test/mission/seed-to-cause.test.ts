@@ -1,6 +1,7 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
-import { runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const EFFORT: Readonly<Record<string, readonly string[]>> = {
@@ -35,7 +36,9 @@ test('from a seed to its cause, each command printed by the one before', async (
   }
   expect(words).toEqual(['explain', 'found case.shrunk.json']);
   expect(printed[2]).toMatch(/^Required \(the run passes without it\):\n {2}Fault 1: Partition /m);
-  const again = await runCliIn(cwd, ['replay', 'found case.shrunk.json']);
+  const again = await runBuiltCli(['replay', 'found case.shrunk.json'], { cwd });
   expect(again.out).toContain("\nexplain: npx capcheck explain 'found case.shrunk.json'\n");
-  expect((await runCliIn(cwd, ['report', '.', '--out', 'pages'])).code).toBe(0);
+  expect((await runBuiltCli(['report', '.', '--out', 'pages'], { cwd })).code).toBe(0);
+  const [, page = ''] = /^page: (.*)$/m.exec(printed[2]!) ?? [];
+  expect(readFileSync(resolve(cwd, page), 'utf8')).toContain('total-availability');
 });

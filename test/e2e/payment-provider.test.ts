@@ -1,14 +1,15 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { paymentProvider } from '../../../../src/definition/nodes/payment-provider.ts';
-import { runHosts } from '../../../helpers/service-run.ts';
+import { implementationOf } from '../../src/definition/nodes/node-definition.ts';
+import { paymentProvider } from '../../src/definition/nodes/payment-provider.ts';
+import { runHosts } from '../helpers/service-run.ts';
 
-const directory = fileURLToPath(new URL('../../../fixtures/services/domain/', import.meta.url));
+const directory = fileURLToPath(new URL('../fixtures/services/domain/', import.meta.url));
 
 test("Stripe's SDK gets replays, conflicts, declines and refunds, and only moved money is an effect", async () => {
   const { output, simulation } = await runHosts(
     {
-      stripe: await paymentProvider().prepare!({ role: 'stripe', directory }),
+      stripe: await implementationOf(paymentProvider()).prepare!({ role: 'stripe', directory }),
       shop: { boot: (machine) => void machine.spawn({ entry: `${directory}stripe-calls.js`, cwd: directory }) },
     },
     { untilLine: 'done' },

@@ -2,9 +2,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { linesOf, readBack } from '../../../helpers/check-content.ts';
-import { runCliHere, startCliHere } from '../../../helpers/run-cli-here.ts';
-import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
+import { linesOf, readBack } from '../helpers/check-content.ts';
+import { runCliHere, startCliHere } from '../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const REGISTER = ['--spec', 'register'];
 const STALE_READ = linesOf('1 invoke read', '1 ok read');

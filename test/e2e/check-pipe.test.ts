@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { linesOf } from '../../../helpers/check-content.ts';
-import { runCliHere } from '../../../helpers/run-cli-here.ts';
-import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
+import { linesOf } from '../helpers/check-content.ts';
+import { runCliHere } from '../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 /** Checks input from a pipe, which can be read only once. */
 async function checkPiped(content: string, ...flags: readonly string[]): ReturnType<typeof runCliHere> {

@@ -1,0 +1,12 @@
+// The namespace `workloads` of the entry `capcheck`.
+export { bank, causalReverse, g2, longFork } from '../workloads/catalogue/anomalies.ts';
+export { workloadNamed as named } from '../workloads/catalogue/catalogue.ts';
+export { convergent } from '../workloads/catalogue/convergent.ts';
+export { healthCheck } from '../workloads/catalogue/health-check.ts';
+export { limit } from '../workloads/catalogue/limit.ts';
+export { kafka, queue, stream } from '../workloads/catalogue/messaging.ts';
+export { counter, echo, lock, set, uniqueIds } from '../workloads/catalogue/objects.ts';
+export { payments } from '../workloads/catalogue/payments.ts';
+export { casRegister, register, sessions, staleness } from '../workloads/catalogue/registers.ts';
+export { semaphore } from '../workloads/catalogue/semaphore.ts';
+export { keyValue, listAppend, rwRegister } from '../workloads/catalogue/transactions.ts';

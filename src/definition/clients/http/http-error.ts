@@ -1,0 +1,17 @@
+import { clipped } from '../../../history/text/plain-text.ts';
+
+const MAX_BODY_CHARACTERS = 160;
+
+/** Thrown for a response whose status is neither a success nor a declared refusal. */
+export class HttpError extends Error {
+  override readonly name = 'HttpError';
+  readonly status: number;
+
+  /** @param body that of the response. For a status below 500, which usually blames the request, the message has its start. */
+  constructor(method: string, url: string, status: number, body = '') {
+    const reason =
+      status >= 500 || body.startsWith('<') ? '' : clipped(body.replaceAll(/\s+/g, ' ').trim(), MAX_BODY_CHARACTERS);
+    super(`${method} ${new URL(url).pathname} returned ${status}${reason && `: ${reason}`}`);
+    this.status = status;
+  }
+}

@@ -1,0 +1,86 @@
+import { Refused } from '../client-errors.ts';
+import { CookieJar } from './cookie-jar.ts';
+import { HttpError } from './http-error.ts';
+import { encodeBody, headerOf, type HttpHeaders, mergeHeaders, withoutHeaders } from './request-body.ts';
+
+/** Options of one request. */
+export interface RequestOptions {
+  readonly headers?: HttpHeaders;
+  /**
+   * The status codes that prove that the request had no effect, each with the reason for the history, as in
+   * `{ 402: 'card declined' }`. After any other error status, the outcome is unknown. So it is if a write redirects to
+   * a page that fails.
+   */
+  readonly refusals?: Readonly<Record<number, string>>;
+}
+
+export const REQUEST_OPTIONS: readonly (keyof RequestOptions)[] = ['headers', 'refusals'];
+
+export interface HttpRequest extends RequestOptions {
+  readonly method: string;
+  readonly url: string;
+  readonly body: unknown;
+}
+
+const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
+/** The limit of the Fetch standard. */
+const MAX_REDIRECTS = 20;
+
+/**
+ * Performs a request, and returns the body of its response. It follows redirects itself, by the rules of the Fetch
+ * standard, since `fetch` would hide the cookie that a login sets in one.
+ */
+export async function send(request: HttpRequest, jar: CookieJar): Promise<unknown> {
+  let { method, refusals } = request;
+  let { body, headers } = encodeBody(request.body, mergeHeaders(request.headers));
+  let url = parseUrl(request.url);
+  const jars = new Map([[url.hostname, jar]]);
+  for (let redirects = 0; ; redirects++) {
+    const cookies = jars.get(url.hostname) ?? new CookieJar();
+    jars.set(url.hostname, cookies);
+    const response = await fetch(url, {
+      method,
+      headers: withCookies(headers, cookies.pairsFor(url)),
+      body,
+      redirect: 'manual',
+    });
+    cookies.store(url, response);
+    const { status } = response;
+    const text = await response.text();
+    const reason = refusals?.[status];
+    if (reason !== undefined) throw new Refused(reason);
+    if (response.ok) return parseBody(text, response);
+    const location = response.headers.get('location');
+    if (!REDIRECTS.includes(status) || location === null || redirects === MAX_REDIRECTS)
+      throw new HttpError(method, url.href, status, text);
+    // Only 307 and 308 say that the write was not performed, so after any other, no status proves that.
+    if (method !== 'GET' && status < 307) refusals = undefined;
+    if (status === 303 || (method === 'POST' && status < 303))
+      [method, body, headers] = [
+        'GET',
+        null,
+        withoutHeaders(headers, 'content-type', 'content-length', 'content-encoding'),
+      ];
+    const next = new URL(location, url);
+    if (next.origin !== url.origin) headers = withoutHeaders(headers, 'authorization', 'proxy-authorization', 'cookie');
+    url = next;
+  }
+}
+
+function parseUrl(url: string): URL {
+  if (/^https?:/i.test(url) && URL.canParse(url)) return new URL(url);
+  throw new TypeError(`invalid URL "${url}": expected one such as http://api:3000/orders`);
+}
+
+/** A cookie in the headers replaces a stored one of its name. */
+function withCookies(headers: HttpHeaders, stored: readonly string[]): HttpHeaders {
+  if (stored.length === 0) return headers;
+  const given = headerOf(headers, 'cookie')?.split(/;\s*/) ?? [];
+  const others = stored.filter((pair) => !given.some((one) => one.split('=')[0] === pair.split('=')[0]));
+  return mergeHeaders(headers, { cookie: [...given, ...others].join('; ') });
+}
+
+function parseBody(text: string, { headers }: Response): unknown {
+  if (text === '') return undefined;
+  return /\bjson\b/i.test(headers.get('content-type') ?? '') ? JSON.parse(text) : text;
+}

@@ -1,0 +1,67 @@
+// The types that lead from a workload's `calls` through the client functions to invariants and models.
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import type { Untyped } from '../../support/json-data.ts';
+
+/** The name of the client function for an operation: `listCharges` for `list-charges`. */
+export function functionNameOf(operation: string): string {
+  return operation.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** The names of a workload's operations, in camel case. */
+export type NameIn<Calls> = keyof Calls extends never ? string : keyof Calls & string;
+
+/** The argument of an operation's client function. */
+export type InputIn<Calls, Name> = Name extends keyof Calls
+  ? Calls[Name] extends (input: infer Input) => unknown
+    ? Input
+    : never
+  : Untyped;
+
+/** The result of an operation's client function. */
+export type OutputIn<Calls, Name> = Name extends keyof Calls
+  ? Calls[Name] extends (input: never) => infer Output
+    ? Awaited<Output>
+    : never
+  : Untyped;
+
+declare const NO_CLIENT: unique symbol;
+
+/** Marks the type of the client of a test that has none. */
+export interface NoClient {
+  readonly [NO_CLIENT]?: never;
+}
+
+/**
+ * The calls of a workload. An output that it leaves `unknown` has the type that the client function returns. Without a
+ * client, as for a `library()`, nothing declares that type.
+ */
+export type ClientCalls<Calls, Client> = {
+  [Name in keyof Calls]: (
+    input: InputIn<Calls, Name>,
+  ) => unknown extends OutputIn<Calls, Name>
+    ? keyof NoClient extends keyof Client
+      ? Untyped
+      : RecordedOutput<InputIn<Calls, Name>, OutputIn<Client, Name>>
+    : OutputIn<Calls, Name>;
+};
+
+/** A write that returns nothing repeats its input in the history. */
+type RecordedOutput<Input, Output> = unknown extends Output ? Output : Output extends void ? Input : Output;
+
+/**
+ * The calls as a list of guarantees sees them. TypeScript checks its items before it has inferred the result of `client`.
+ * The name of the field appears in its error message for any use of such an output.
+ */
+export type WorkloadCalls<Calls> = {
+  [Name in keyof Calls]: (
+    input: InputIn<Calls, Name>,
+  ) => unknown extends OutputIn<Calls, Name>
+    ? { 'for typed outputs, write guarantees: ({ invariant }) => [...]': never }
+    : OutputIn<Calls, Name>;
+};
+
+/** A guarantee that gets its types from the workload and the `setup` of its test. */
+export interface TestGuarantee<Calls, Setup = unknown> extends Guarantee {
+  /** Never callable. TypeScript checks a call that returns a function only after it has inferred the workload's type. */
+  (calls: Calls, setup: Setup, never: never): never;
+}

@@ -1,0 +1,86 @@
+// A test as the runners see it.
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import type { NodeImplementation } from '../nodes/node-implementation.ts';
+import type { LiveSettings, TestDefinition } from './test-definition.ts';
+
+/** A validated `TestDefinition`, without the types of its workload and with the content of its nodes. */
+export interface TestContent extends Omit<TestDefinition, 'nodes' | 'guarantees' | 'faults'> {
+  readonly nodes: Readonly<Record<string, NodeImplementation>>;
+  readonly guarantees?: readonly Guarantee[];
+  readonly faults?: readonly string[];
+}
+
+/** Changes of a test by flags. Plain data. */
+export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'paceMillis' | 'proxies'> {
+  /** A number, or a number for each node such as `2n`. */
+  readonly clients?: string;
+  readonly recoveryMillis?: number;
+}
+
+/** Everything that another thread or process needs to load a test again. Plain data. */
+export interface TestOrigin {
+  /** Absolute path of the test file. Paths in the test are relative to its folder. */
+  readonly file: string;
+  /** The name of the file's export, such as `default`. */
+  readonly exportName: string;
+  readonly overrides: TestOverrides;
+}
+
+type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live';
+
+/** A definition with the defaults that don't depend on the runner. */
+export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestContent, Defaulted>>, TestOrigin {
+  /** Whether the test or a flag gives `clients`. */
+  readonly hasFixedClients: boolean;
+}
+
+/** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
+export interface ServiceTest extends Omit<Test, 'workload' | 'client'>, Required<Pick<Test, 'client'>> {
+  readonly workload: Workload;
+}
+
+/** The host names of a role's nodes. */
+export function hostsOf({ nodes }: Pick<Test, 'nodes'>, role: string): readonly string[] {
+  const { count, ids } = nodes[role]!;
+  return ids ?? (count === 1 ? [role] : Array.from({ length: count }, (_, i) => `${role}${i + 1}`));
+}
+
+/** The host names of all nodes. */
+export function allHosts(test: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(test.nodes).flatMap((role) => hostsOf(test, role));
+}
+
+/** The host of each alias, which is in lower case. */
+export function aliasesOf(test: Pick<Test, 'nodes'>): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(test.nodes).flatMap(([role, { aliases = [] }]) =>
+      aliases.map((alias) => [alias.toLowerCase(), hostsOf(test, role)[0]!] as const),
+    ),
+  );
+}
+
+/** Whether a node is a store or a fake, which the code under test only uses. */
+export function isDependency({ isStore, aliases }: NodeImplementation): boolean {
+  return isStore === true || aliases !== undefined;
+}
+
+/** The roles that are a `library()`. */
+export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(nodes).filter((role) => nodes[role]!.isLibrary === true);
+}
+
+/** Whether the nodes of a test are programs that speak Maelstrom's protocol. */
+export function hasPrograms({ nodes }: Pick<Test, 'nodes'>): boolean {
+  return Object.values(nodes).some(({ program }) => program !== undefined);
+}
+
+/** Whether the simulation runs a node's real processes under the supervisor, since it has no simulated form of its own. */
+export function isSupervised(node: NodeImplementation): boolean {
+  return node.prepare === undefined && node.live !== undefined;
+}
+
+/** The roles for which `isSupervised` holds. */
+export function supervisedRolesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
+  return Object.keys(nodes).filter((role) => isSupervised(nodes[role]!));
+}

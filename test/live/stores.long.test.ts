@@ -1,0 +1,4 @@
+import { OTHER_STORE_CASES } from '../helpers/live/store-cases.ts';
+import { testStores } from '../helpers/live/test-stores.ts';
+
+testStores(OTHER_STORE_CASES);
