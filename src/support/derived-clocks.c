@@ -4,6 +4,7 @@
 #include <time.h>
 
 int gettimeofday(struct timeval *restrict now, void *restrict zone) {
+  (void)zone;
   struct timespec exact;
   clock_gettime(CLOCK_REALTIME, &exact);
   now->tv_sec = exact.tv_sec;

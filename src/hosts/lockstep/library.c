@@ -87,6 +87,7 @@ int epoll_wait(int epoll, struct epoll_event *events, int size, int millis) {
 }
 
 int setitimer(__itimer_which_t which, const struct itimerval *restrict timer, struct itimerval *restrict old) {
+  (void)which, (void)old;
   int64_t micros = timer->it_value.tv_sec * 1000000LL + timer->it_value.tv_usec;
   alarm_at = micros == 0 ? NEVER : table->monotonic + micros;
   return 0;
@@ -111,7 +112,10 @@ pid_t fork(void) {
   child->signalled = 1;
   table->count++;
   pid_t pid = ((pid_t (*)(void))dlsym(RTLD_NEXT, "fork"))();
-  if (pid < 0) return child->state = EXITED, -1;
+  if (pid < 0) {
+    child->state = EXITED;
+    return -1;
+  }
   child->pid = pid == 0 ? syscall(SYS_getpid) : pid;
   if (pid > 0) return FIRST_PID + index;
   parent = table->processes[self].pid;
@@ -140,6 +144,7 @@ pid_t waitpid(pid_t pid, int *status, int options) {
 
 /* SplitMix64, with a stream for each process. */
 ssize_t getrandom(void *buffer, size_t length, unsigned flags) {
+  (void)flags;
   /* Constructors of other libraries can run before ours. */
   uint64_t seed = table ? table->seed : 0;
   for (size_t i = 0; i < length; i++) {
@@ -155,7 +160,10 @@ ssize_t getrandom(void *buffer, size_t length, unsigned flags) {
 int RAND_bytes(unsigned char *buffer, int length) { return getrandom(buffer, length, 0) == length; }
 
 /* For uuid_generate_v4(), libuuid mixes this into the bytes of getrandom, seeded with the real thread id. */
-long jrand48(unsigned short state[3]) { return 0; }
+long jrand48(unsigned short state[3]) {
+  (void)state;
+  return 0;
+}
 
 /* Redis seeds its hash function from this device, which decides the order of KEYS and SMEMBERS. */
 FILE *fopen64(const char *restrict path, const char *restrict mode) {
@@ -177,5 +185,12 @@ int getaddrinfo(const char *name, const char *service, const struct addrinfo *hi
 }
 
 /* No data has to outlive the real machine. */
-int fsync(int file) { return 0; }
-int fdatasync(int file) { return 0; }
+int fsync(int file) {
+  (void)file;
+  return 0;
+}
+
+int fdatasync(int file) {
+  (void)file;
+  return 0;
+}

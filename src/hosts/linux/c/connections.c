@@ -22,7 +22,7 @@ void open_network(void) {
 
 void report_keep_alive(const Socket *socket) {
   int seconds = option_of(socket, SOL_SOCKET, SO_KEEPALIVE) ? option_of(socket, IPPROTO_TCP, TCP_KEEPIDLE) : 0;
-  if (socket->far_end) emit((Message){KEEP_ALIVE, socket->id, {seconds}}, NULL);
+  if (socket->far_end) emit((Message){.type = KEEP_ALIVE, .id = socket->id, .values = {seconds}}, NULL);
 }
 
 static void add_connection(Socket *socket, int far_end) {
@@ -48,7 +48,7 @@ static void remove_connection(Socket *socket) {
 
 void connect_to_network(Socket *socket, int copy) {
   socket->state = CONNECTING;
-  emit((Message){CONNECT, socket->id, {socket->peer.address, socket->peer.port}}, NULL);
+  emit((Message){.type = CONNECT, .id = socket->id, .values = {socket->peer.address, socket->peer.port}}, NULL);
   connect_to_name(copy, GATEWAY);
   add_connection(socket, accept4(gateway, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC));
   setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &(int){0}, sizeof(int));
@@ -74,7 +74,7 @@ static void accept_from_network(int id, Endpoint from, uint16_t port) {
   Socket *socket = reach_listener(far_end, from, (Endpoint){own_address, port});
   if (!socket) {
     close(far_end);
-    return emit((Message){RESET, id}, NULL);
+    return emit((Message){.type = RESET, .id = id}, NULL);
   }
   socket->id = id;
   add_connection(socket, far_end);
@@ -118,7 +118,7 @@ void report_closed_sockets(void) {
     bool is_closed = events & EPOLLHUP;
     // An error means that the program has left data unread.
     bool is_abrupt = (events & EPOLLERR) || option_of(socket, SOL_SOCKET, SO_LINGER);
-    emit((Message){!is_closed ? END : is_abrupt ? RESET : CLOSE, socket->id}, NULL);
+    emit((Message){.type = !is_closed ? END : is_abrupt ? RESET : CLOSE, .id = socket->id}, NULL);
     if (is_closed) remove_connection(socket);
   }
 }
@@ -146,5 +146,5 @@ bool leads_to_network(const Socket *socket, int copy) {
 }
 
 void send_to_network(const Socket *socket, const Buffer *data) {
-  emit((Message){DATA, socket->id, .length = data->length}, data->bytes);
+  emit((Message){.type = DATA, .id = socket->id, .length = data->length}, data->bytes);
 }

@@ -67,7 +67,7 @@ void record_write(int copy, const struct stat *status, int64_t offset, size_t le
   if (!file->dirty) {
     release_deleted_files();
     file->dirty = malloc(sizeof *file->dirty);
-    *file->dirty = (DirtyFile){dirty_files, file, reopen(copy, O_RDONLY)};
+    *file->dirty = (DirtyFile){.next = dirty_files, .file = file, .fd = reopen(copy, O_RDONLY)};
     dirty_files = file->dirty;
     if (dirty_files->fd < 0) fail("cannot keep the unsynced writes of a file: %s", strerror(errno));
   }
@@ -75,7 +75,7 @@ void record_write(int copy, const struct stat *status, int64_t offset, size_t le
   if (flags & O_APPEND) offset = size;
   int64_t end = offset + length, replaced = offset >= size ? 0 : (end < size ? end : size) - offset;
   Undo *undo = malloc(sizeof *undo + replaced);
-  *undo = (Undo){dirty->latest, offset, .file_size = size};
+  *undo = (Undo){.earlier = dirty->latest, .offset = offset, .file_size = size};
   if (replaced) undo->length = pread(dirty->fd, undo->bytes, replaced, offset);
   dirty->latest = undo;
   dirty->writes++;
@@ -87,6 +87,7 @@ void sync_disk(void) {
 }
 
 static int remove_volatile(const char *path, const struct stat *status, int type, struct FTW *position) {
+  (void)status, (void)type;
   size_t length = strlen(HOST_FOLDER);
   bool is_on_disk = strncmp(path, HOST_FOLDER, length) == 0 && (path[length] == '/' || path[length] == '\0');
   if (position->level > 0 && !is_on_disk) remove(path);
@@ -130,6 +131,7 @@ static File *file_of_call(const Thread *thread) {
 }
 
 static bool finish_sync(Thread *thread, Outcome outcome) {
+  (void)outcome;
   mark_synced(thread->wait.synced);
   return true;
 }

@@ -135,7 +135,7 @@ static bool start_read(Thread *thread, int copy, const struct stat *status) {
   struct msghdr header = arguments_of(thread);
   if (is_random_device(status)) return answer_random(thread, (Address)header.msg_iov->iov_base, header.msg_iov->iov_len), false;
   if (answer_socket_error(thread, file_of(status)->socket, copy)) return false;
-  Wait wait = {has_ready_file, finish_read, socket_deadline(copy, SO_RCVTIMEO)};
+  Wait wait = {.is_ready = has_ready_file, .finish = finish_read, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
   if (is_signalfd(thread->process, thread->args[0])) wait.finish = finish_signalfd_read;
   else if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
   if (header.msg_flags & MSG_WAITALL && is_stream(copy)) wait.is_ready = has_all_data;
@@ -170,14 +170,14 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
   int stream = file == stream_files[STDOUT_FILENO] ? STDOUT_FILENO : file == stream_files[STDERR_FILENO] ? STDERR_FILENO : 0;
   if (stream || leads_to_network(file->socket, copy)) {
     answer(thread, gather(thread, &header, &data));
-    if (stream) emit((Message){OUTPUT, stream, .length = data.length}, data.bytes);
+    if (stream) emit((Message){.type = OUTPUT, .id = stream, .length = data.length}, data.bytes);
     else send_to_network(file->socket, &data);
     return false;
   }
   if (answer_socket_error(thread, file->socket, copy)) return false;
   if (S_ISSOCK(status->st_mode) && !file->socket && refuse_write(thread, copy, (Address)header.msg_name, header.msg_namelen))
     return false;
-  Wait wait = {has_ready_file, finish_write, socket_deadline(copy, SO_SNDTIMEO)};
+  Wait wait = {.is_ready = has_ready_file, .finish = finish_write, .deadline = socket_deadline(copy, SO_SNDTIMEO)};
   if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
   if (length_of(&header) > PIPE_BUF && !header.msg_controllen && is_stream(copy)) gather(thread, &header, &wait.data);
   watch_file(&wait, copy, POLLOUT);
@@ -217,7 +217,7 @@ static bool start_sendfile(Thread *thread, int copy, const struct stat *status) 
   if (count <= 0) return false;
   check_output_size(count);
   poke(thread, thread->args[2], &(int64_t){offset + count}, sizeof offset);
-  send_to_network(socket, &(Buffer){bytes, count});
+  send_to_network(socket, &(Buffer){.bytes = bytes, .length = count});
   return false;
 }
 

@@ -106,7 +106,7 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
 static void add_address(void) {
   int fd = socket(AF_INET, SOCK_DGRAM, 0);
   struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP}, own = {.ifr_name = "lo:1"};
-  memcpy(&own.ifr_addr, &(struct sockaddr_in){AF_INET, 0, {htonl(own_address)}}, sizeof own.ifr_addr);
+  memcpy(&own.ifr_addr, &(struct sockaddr_in){.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(own_address)}}, sizeof own.ifr_addr);
   if (access("/proc/sys/net/ipv6", F_OK) == 0) write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   require(ioctl(fd, SIOCSIFFLAGS, &loopback), "start the loopback interface", "");
   require(ioctl(fd, SIOCSIFADDR, &own), "set the host's address", "");

@@ -9,7 +9,7 @@ enum { BACKLOG = 4096 };
 static Socket *listeners;
 
 static struct sockaddr_un name_of(int id) {
-  struct sockaddr_un name = {AF_UNIX};
+  struct sockaddr_un name = {.sun_family = AF_UNIX};
   sprintf(name.sun_path + 1, "capcheck-%d", id);
   return name;
 }
@@ -31,7 +31,7 @@ int open_unix_socket(void) {
 }
 
 static void report(MessageType type, const Socket *listener) {
-  emit((Message){type, listener->id, {listener->local.address, listener->local.port}}, NULL);
+  emit((Message){.type = type, .id = listener->id, .values = {listener->local.address, listener->local.port}}, NULL);
 }
 
 // The kernel reports no close of a listener, but its name can then be taken.

@@ -21,7 +21,7 @@ static int claim_processor(int claim) {
   for (int i = 0; i < MAX_CLAIMS * CPU_SETSIZE; i++) {
     int processor = (current + i) % CPU_SETSIZE;
     if (!CPU_ISSET(processor, &allowed)) continue;
-    struct sockaddr_un name = {AF_UNIX};
+    struct sockaddr_un name = {.sun_family = AF_UNIX};
     sprintf(name.sun_path + 1, "capcheck-processor-%d-%d", processor, i / CPU_SETSIZE);
     if (bind(claim, (struct sockaddr *)&name, sizeof name) == 0) return processor;
   }

@@ -70,10 +70,10 @@ void fail(const char *format, ...) {
   va_start(arguments, format);
   vsnprintf(text, sizeof text, format, arguments);
   va_end(arguments);
-  emit((Message){FAILURE, .length = strlen(text)}, text);
+  emit((Message){.type = FAILURE, .length = strlen(text)}, text);
   send_batch();
   end_session();
 }
 
 // For a call that fails instead of ending the run, since runtimes probe for features that the program may never use.
-void report_unavailable(const char *feature) { emit((Message){UNAVAILABLE, .length = strlen(feature)}, feature); }
+void report_unavailable(const char *feature) { emit((Message){.type = UNAVAILABLE, .length = strlen(feature)}, feature); }

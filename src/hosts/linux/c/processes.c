@@ -14,7 +14,7 @@ static pid_t outside_parent, last_id;
 
 void seed_ids(uint64_t seed) {
   seed = ~seed;
-  last_id = outside_parent = is_isolated ? getpid() : MAX_REAL_ID + 1 + next_random(&seed) % ID_RANGE;
+  last_id = outside_parent = is_isolated ? getpid() : MAX_REAL_ID + 1 + (pid_t)(next_random(&seed) % ID_RANGE);
 }
 
 pid_t next_virtual_id(pid_t real) { return is_isolated ? real : ++last_id; }
@@ -100,6 +100,7 @@ static pid_t record_reaping(pid_t pid, bool is_reaped) {
 }
 
 static bool finish_wait4(Thread *thread, Outcome outcome) {
+  (void)outcome;
   int64_t pid = execute_with(thread, 0, awaited_children(thread));
   if (pid <= 0) return true;
   poke(thread, thread->args[3], &(struct rusage){0}, sizeof(struct rusage));
@@ -108,6 +109,7 @@ static bool finish_wait4(Thread *thread, Outcome outcome) {
 }
 
 static bool finish_waitid(Thread *thread, Outcome outcome) {
+  (void)outcome;
   siginfo_t info;
   if (execute_with(thread, 1, translate(thread->args[1])) < 0) return true;
   if (!peek(thread, thread->args[2], &info, sizeof info) || !info.si_pid) return true;

@@ -43,7 +43,7 @@ static void step(const char *bytes) {
   stop_watchdog();
   if (is_isolated) report_closed_sockets();
   double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
-  emit((Message){IDLE, .length = sizeof wake_micros}, &wake_micros);
+  emit((Message){.type = IDLE, .length = sizeof wake_micros}, &wake_micros);
 }
 
 static void handle(Message message, char *bytes) {

@@ -24,7 +24,7 @@ bool finish_signalfd_read(Thread *thread, Outcome outcome) {
     uint64_t mask;
     struct timespec timeout;
     siginfo_t info;
-  } arguments = {thread->process->signalfd.mask};
+  } arguments = {.mask = thread->process->signalfd.mask};
   if (outcome == INTERRUPTED) return true;
   if (thread->call != SYS_read || thread->args[2] < sizeof(struct signalfd_siginfo)) return answer(thread, -EINVAL), true;
   Address mask = share(&arguments, sizeof arguments);

@@ -33,7 +33,7 @@ static bool peek_endpoint(const Thread *thread, Address address, Endpoint *endpo
 }
 
 static struct sockaddr_in name_of(Endpoint endpoint) {
-  return (struct sockaddr_in){AF_INET, htons(endpoint.port), {htonl(endpoint.address)}};
+  return (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(endpoint.address)}};
 }
 
 // For the calls whose second and third arguments receive an address and its length.
@@ -100,7 +100,7 @@ static bool finish_accept(Thread *thread, Outcome outcome) {
 
 static void on_accept(Thread *thread) {
   int copy = copy_descriptor(thread->process, thread->args[0]);
-  Wait wait = {has_ready_file, finish_accept, socket_deadline(copy, SO_RCVTIMEO)};
+  Wait wait = {.is_ready = has_ready_file, .finish = finish_accept, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
   watch_file(&wait, copy, POLLIN);
   wait_for(thread, wait);
 }
@@ -173,7 +173,7 @@ static void on_connect(Thread *thread) {
   if (!socket) return (void)refuse_real_socket(thread, thread->args[1], (socklen_t)thread->args[2]);
   int copy = copy_descriptor(thread->process, thread->args[0]);
   answer(thread, start_connect(thread, socket, copy));
-  Wait wait = {has_ready_file, finish_connect, socket_deadline(copy, SO_SNDTIMEO)};
+  Wait wait = {.is_ready = has_ready_file, .finish = finish_connect, .deadline = socket_deadline(copy, SO_SNDTIMEO)};
   if (socket->state != CONNECTING || time_left(wait.deadline) == 0) return (void)close(copy);
   watch_file(&wait, copy, POLLOUT);
   wait_for(thread, wait);

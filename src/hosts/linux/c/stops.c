@@ -23,7 +23,7 @@ static void trace_stop(const Thread *thread, const char *kind) {
                         "saved %llx %llx %llx %llx %llx %llx",
                         now, thread->virtual_tid, kind, r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9, r->rip, r->rsp,
                         r->rbx, r->rbp, r->r12, r->r13, r->r14, r->r15);
-  emit((Message){STOP, .length = length}, text);
+  emit((Message){.type = STOP, .length = length}, text);
 }
 
 static void read_call(Thread *thread) {

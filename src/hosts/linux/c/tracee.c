@@ -210,6 +210,7 @@ static void return_from_fork(Thread *parent, const Process *child) {
 }
 
 static bool finish_vfork(Thread *parent, Outcome outcome) {
+  (void)outcome;
   return_from_fork(parent, parent->wait.child);
   return true;
 }

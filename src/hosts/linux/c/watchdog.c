@@ -32,6 +32,7 @@ static void set_interval(int64_t interval) {
 
 // Setting the timer for each step would take as long as many steps do.
 static void on_alarm(int signal) {
+  (void)signal;
   if (is_in_step) is_due = true;
   else set_interval(0);
 }
