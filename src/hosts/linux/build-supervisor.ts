@@ -15,7 +15,7 @@ const SOURCES = 'src/hosts/linux';
  */
 export function buildSupervisor(): string {
   const files = readdirSync(packageFile(`${SOURCES}/c`)).map((name) => `c/${name}`);
-  return build('supervisor', files.sort(), ['-std=gnu11', '-O1']);
+  return build('supervisor', files.sort(), ['-std=gnu11', '-D_GNU_SOURCE', '-O1']);
 }
 
 /** The same for the library of `preload/mutex.c`. It names no C library, so that it works with the program's own. */

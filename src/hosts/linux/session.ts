@@ -5,7 +5,7 @@ import { type Channel, openChannel } from './channel.ts';
 import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
 import { SupervisorError } from './supervisor-error.ts';
 
-/** The folder of an isolated host's own files, as in `c/supervisor.h`. */
+/** The folder of an isolated host's own files, as in `c/isolation.h`. */
 export const HOST_FOLDER = '/run/capcheck';
 const PRELOAD = `${HOST_FOLDER}/preload.so`;
 
@@ -45,7 +45,7 @@ export interface StepListener {
 
 /**
  * The processes of one host under the supervisor: they run only during `step`, in virtual time, and one thread at a time
- * in seeded order. `c/supervisor.h` explains how. All calls are synchronous, and throw SupervisorError.
+ * in seeded order. `c/calls.h` explains how. All calls are synchronous, and throw SupervisorError.
  */
 export class Session {
   readonly #pid: number;

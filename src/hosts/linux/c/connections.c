@@ -1,9 +1,22 @@
 // The far ends of connections to other hosts. See sockets.h.
-#include "sockets.h"
+#include "connections.h"
 
+#include "calls.h"
+#include "failure.h"
+#include "isolation.h"
+#include "listeners.h"
+#include "socket-options.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
 #include <netinet/tcp.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 // The id of our own listener, through which the program's sockets get a far end.
 enum { GATEWAY = 0 };
@@ -71,7 +84,7 @@ void feed_connections(void) {
 
 static void accept_from_network(int id, Endpoint from, uint16_t port) {
   int far_end = open_unix_socket();
-  Socket *socket = reach_listener(far_end, from, (Endpoint){own_address, port});
+  Socket *socket = reach_listener(far_end, from, (Endpoint){own_address(), port});
   if (!socket) {
     close(far_end);
     return emit((Message){.type = RESET, .id = id}, NULL);

@@ -2,9 +2,26 @@
 //
 // Any other change counts as durable at once: names, sizes that a truncation sets, and writes through a mapping. A real
 // disk may behave in that way too, so a program that syncs correctly never loses data here.
-#include "supervisor.h"
+#include "disk.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "descriptors.h"
+#include "failure.h"
+#include "isolation.h"
+#include "machine.h"
+#include "scheduler.h"
+#include "status.h"
+
+#include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #define DISK_TIME (500 * MICROSECOND)
 
@@ -97,7 +114,7 @@ static int remove_volatile(const char *path, const struct stat *status, int type
 // Linux keeps these folders in memory.
 static void clear_volatile_folders(void) {
   enum { MAX_OPEN_FOLDERS = 16 };
-  if (!is_isolated) return;
+  if (!is_isolated()) return;
   nftw("/run", remove_volatile, MAX_OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
   nftw("/dev/shm", remove_volatile, MAX_OPEN_FOLDERS, FTW_DEPTH | FTW_PHYS);
 }

@@ -1,70 +1,39 @@
-// Reads, writes and the standard streams. The streams are real pipes, so that they can be polled and inherited. But
-// output and data for the network are copied straight from the program's memory: they can have any size, and never block.
-#include "supervisor.h"
+// Reads and writes. Output and data for the network are copied straight from the program's memory: they can have any
+// size, and never block.
+#include "files.h"
 
+#include "buffer.h"
+#include "clocks.h"
+#include "connections.h"
+#include "descriptors.h"
+#include "disk.h"
+#include "isolation.h"
+#include "machine.h"
+#include "messages.h"
+#include "poll.h"
+#include "scheduler.h"
+#include "signalfd.h"
+#include "sockets.h"
+#include "status.h"
+#include "streams.h"
+#include "thread.h"
+#include "timers.h"
+#include "tracee.h"
+
+#include <errno.h>
 #include <limits.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/sysmacros.h>
 #include <sys/uio.h>
+#include <unistd.h>
 
 enum { MAX_SENDFILE_BYTES = 1 << 20 };
-
-Buffer input;
-int program_streams[3];
-
-static int input_pipe;
-static size_t fed;
-static const File *stream_files[3];
-
-void open_streams(void) {
-  for (int fd = 0; fd < 3; fd++) {
-    int ends[2];
-    struct stat status;
-    if (pipe2(ends, O_CLOEXEC) < 0 || fstat(ends[0], &status) < 0) fail("cannot create a pipe: %s", strerror(errno));
-    program_streams[fd] = ends[fd != STDIN_FILENO];
-    stream_files[fd] = file_of(&status);
-    if (fd == STDIN_FILENO) input_pipe = ends[1];
-  }
-  fcntl(input_pipe, F_SETFL, O_NONBLOCK);
-  // Servers get no input, as in a live run.
-  if (is_isolated) program_streams[STDIN_FILENO] = open("/dev/null", O_RDONLY | O_CLOEXEC);
-}
-
-// Moves as much input into the pipe as fits.
-void feed_input(void) {
-  if (input.length == 0) return;
-  ssize_t count = write(input_pipe, input.bytes + fed, input.length - fed);
-  if (count > 0) fed += count;
-  if (fed == input.length) fed = input.length = 0;
-}
-
-// Returns our own descriptor for the same open file, or -1.
-int copy_descriptor(const Process *process, int fd) { return syscall(SYS_pidfd_getfd, process->pidfd, fd, 0); }
-
-// Like copy_descriptor(), with the file's status. That is all zeros for an invalid descriptor.
-int inspect(const Thread *thread, int fd, struct stat *status) {
-  int copy = copy_descriptor(thread->process, fd);
-  if (copy < 0 || fstat(copy, status) < 0) *status = (struct stat){0};
-  return copy;
-}
-
-// Sets the value of an eventfd.
-void reset_counter(const Process *process, int fd, uint64_t value) {
-  struct pollfd copy = {copy_descriptor(process, fd), POLLIN, 0};
-  while (poll(&copy, 1, 0) < 0 && errno == EINTR) continue;
-  if (copy.revents & POLLIN) read_exactly(copy.fd, &(uint64_t){0}, sizeof value);
-  if (value) write_exactly(copy.fd, &value, sizeof value);
-  close(copy.fd);
-}
-
-// When a call on a descriptor gives up. The option is SO_RCVTIMEO or SO_SNDTIMEO.
-Deadline socket_deadline(int copy, int option) {
-  if (fcntl(copy, F_GETFL) & O_NONBLOCK) return deadline_in(0);
-  struct timeval time = {0};
-  getsockopt(copy, SOL_SOCKET, option, &time, &(socklen_t){sizeof time});
-  return time.tv_sec || time.tv_usec ? deadline_in(time.tv_sec * SECOND + time.tv_usec * MICROSECOND) : NO_DEADLINE;
-}
 
 // The arguments of any call that reads or writes, as those of sendmsg. The list of parts is valid until the next call.
 static struct msghdr arguments_of(const Thread *thread) {
@@ -162,12 +131,12 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
   static Buffer data;
   struct msghdr header = arguments_of(thread);
   bool has_offset = thread->call == SYS_pwrite64 || thread->call == SYS_pwritev;
-  if (S_ISREG(status->st_mode) && is_isolated)
+  if (S_ISREG(status->st_mode) && is_isolated())
     record_write(copy, status, has_offset ? (int64_t)thread->args[3] : lseek(copy, 0, SEEK_CUR), length_of(&header));
   if (S_ISREG(status->st_mode) || has_offset) return false;
 
   const File *file = file_of(status);
-  int stream = file == stream_files[STDOUT_FILENO] ? STDOUT_FILENO : file == stream_files[STDERR_FILENO] ? STDERR_FILENO : 0;
+  int stream = output_stream_of(file);
   if (stream || leads_to_network(file->socket, copy)) {
     answer(thread, gather(thread, &header, &data));
     if (stream) emit((Message){.type = OUTPUT, .id = stream, .length = data.length}, data.bytes);
@@ -199,8 +168,8 @@ static void record_sendfile(const Thread *thread, int copy, const struct stat *s
 // Programs copy the data themselves after EINVAL, except for servers that send a file over TCP.
 static bool start_sendfile(Thread *thread, int copy, const struct stat *status) {
   static char bytes[MAX_SENDFILE_BYTES];
-  struct Socket *socket = file_of(status)->socket;
-  if (S_ISREG(status->st_mode) && is_isolated) record_sendfile(thread, copy, status);
+  Socket *socket = file_of(status)->socket;
+  if (S_ISREG(status->st_mode) && is_isolated()) record_sendfile(thread, copy, status);
   if (S_ISREG(status->st_mode)) return execute(thread, SYS_sendfile, thread->args), false;
   if (!socket) return answer(thread, -EINVAL), false;
   if (!leads_to_network(socket, copy)) {

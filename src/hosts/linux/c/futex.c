@@ -1,8 +1,19 @@
 // Futexes, on which all locks and condition variables are built. The queues are kept here instead of in the kernel.
-#include "supervisor.h"
+#include "futex.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "failure.h"
+#include "scheduler.h"
+#include "shared.h"
+#include "tracee.h"
+
+#include <errno.h>
 #include <limits.h>
 #include <linux/futex.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/syscall.h>
 
 static uint64_t last_turn;
 

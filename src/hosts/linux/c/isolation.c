@@ -1,13 +1,26 @@
 // Gives a host its own processes, network, name and disk, with the namespaces of Linux. They end with the session, whose
 // death kills every process in them. This keeps runs equal and the machine clean; it is no defence against hostile code.
-#include "supervisor.h"
+#include "isolation.h"
+
+#include "connections.h"
+#include "failure.h"
+#include "shared.h"
+#include "status.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <net/if.h>
 #include <sched.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #ifndef SYS_mount_setattr
 #define SYS_mount_setattr 442
@@ -16,8 +29,13 @@
 // Programs see this user, since some refuse to run as root. They have the rights of the real one.
 enum { NOBODY = 65534 };
 
-bool is_isolated;
-uint32_t own_address;
+static bool has_namespaces;
+static uint32_t host_address;
+
+bool is_isolated(void) { return has_namespaces; }
+
+// In host byte order.
+uint32_t own_address(void) { return host_address; }
 
 static int require(int result, const char *action, const char *object) {
   if (result < 0) fail("cannot %s%s: %s", action, object, strerror(errno));
@@ -58,10 +76,10 @@ static void replace(const char *real, const char *own) {
 }
 
 // Shows a real file or folder again that the host's own /tmp has hidden.
-static void reveal(int real_tmp, const char *name) {
+static void reveal(int tmp_fd, const char *name) {
   char real[PAGE], shown[PAGE];
   struct stat status;
-  snprintf(real, sizeof real, "/proc/self/fd/%d/%s", real_tmp, name);
+  snprintf(real, sizeof real, "/proc/self/fd/%d/%s", tmp_fd, name);
   snprintf(shown, sizeof shown, "/tmp/%s", name);
   require(stat(real, &status), "find ", shown);
   if (S_ISDIR(status.st_mode)) mkdir(shown, 0755);
@@ -76,7 +94,7 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
   } attributes = {READ_ONLY, .propagation = MS_PRIVATE};
   require(syscall(SYS_mount_setattr, AT_FDCWD, "/", RECURSIVE, &attributes, sizeof attributes),
           "make the file system read-only, which needs Linux 5.12", "");
-  int real_tmp = open("/tmp", O_PATH), real_folder = require(open(folder, O_PATH), "open ", folder);
+  int tmp_fd = open("/tmp", O_PATH), folder_fd = require(open(folder, O_PATH), "open ", folder);
   require(mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL), "mount ", "/proc");
 
   char options[256];
@@ -92,21 +110,21 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
   replace("/etc/hosts", "hosts");
   replace("/etc/hostname", "hostname");
   replace("/etc/nsswitch.conf", "nsswitch.conf");
-  for (; *visible; visible++) reveal(real_tmp, *visible);
+  for (; *visible; visible++) reveal(tmp_fd, *visible);
 
   mkdir("changes", 0755);
   mkdir("work", 0755);
-  sprintf(options, "lowerdir=/proc/self/fd/%d,upperdir=changes,workdir=work,userxattr", real_folder);
+  sprintf(options, "lowerdir=/proc/self/fd/%d,upperdir=changes,workdir=work,userxattr", folder_fd);
   require(mount("overlay", folder, "overlay", 0, options), "overlay the test's folder, which must contain no mount point: ", folder);
-  close(real_tmp);
-  close(real_folder);
+  close(tmp_fd);
+  close(folder_fd);
 }
 
 // No traffic passes through this interface, but programs look up their address.
 static void add_address(void) {
   int fd = socket(AF_INET, SOCK_DGRAM, 0);
   struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP}, own = {.ifr_name = "lo:1"};
-  memcpy(&own.ifr_addr, &(struct sockaddr_in){.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(own_address)}}, sizeof own.ifr_addr);
+  memcpy(&own.ifr_addr, &(struct sockaddr_in){.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(host_address)}}, sizeof own.ifr_addr);
   if (access("/proc/sys/net/ipv6", F_OK) == 0) write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   require(ioctl(fd, SIOCSIFFLAGS, &loopback), "start the loopback interface", "");
   require(ioctl(fd, SIOCSIFADDR, &own), "set the host's address", "");
@@ -115,8 +133,8 @@ static void add_address(void) {
 
 // `folder` is that of the test, in which the host sees only its own changes. `visible` has names in the real /tmp.
 void isolate(uint32_t address, int disk_mebibytes, const char *name, const char *folder, char **visible) {
-  is_isolated = true;
-  own_address = address;
+  has_namespaces = true;
+  host_address = address;
   umask(022);
   enter_namespaces();
   mount_files(disk_mebibytes, folder, visible);

@@ -1,70 +1,38 @@
 // Starts programs under ptrace and seccomp, with an address space that is the same in every run.
-#include "supervisor.h"
+#include "launch.h"
+
+#include "descriptors.h"
+#include "failure.h"
+#include "handlers.h"
+#include "machine.h"
+#include "messages.h"
+#include "shared.h"
+#include "stops.h"
+#include "streams.h"
+#include "tracee.h"
+#include "vdso.h"
 
 #include <elf.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
-#include <stddef.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/resource.h>
+#include <sys/types.h>
 #include <sys/wait.h>
-
-void (*handlers[MAX_CALL])(Thread *);
+#include <unistd.h>
 
 enum { MAX_DESCRIPTORS = 1 << 16, STACK_BYTES = 8 << 20 };
 
 // Why a process has ended before it executed its program. In memory that is shared with it until then.
 static char *launch_error;
-
-static void register_handlers(const Call *const *lists) {
-  for (; *lists; lists++)
-    for (const Call *call = *lists; call->handle; call++) handlers[call->number] = call->handle;
-}
-
-#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
-#define SKIP(test, value, if_true, if_false) BPF_JUMP(BPF_JMP | test | BPF_K, value, if_true, if_false)
-#define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
-
-// Stops the calls that have a handler, and all calls of 32-bit programs, which have other numbers.
-static int install_filter(void) {
-  static const struct sock_filter START[] = {
-      LOAD(arch),
-      SKIP(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
-      RETURN(SECCOMP_RET_TRACE),
-      LOAD(nr),
-      // Of epoll_wait, only calls that may wait. An event loop that never waits stops when it reads the clock.
-      SKIP(BPF_JEQ, SYS_epoll_wait, 1, 0),
-      SKIP(BPF_JEQ, SYS_epoll_pwait, 0, 2),
-      LOAD(args[3]),
-      SKIP(BPF_JEQ, 0, 8, 7),
-      // Of mmap, only mappings of code.
-      SKIP(BPF_JEQ, SYS_mmap, 0, 2),
-      LOAD(args[2]),
-      SKIP(BPF_JSET, PROT_EXEC, 4, 5),
-      // Of fcntl, only waits for a lock.
-      SKIP(BPF_JEQ, SYS_fcntl, 0, 5),
-      LOAD(args[1]),
-      SKIP(BPF_JEQ, F_SETLKW, 1, 0),
-      SKIP(BPF_JEQ, F_OFD_SETLKW, 0, 1),
-      RETURN(SECCOMP_RET_TRACE),
-      RETURN(SECCOMP_RET_ALLOW),
-  };
-  unsigned short length = sizeof START / sizeof *START;
-  struct sock_filter filter[length + 2 * MAX_CALL + 1];
-  memcpy(filter, START, sizeof START);
-  for (int call = 0; call < MAX_CALL; call++) {
-    if (!handlers[call]) continue;
-    filter[length++] = (struct sock_filter)SKIP(BPF_JEQ, call, 0, 1);
-    filter[length++] = (struct sock_filter)RETURN(SECCOMP_RET_TRACE);
-  }
-  filter[length++] = (struct sock_filter)RETURN(SECCOMP_RET_ALLOW);
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) return -1;
-  return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){length, filter});
-}
 
 static void require(long result, const char *action, const char *object) {
   if (result >= 0) return;
@@ -83,7 +51,7 @@ static void set_limit(int resource, rlim_t value) {
 }
 
 static _Noreturn void become_program(const char *folder, char **argv, char **environment) {
-  for (int fd = 0; fd < 3; fd++) dup2(program_streams[fd], fd);
+  attach_streams();
   signal(SIGPIPE, SIG_DFL);
   setpgid(0, 0);
   set_limit(RLIMIT_CORE, 0);
@@ -103,10 +71,7 @@ static _Noreturn void become_program(const char *folder, char **argv, char **env
 
 static void prepare_first_launch(void) {
   launch_error = mmap(NULL, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  register_handlers((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls,
-                                     process_calls, rdrand_calls, signal_calls, signalfd_calls, timer_calls, NULL});
-  if (is_isolated) register_handlers((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
-  else register_handlers((const Call *[]){no_network_calls, virtual_id_calls, NULL});
+  register_handlers();
   open_streams();
   open_shared_memory();
   // Orphans of the program become our children, so none remains as a zombie.

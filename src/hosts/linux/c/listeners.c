@@ -1,7 +1,20 @@
 // Sockets that listen. Each has an abstract Unix name made from its id, which the kernel frees with its last descriptor.
-#include "sockets.h"
+#include "listeners.h"
 
+#include "failure.h"
+#include "machine.h"
+#include "messages.h"
+#include "socket-options.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 // capcheck completes handshakes without asking, so the queue must take them all.
 enum { BACKLOG = 4096 };

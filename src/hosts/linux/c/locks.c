@@ -1,7 +1,17 @@
 // Waits for file locks. The kernel tries the call without blocking, until it succeeds.
-#include "supervisor.h"
+#include "locks.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "scheduler.h"
+#include "thread.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <sys/file.h>
+#include <sys/syscall.h>
 
 #define RETRY_INTERVAL MILLISECOND
 

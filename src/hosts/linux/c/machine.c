@@ -1,7 +1,16 @@
 // The machine as the program sees it: seeded randomness, two processors, and the calls that it lacks.
-#include "supervisor.h"
+#include "machine.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "messages.h"
+#include "tracee.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/sysinfo.h>
 
 #ifndef SYS_futex_waitv
@@ -60,7 +69,7 @@ static void on_sysinfo(Thread *thread) {
   struct sysinfo real, shown;
   sysinfo(&real);
   memset(&shown, 0, sizeof shown);
-  shown.uptime = now / SECOND;
+  shown.uptime = monotonic_time() / SECOND;
   shown.totalram = shown.freeram = real.totalram;
   shown.mem_unit = real.mem_unit;
   answer(thread, poke(thread, thread->args[0], &shown, sizeof shown) ? 0 : -EFAULT);

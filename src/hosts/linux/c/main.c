@@ -1,15 +1,23 @@
 // Starts a session for each request on the standard input, and ends when that closes. A fork of this small process is
 // much cheaper than one of Node, and needs no event loop to reap it.
 //
+// calls.h explains how a session runs programs.
+//
 // Request: one byte.
 // Reply:   three 32-bit numbers: the session's process id, and the descriptors of this process that are the session's
 //          input and output. capcheck opens them through /proc, and confirms with one byte.
-#include "supervisor.h"
+#include "buffer.h"
+#include "session.h"
 
 #include <sched.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdio.h>
 #include <sys/socket.h>
+#include <sys/types.h>
 #include <sys/un.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 enum { MAX_CLAIMS = 8 };
 

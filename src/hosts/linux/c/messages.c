@@ -1,41 +1,16 @@
 // The connection to capcheck. Each batch of messages on the standard input is answered by one on the standard output. A
 // batch begins with its length in 32 bits.
-#include "supervisor.h"
+#include "messages.h"
 
-#include <stdarg.h>
+#include "failure.h"
+#include "session.h"
+
+#include <string.h>
+#include <unistd.h>
 
 enum { MAX_OUTPUT_MIB = 64, MAX_OUTPUT = MAX_OUTPUT_MIB << 20 };
 
 static Buffer outbox;
-
-bool read_exactly(int fd, void *to, size_t length) {
-  for (size_t done = 0; done < length;) {
-    ssize_t count = read(fd, (char *)to + done, length - done);
-    if (count > 0) done += count;
-    else if (count == 0 || errno != EINTR) return false;
-  }
-  return true;
-}
-
-bool write_exactly(int fd, const void *from, size_t length) {
-  for (size_t done = 0; done < length;) {
-    ssize_t count = write(fd, (const char *)from + done, length - done);
-    if (count >= 0) done += count;
-    else if (errno != EINTR) return false;
-  }
-  return true;
-}
-
-// Adds `length` bytes to a buffer, and returns their start.
-char *extend(Buffer *buffer, size_t length) {
-  buffer->length += length;
-  if (buffer->length >= buffer->capacity) {
-    buffer->capacity = 2 * buffer->length + 1;
-    buffer->bytes = realloc(buffer->bytes, buffer->capacity);
-    if (!buffer->bytes) abort();
-  }
-  return buffer->bytes + buffer->length - length;
-}
 
 // Returns false when capcheck has closed the connection.
 bool receive_batch(Buffer *batch) {
@@ -61,18 +36,6 @@ void check_output_size(size_t length) {
   if (length > MAX_OUTPUT || outbox.length + length > MAX_OUTPUT)
     fail("the program wrote more than %d MiB without waiting for input or a timer; check for an endless loop",
          MAX_OUTPUT_MIB);
-}
-
-// Ends the session with a message for the user.
-void fail(const char *format, ...) {
-  char text[1024];
-  va_list arguments;
-  va_start(arguments, format);
-  vsnprintf(text, sizeof text, format, arguments);
-  va_end(arguments);
-  emit((Message){.type = FAILURE, .length = strlen(text)}, text);
-  send_batch();
-  end_session();
 }
 
 // For a call that fails instead of ending the run, since runtimes probe for features that the program may never use.

@@ -1,4 +1,12 @@
 // The messages between capcheck and a session. messages.ts has the same list, and describes their fields.
+#pragma once
+
+#include "buffer.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
 typedef enum {
   // To the session.
   CONFIGURE,
@@ -41,9 +49,5 @@ typedef struct {
 bool receive_batch(Buffer *);
 void emit(Message, const void *bytes);
 void send_batch(void);
-_Noreturn void fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void report_unavailable(const char *feature);
 void check_output_size(size_t length);
-bool read_exactly(int fd, void *to, size_t length);
-bool write_exactly(int fd, const void *from, size_t length);
-char *extend(Buffer *, size_t length);

@@ -1,7 +1,19 @@
 // Opens files by name.
-#include "supervisor.h"
+#include "paths.h"
+
+#include "disk.h"
+#include "isolation.h"
+#include "messages.h"
+#include "tracee.h"
+#include "vdso.h"
 
 #include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
 
 // Prefixes of the real files that are equal in all runs.
 static const char *const CONSTANT[] = {
@@ -19,10 +31,10 @@ bool peek_path(const Thread *thread, Address address, char path[PAGE]) {
 }
 
 // Makes a path that the program has given together with a descriptor or AT_FDCWD valid in the supervisor.
-bool resolve_path(const Thread *thread, int folder, const char *path, char resolved[PAGE]) {
+bool resolve_path(const Thread *thread, int dirfd, const char *path, char resolved[PAGE]) {
   if (path[0] == '/') return snprintf(resolved, PAGE, "%s", path) < PAGE;
-  if (folder == AT_FDCWD) return snprintf(resolved, PAGE, "/proc/%d/cwd/%s", thread->tid, path) < PAGE;
-  return snprintf(resolved, PAGE, "/proc/%d/fd/%d%s%s", thread->tid, folder, path[0] ? "/" : "", path) < PAGE;
+  if (dirfd == AT_FDCWD) return snprintf(resolved, PAGE, "/proc/%d/cwd/%s", thread->tid, path) < PAGE;
+  return snprintf(resolved, PAGE, "/proc/%d/fd/%d%s%s", thread->tid, dirfd, path[0] ? "/" : "", path) < PAGE;
 }
 
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
@@ -44,10 +56,10 @@ static void open_in_proc(Thread *thread, int index, const char *path) {
   execute_with(thread, index, share(replacement, strlen(replacement) + 1));
 }
 
-static bool has_data(const Thread *thread, int folder, const char *path) {
+static bool has_data(const Thread *thread, int dirfd, const char *path) {
   char resolved[PAGE];
   struct stat status;
-  return resolve_path(thread, folder, path, resolved) && stat(resolved, &status) == 0 && S_ISREG(status.st_mode) &&
+  return resolve_path(thread, dirfd, path, resolved) && stat(resolved, &status) == 0 && S_ISREG(status.st_mode) &&
          status.st_size > 0;
 }
 

@@ -1,10 +1,23 @@
 // Process ids, exits and waits for children. Programs derive unique ids and seeds from their process id, so it must
 // repeat between runs and differ between nodes. An isolated session has ids of its own, as a container has, and needs no
 // virtual ones.
-#include "supervisor.h"
+#include "processes.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "isolation.h"
+#include "machine.h"
+#include "scheduler.h"
+#include "thread.h"
+#include "tracee.h"
+
+#include <signal.h>
+#include <stdbool.h>
+#include <stdlib.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 // Virtual ids begin above Linux's largest, so that both kinds can be accepted: the C library learns the real ids of
 // its threads from the kernel.
@@ -14,10 +27,10 @@ static pid_t outside_parent, last_id;
 
 void seed_ids(uint64_t seed) {
   seed = ~seed;
-  last_id = outside_parent = is_isolated ? getpid() : MAX_REAL_ID + 1 + (pid_t)(next_random(&seed) % ID_RANGE);
+  last_id = outside_parent = is_isolated() ? getpid() : MAX_REAL_ID + 1 + (pid_t)(next_random(&seed) % ID_RANGE);
 }
 
-pid_t next_virtual_id(pid_t real) { return is_isolated ? real : ++last_id; }
+pid_t next_virtual_id(pid_t real) { return is_isolated() ? real : ++last_id; }
 
 // Returns 0 for an id outside the program.
 pid_t real_id(pid_t id) {

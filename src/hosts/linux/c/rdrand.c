@@ -1,8 +1,19 @@
 // RDRAND and RDSEED cannot be trapped. In libstdc++, which uses them for std::random_device, they are replaced with UD2
 // and emulated. Other code would need a disassembler, since the same bytes also occur in offsets and tables.
-#include "supervisor.h"
+#include "rdrand.h"
 
+#include "machine.h"
+#include "shared.h"
+#include "tracee.h"
+
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/user.h>
+#include <unistd.h>
 
 enum { RDRAND = 0xc7, UD2 = 0x0b, STORE = 0x89, ARITHMETIC_FLAGS = 0x8d5, CARRY_FLAG = 1 };
 

@@ -1,5 +1,22 @@
 // Decides which thread runs next.
-#include "supervisor.h"
+#include "scheduler.h"
+
+#include "clocks.h"
+#include "connections.h"
+#include "deadline.h"
+#include "handlers.h"
+#include "launch.h"
+#include "machine.h"
+#include "signalfd.h"
+#include "signals.h"
+#include "stops.h"
+#include "streams.h"
+#include "timers.h"
+#include "tracee.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 // A thread that could continue gives way at one of this many stops.
 enum { SWITCH_ODDS = 4 };
@@ -12,7 +29,7 @@ enum { POLL_ODDS = 8 };
 void wait_for(Thread *thread, Wait wait) {
   thread->wait = wait;
   thread->is_waiting = true;
-  if (due_time(wait.deadline) <= now) count_poll();
+  if (due_time(wait.deadline) <= monotonic_time()) count_poll();
 }
 
 void end_wait(Thread *thread) {
@@ -27,7 +44,7 @@ static Outcome outcome_of(Thread *thread) {
   const Wait *wait = &thread->wait;
   if (!thread->is_waiting || (wait->is_ready && wait->is_ready(thread))) return READY;
   if (!wait->ignores_signals && is_interrupted(thread)) return INTERRUPTED;
-  return due_time(wait->deadline) <= now ? TIMED_OUT : WAITING;
+  return due_time(wait->deadline) <= monotonic_time() ? TIMED_OUT : WAITING;
 }
 
 // Returns a random thread that can run, with the outcome of its wait. If all wait, returns NULL and sets `wake`.
@@ -42,7 +59,7 @@ static Thread *choose_thread(uint64_t *random, bool polls, Outcome *outcome, int
   }
   Thread *chosen = NULL;
   for (int i = 0, candidates = 0; i < thread_count; i++) {
-    if (!polls && threads[i]->wait.file_count > 0 && due_time(threads[i]->wait.deadline) > now) continue;
+    if (!polls && threads[i]->wait.file_count > 0 && due_time(threads[i]->wait.deadline) > monotonic_time()) continue;
     Outcome candidate = outcome_of(threads[i]);
     if (candidate == WAITING) {
       int64_t due = due_time(threads[i]->wait.deadline);
@@ -60,7 +77,7 @@ int64_t run_until_idle(uint64_t seed, int64_t start) {
   // Each step has its own sequence, so that removing one, as shrinking does, leaves the choices of the others unchanged.
   uint64_t random = next_random(&seed) ^ start;
   Thread *thread = NULL;
-  while (now < start + MAX_LEAD) {
+  while (monotonic_time() < start + MAX_LEAD) {
     Outcome outcome = READY;
     if (!thread || thread->has_ended || thread->is_waiting || thread->is_yielding ||
         next_random(&random) % SWITCH_ODDS == 0) {
@@ -75,7 +92,7 @@ int64_t run_until_idle(uint64_t seed, int64_t start) {
     // Threads switch before a handler and not after it, so the kernel's call finds the state that the handler has seen.
     if (thread->is_before_call) {
       thread->is_before_call = false;
-      handlers[thread->call](thread);
+      handler_of(thread->call)(thread);
       if (thread->is_waiting || thread->is_yielding) continue;
     }
     if (thread->is_waiting) {
@@ -84,5 +101,5 @@ int64_t run_until_idle(uint64_t seed, int64_t start) {
     }
     if (!thread->has_ended) resume(thread);
   }
-  return now;
+  return monotonic_time();
 }

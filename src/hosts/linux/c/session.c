@@ -1,7 +1,30 @@
 // A session supervises the processes of one host. When its input closes, for whatever reason, it kills them.
-#include "supervisor.h"
+#include "session.h"
+
+#include "buffer.h"
+#include "clocks.h"
+#include "connections.h"
+#include "deadline.h"
+#include "disk.h"
+#include "isolation.h"
+#include "launch.h"
+#include "machine.h"
+#include "messages.h"
+#include "processes.h"
+#include "scheduler.h"
+#include "signals.h"
+#include "stops.h"
+#include "streams.h"
+#include "thread.h"
+#include "tracee.h"
+#include "watchdog.h"
 
 #include <math.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 static uint64_t seed;
 
@@ -33,15 +56,16 @@ static void step(const char *bytes) {
   memcpy(&micros, bytes, sizeof micros);
   int64_t start = (int64_t)micros.monotonic * MICROSECOND;
   // The program's clock is ahead if it has polled.
-  if (start > now) now = start;
-  wall_offset = (int64_t)micros.wall * MICROSECOND - start;
+  if (start > monotonic_time()) set_monotonic_time(start);
+  int64_t wall_offset = (int64_t)micros.wall * MICROSECOND - start;
   // Two hosts may run in the same microsecond, but real clocks do not agree to the nanosecond.
-  if (is_isolated) wall_offset += seed % MICROSECOND;
+  if (is_isolated()) wall_offset += seed % MICROSECOND;
+  set_wall_offset(wall_offset);
 
   start_watchdog();
   int64_t wake = run_until_idle(seed, start);
   stop_watchdog();
-  if (is_isolated) report_closed_sockets();
+  if (is_isolated()) report_closed_sockets();
   double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
   emit((Message){.type = IDLE, .length = sizeof wake_micros}, &wake_micros);
 }
@@ -50,7 +74,7 @@ static void handle(Message message, char *bytes) {
   const int32_t *values = message.values;
   switch (message.type) {
   case CONFIGURE:
-    is_traced = values[2];
+    configure_tracing(values[2]);
     return configure_watchdog(values[0] * MILLISECOND, values[1]);
   case ISOLATE: {
     char **strings = strings_of(bytes, message.length);
@@ -63,8 +87,7 @@ static void handle(Message message, char *bytes) {
   case SPAWN:
     return spawn(message.id, values[0], strings_of(bytes, message.length));
   case INPUT:
-    memcpy(extend(&input, message.length), bytes, message.length);
-    return;
+    return add_input(bytes, message.length);
   case TERMINATE:
     for (Process *process = processes; process; process = process->next)
       if (!process->parent && process->command == message.id && !process->has_ended) send_signal(process, SIGTERM);

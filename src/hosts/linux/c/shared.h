@@ -1,4 +1,6 @@
 // The memory that all processes of a session share with the supervisor.
+#pragma once
+
 #include <stdint.h>
 
 // Its address is the lowest that Linux maps by default. vdso.c repeats it, and the offsets of the first three fields.

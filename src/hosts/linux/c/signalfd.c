@@ -1,9 +1,20 @@
 // Signal descriptors. A real one shows the signals of the process that polls it, which would be the supervisor. So the
 // program gets an eventfd, which is kept readable while one of its signals is pending.
-#include "supervisor.h"
+#include "signalfd.h"
 
+#include "descriptors.h"
+#include "failure.h"
+#include "signals.h"
+#include "tracee.h"
+#include "vdso.h"
+
+#include <errno.h>
+#include <signal.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
+#include <time.h>
 
 bool is_signalfd(const Process *process, int fd) { return process->signalfd.mask && process->signalfd.fd == fd; }
 

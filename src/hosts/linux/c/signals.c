@@ -1,8 +1,21 @@
 // Signals among the program's processes. The kernel keeps a signal pending while its target is stopped, and delivers
 // it when the scheduler next runs that thread; so only the interruption of waits needs simulating.
-#include "supervisor.h"
+#include "signals.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "messages.h"
+#include "processes.h"
+#include "scheduler.h"
+#include "tracee.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/types.h>
+#include <unistd.h>
 
 #define BIT(signal) (UINT64_C(1) << ((signal) - 1))
 

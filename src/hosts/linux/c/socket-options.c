@@ -1,8 +1,20 @@
 // The options of TCP sockets that a Unix socket lacks. All can be read back. Those for keep-alive, lingering and shared
 // ports take effect; the others tune buffers and congestion control, which the simulated TCP does not have.
-#include "sockets.h"
+#include "socket-options.h"
 
+#include "connections.h"
+#include "descriptors.h"
+#include "failure.h"
+#include "thread.h"
+#include "tracee.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
 #include <netinet/tcp.h>
+#include <stdbool.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 // The defaults of Linux, where they are not 0.
 static const Options DEFAULTS = {8,

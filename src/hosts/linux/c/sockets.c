@@ -1,9 +1,32 @@
 // The calls that create, name and connect sockets. See sockets.h.
 #include "sockets.h"
 
+#include "clocks.h"
+#include "connections.h"
+#include "descriptors.h"
+#include "isolation.h"
+#include "listeners.h"
+#include "messages.h"
+#include "paths.h"
+#include "poll.h"
+#include "scheduler.h"
+#include "shared.h"
+#include "status.h"
+#include "tracee.h"
+#include "vdso.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <linux/netlink.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
+#include <unistd.h>
 
 enum { FIRST_PORT = 49152, PORT_COUNT = 16384, TYPE_MASK = 0xf, DNS_PORT = 53 };
 
@@ -13,7 +36,7 @@ static uint16_t allocate_port(void) {
 }
 
 static bool is_local(uint32_t address) {
-  return address == INADDR_ANY || address == own_address || address >> 24 == IN_LOOPBACKNET;
+  return address == INADDR_ANY || address == own_address() || address >> 24 == IN_LOOPBACKNET;
 }
 
 static Socket **slot_of(const Thread *thread, int fd) {
@@ -136,7 +159,7 @@ static void connect_udp(Thread *thread, Endpoint peer) {
   // The kernel would choose a random port. This fails if the socket has one.
   struct sockaddr_in name = name_of((Endpoint){INADDR_ANY, allocate_port()});
   bind(copy, (struct sockaddr *)&name, sizeof name);
-  name = name_of((Endpoint){is_local(peer.address) ? peer.address : own_address, peer.port});
+  name = name_of((Endpoint){is_local(peer.address) ? peer.address : own_address(), peer.port});
   answer(thread, connect(copy, (struct sockaddr *)&name, sizeof name) < 0 ? -errno : 0);
   close(copy);
 }
@@ -157,7 +180,7 @@ static int start_connect(const Thread *thread, Socket *socket, int copy) {
   if (socket->state != UNUSED) return -EISCONN;
   if (!peek_endpoint(thread, thread->args[1], &socket->peer)) return -EAFNOSUPPORT;
   if (socket->peer.address == INADDR_ANY) socket->peer.address = INADDR_LOOPBACK;
-  socket->local.address = socket->peer.address >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : own_address;
+  socket->local.address = socket->peer.address >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : own_address();
   if (!socket->local.port) socket->local.port = allocate_port();
   if (!is_local(socket->peer.address)) return connect_to_network(socket, copy), -EINPROGRESS;
   count_poll();

@@ -1,10 +1,15 @@
 // TCP. Each TCP socket is really a Unix stream socket, so that reads, polling and inheritance remain the kernel's. Within
 // a host, two of them are connected directly. For a connection to another host, the supervisor holds the far end, and
 // capcheck's simulated TCP decides what arrives there, and when.
-#include "supervisor.h"
+#pragma once
 
-#include <arpa/inet.h>
-#include <sys/socket.h>
+#include "buffer.h"
+#include "calls.h"
+#include "thread.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 
 enum { MAX_OPTIONS = 24 };
 
@@ -43,22 +48,7 @@ typedef struct Socket {
   bool has_peer_ended;
 } Socket;
 
-// sockets.c
+extern const Call socket_calls[];
+
 Socket *socket_of(const Thread *);
-
-// listeners.c
-int name_socket(int fd, int id);
-int connect_to_name(int fd, int id);
-int open_unix_socket(void);
-bool is_in_use(const Socket *);
-int start_listening(Socket *, int copy);
-Socket *reach_listener(int fd, Endpoint from, Endpoint to);
-void remove_closed_listeners(void);
-
-// connections.c
-void connect_to_network(Socket *, int copy);
-void report_keep_alive(const Socket *);
-int take_error(Socket *, int copy);
-
-// socket-options.c
-int option_of(const Socket *, int level, int name);
+bool refuse_write(Thread *, int copy, Address destination, size_t length);

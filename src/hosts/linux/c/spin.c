@@ -1,11 +1,25 @@
 // Finds threads that loop on memory until another thread acts. Real time decides when a thread is examined, so it must
 // decide nothing else: a thread is stopped only if its registers and all its memory repeat, which proves that it would
 // never leave the loop, and it is always stopped at the same point of the loop.
-#include "supervisor.h"
+#include "spin.h"
+
+#include "failure.h"
+#include "shared.h"
+#include "tracee.h"
 
 #include <elf.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/uio.h>
+#include <sys/user.h>
+#include <unistd.h>
 
 enum { MAX_STEPS = 8192, WORDS = PAGE / sizeof(uint64_t), TRAP_AND_RESUME_FLAGS = 0x10100, PUSHF = 0x9c };
 

@@ -1,7 +1,23 @@
 // Hides what stat and statfs reveal of the real machine: times, the numbers of inodes and devices, and free space.
-#include "supervisor.h"
+#include "status.h"
 
+#include "clocks.h"
+#include "deadline.h"
+#include "descriptors.h"
+#include "isolation.h"
+#include "paths.h"
+#include "shared.h"
+#include "thread.h"
+#include "tracee.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdlib.h>
 #include <sys/statfs.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
 
 enum { BUCKETS = 1 << 14 };
 
@@ -51,7 +67,7 @@ static struct timespec stamp(const Thread *thread, const struct stat *status) {
   bool has_folder = thread->call == SYS_newfstatat || thread->call == SYS_fstat;
   char path[PAGE] = "", resolved[PAGE];
   if (thread->call != SYS_fstat) peek_path(thread, thread->args[has_folder], path);
-  struct timespec time = timespec_of(now + wall_offset);
+  struct timespec time = timespec_of(wall_time());
   if (resolve_path(thread, has_folder ? (int)thread->args[0] : AT_FDCWD, path, resolved))
     utimensat(AT_FDCWD, resolved, (struct timespec[]){time, time}, S_ISLNK(status->st_mode) ? AT_SYMLINK_NOFOLLOW : 0);
   return time;
@@ -81,7 +97,7 @@ static void on_stat(Thread *thread) {
 static void on_fchmod(Thread *thread) {
   struct stat status;
   close(inspect(thread, thread->args[0], &status));
-  file_of(&status)->changed = now + wall_offset;
+  file_of(&status)->changed = wall_time();
 }
 
 static void on_statfs(Thread *thread) {

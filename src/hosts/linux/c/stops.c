@@ -1,7 +1,25 @@
 // Runs a thread to its next stop.
-#include "supervisor.h"
+#include "stops.h"
 
+#include "calls.h"
+#include "clocks.h"
+#include "deadline.h"
+#include "failure.h"
+#include "handlers.h"
+#include "launch.h"
+#include "messages.h"
+#include "rdrand.h"
+#include "scheduler.h"
+#include "signals.h"
+#include "spin.h"
+#include "tracee.h"
+#include "vdso.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/ptrace.h>
+#include <sys/user.h>
 #include <sys/wait.h>
 
 enum { CODE_SEGMENT_64 = 0x33 };
@@ -10,8 +28,12 @@ enum { CODE_SEGMENT_64 = 0x33 };
 #define FIRST_SPIN_PAUSE (5 * MILLISECOND)
 #define MAX_SPIN_SECONDS 10
 
-bool is_traced;
-uint64_t stop_count;
+static bool is_traced;
+static uint64_t stops;
+
+void configure_tracing(bool is_enabled) { is_traced = is_enabled; }
+
+uint64_t stop_count(void) { return stops; }
 
 // The registers show a difference between two runs long before any output does.
 static void trace_stop(const Thread *thread, const char *kind) {
@@ -21,14 +43,14 @@ static void trace_stop(const Thread *thread, const char *kind) {
   int length = snprintf(text, sizeof text,
                         "%ld ns, thread %d, %s (%llx %llx %llx %llx %llx %llx) at %llx, stack %llx, "
                         "saved %llx %llx %llx %llx %llx %llx",
-                        now, thread->virtual_tid, kind, r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9, r->rip, r->rsp,
+                        monotonic_time(), thread->virtual_tid, kind, r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9, r->rip, r->rsp,
                         r->rbx, r->rbp, r->r12, r->r13, r->r14, r->r15);
   emit((Message){.type = STOP, .length = length}, text);
 }
 
 static void read_call(Thread *thread) {
   const struct user_regs_struct *r = &thread->registers;
-  if (r->orig_rax >= MAX_CALL || !handlers[r->orig_rax]) fail("the program makes system calls of 32-bit Linux");
+  if (!handler_of(r->orig_rax)) fail("the program makes system calls of 32-bit Linux");
   thread->call = r->orig_rax;
   memcpy(thread->args, (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}, sizeof thread->args);
   if (is_traced) {
@@ -77,7 +99,7 @@ static void pause_spin(Thread *thread) {
 
 // Runs a thread up to the next point at which another one may run instead.
 void resume(Thread *thread) {
-  stop_count++;
+  stops++;
   renew_budgets();
   for (int signal = 0;;) {
     int status = run_to_stop(thread, signal);

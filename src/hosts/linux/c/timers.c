@@ -1,9 +1,22 @@
 // Timer descriptors and alarms. A timer descriptor is really an eventfd, which reads and polls alike; the supervisor
 // adds the expirations to its counter.
-#include "supervisor.h"
+#include "timers.h"
 
+#include "buffer.h"
+#include "clocks.h"
+#include "deadline.h"
+#include "descriptors.h"
+#include "failure.h"
+#include "signals.h"
+
+#include <signal.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <time.h>
+#include <unistd.h>
 
 // In place of a descriptor: the timer that raises SIGALRM.
 enum { ALARM = -1 };
@@ -53,7 +66,7 @@ static void fire(Timer *timer) {
   if (timer->interval == 0 || timer->interval == NEVER) {
     timer->deadline = NO_DEADLINE;
   } else {
-    expirations += (now - due_time(timer->deadline)) / timer->interval;
+    expirations += (monotonic_time() - due_time(timer->deadline)) / timer->interval;
     timer->deadline.time += expirations * timer->interval;
   }
   if (timer->fd == ALARM) {
@@ -69,7 +82,7 @@ static void fire(Timer *timer) {
 int64_t fire_timers(void) {
   int64_t next = NEVER;
   for (Timer *timer = timers; timer; timer = timer->next) {
-    if (due_time(timer->deadline) <= now) fire(timer);
+    if (due_time(timer->deadline) <= monotonic_time()) fire(timer);
     if (due_time(timer->deadline) < next) next = due_time(timer->deadline);
   }
   return next;

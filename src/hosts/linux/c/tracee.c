@@ -1,9 +1,29 @@
 // Controls the program's threads through ptrace, and follows their starts and ends.
-#include "supervisor.h"
+#include "tracee.h"
 
+#include "calls.h"
+#include "deadline.h"
+#include "failure.h"
+#include "futex.h"
+#include "processes.h"
+#include "scheduler.h"
+#include "timers.h"
+#include "vdso.h"
+#include "watchdog.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/ptrace.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
+#include <unistd.h>
+
+enum { MAX_PROCESSES = 256 };
 
 Thread *threads[MAX_THREADS];
 int thread_count;
@@ -158,47 +178,6 @@ void read_proc(const Thread *thread, const char *name, char *text, size_t size) 
   ssize_t length = read(file, text, size - 1);
   text[length < 0 ? 0 : length] = '\0';
   close(file);
-}
-
-// Sets the result of the call, or a negative error number. Unless the call has been executed, the kernel skips it.
-void answer(Thread *thread, int64_t result) {
-  thread->registers.orig_rax = -1;
-  thread->registers.rax = result;
-  thread->has_new_registers = true;
-}
-
-// Runs a call in place of the thread's own, which gets its result. At most once for each stop.
-int64_t execute(Thread *thread, int call, const uint64_t args[ARGUMENTS]) {
-  struct user_regs_struct original = thread->registers, *registers = &thread->registers;
-  registers->orig_rax = call;
-  registers->rdi = args[0];
-  registers->rsi = args[1];
-  registers->rdx = args[2];
-  registers->r10 = args[3];
-  registers->r8 = args[4];
-  registers->r9 = args[5];
-  thread->has_new_registers = true;
-  if (continue_thread(thread, PTRACE_SYSCALL, 0) == ENDED) return -ESRCH;
-  // Programs rely on a system call to preserve its arguments.
-  original.rax = registers->rax;
-  *registers = original;
-  thread->has_new_registers = true;
-  return registers->rax;
-}
-
-// Runs the thread's own call with one argument replaced.
-int64_t execute_with(Thread *thread, int index, uint64_t value) {
-  uint64_t args[ARGUMENTS];
-  memcpy(args, thread->args, sizeof args);
-  args[index] = value;
-  return execute(thread, thread->call, args);
-}
-
-// Makes the thread issue its call again when it continues.
-void repeat_call(Thread *thread) {
-  enum { SYSCALL_LENGTH = 2 };
-  answer(thread, thread->registers.orig_rax);
-  thread->registers.rip -= SYSCALL_LENGTH;
 }
 
 static bool has_child_left_memory(Thread *parent) {

@@ -1,12 +1,23 @@
 // Clock readings without a stop. The functions of the vDSO jump to memory that all processes share with the supervisor,
 // and that holds the virtual time. Each reading takes a microsecond, as in clocks.c.
-#include "supervisor.h"
+#include "vdso.h"
+
+#include "calls.h"
+#include "clocks.h"
+#include "failure.h"
+#include "shared.h"
+#include "tracee.h"
 
 #include <elf.h>
-#include <stddef.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdint.h>
+#include <string.h>
 #include <sys/auxv.h>
 #include <sys/ptrace.h>
 #include <sys/shm.h>
+#include <sys/syscall.h>
+#include <sys/user.h>
 
 // Between two stops, so that a thread that watches the clock or a mutex gives way.
 enum { MAX_READINGS = 64, MAX_UNLOCKS = 4096 };
@@ -57,11 +68,11 @@ void renew_budgets(void) {
 }
 
 void publish_time(void) {
-  shared->now = now;
-  shared->wall_offset = wall_offset;
+  shared->now = monotonic_time();
+  shared->wall_offset = wall_time() - monotonic_time();
 }
 
-void collect_time(void) { now = shared->now; }
+void collect_time(void) { set_monotonic_time(shared->now); }
 
 // Copies up to a page into all processes, as an argument for execute(). Valid until the next call.
 Address share(const void *bytes, size_t length) {

@@ -3,9 +3,23 @@
 //
 // It also interrupts a thread that computes for long, so that spin.c can examine it. This is the supervisor's only use of
 // real time, and must not influence the program. To test that, a session can interrupt threads all the time.
-#include "supervisor.h"
+#include "watchdog.h"
 
+#include "deadline.h"
+#include "failure.h"
+#include "session.h"
+#include "signals.h"
+#include "stops.h"
+#include "tracee.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
 
 #define TICK (10 * MILLISECOND)
 #define MAX_RANDOM_TICK (2 * MILLISECOND)
@@ -117,7 +131,7 @@ static void probe(Thread *thread) {
 void check_watchdog(Thread *running) {
   if (!is_due) return;
   is_due = false;
-  if (stretch.stop_count != stop_count) stretch = (typeof(stretch)){stop_count, .next_probe = TICK};
+  if (stretch.stop_count != stop_count()) stretch = (typeof(stretch)){.stop_count = stop_count(), .next_probe = TICK};
   else if (running && running->may_be_probed) stretch.time += tick;
   if ((unchecked_time += tick) >= CHECK_INTERVAL) {
     unchecked_time = 0;

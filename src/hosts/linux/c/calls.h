@@ -1,0 +1,30 @@
+// The supervisor runs Linux programs deterministically and in virtual time. Each host has one session of it.
+//
+// Only one of the program's threads runs at a time; the others are stopped by ptrace. A seccomp filter stops the running
+// thread at each system call that can wait, or that returns a time, an id or random bytes. A handler then does one of
+// four things:
+//
+//   nothing     the kernel runs the call, which must not block
+//   answer()    the kernel skips the call
+//   execute()   the kernel runs it now with other arguments
+//   wait_for()  the thread stays stopped until the call can complete
+//
+// No thread ever sleeps in the kernel, so the supervisor knows when the program is idle, and until when.
+#pragma once
+
+#include "thread.h"
+
+#include <stdint.h>
+
+typedef void Handler(Thread *);
+
+// Each file of handlers has a list of these, which ends with a NULL handler. handlers.c registers the lists.
+typedef struct {
+  int number;
+  Handler *handle;
+} Call;
+
+void answer(Thread *, int64_t result);
+int64_t execute(Thread *, int call, const uint64_t args[ARGUMENTS]);
+int64_t execute_with(Thread *, int index, uint64_t value);
+void repeat_call(Thread *);

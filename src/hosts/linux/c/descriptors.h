@@ -1,0 +1,12 @@
+#pragma once
+
+#include "deadline.h"
+#include "thread.h"
+
+#include <stdint.h>
+#include <sys/stat.h>
+
+int copy_descriptor(const Process *, int fd);
+int inspect(const Thread *, int fd, struct stat *);
+Deadline socket_deadline(int copy, int option);
+void reset_counter(const Process *, int fd, uint64_t value);

@@ -1,0 +1,3 @@
+#pragma once
+
+_Noreturn void fail(const char *format, ...) __attribute__((format(printf, 1, 2)));

@@ -1,0 +1,91 @@
+// The table of handlers, and the seccomp filter that stops the calls in it.
+#include "handlers.h"
+
+#include "clocks.h"
+#include "disk.h"
+#include "files.h"
+#include "futex.h"
+#include "isolation.h"
+#include "locks.h"
+#include "machine.h"
+#include "paths.h"
+#include "poll.h"
+#include "processes.h"
+#include "rdrand.h"
+#include "signalfd.h"
+#include "signals.h"
+#include "socket-options.h"
+#include "sockets.h"
+#include "status.h"
+#include "timers.h"
+
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <stddef.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+
+enum { MAX_CALL = 512 };
+
+static Handler *handlers[MAX_CALL];
+
+static void add_lists(const Call *const *lists) {
+  for (; *lists; lists++)
+    for (const Call *call = *lists; call->handle; call++) handlers[call->number] = call->handle;
+}
+
+// A later list overrides an earlier one.
+void register_handlers(void) {
+  add_lists((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls,
+                                     process_calls, rdrand_calls, signal_calls, signalfd_calls, timer_calls, NULL});
+  if (is_isolated()) add_lists((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
+  else add_lists((const Call *[]){no_network_calls, virtual_id_calls, NULL});
+}
+
+// Returns NULL for a call that is left to the kernel.
+Handler *handler_of(uint64_t call) { return call < MAX_CALL ? handlers[call] : NULL; }
+
+#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define SKIP(test, value, if_true, if_false) BPF_JUMP(BPF_JMP | test | BPF_K, value, if_true, if_false)
+#define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
+
+// Stops the calls that have a handler, and all calls of 32-bit programs, which have other numbers.
+int install_filter(void) {
+  static const struct sock_filter START[] = {
+      LOAD(arch),
+      SKIP(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
+      RETURN(SECCOMP_RET_TRACE),
+      LOAD(nr),
+      // Of epoll_wait, only calls that may wait. An event loop that never waits stops when it reads the clock.
+      SKIP(BPF_JEQ, SYS_epoll_wait, 1, 0),
+      SKIP(BPF_JEQ, SYS_epoll_pwait, 0, 2),
+      LOAD(args[3]),
+      SKIP(BPF_JEQ, 0, 8, 7),
+      // Of mmap, only mappings of code.
+      SKIP(BPF_JEQ, SYS_mmap, 0, 2),
+      LOAD(args[2]),
+      SKIP(BPF_JSET, PROT_EXEC, 4, 5),
+      // Of fcntl, only waits for a lock.
+      SKIP(BPF_JEQ, SYS_fcntl, 0, 5),
+      LOAD(args[1]),
+      SKIP(BPF_JEQ, F_SETLKW, 1, 0),
+      SKIP(BPF_JEQ, F_OFD_SETLKW, 0, 1),
+      RETURN(SECCOMP_RET_TRACE),
+      RETURN(SECCOMP_RET_ALLOW),
+  };
+  unsigned short length = sizeof START / sizeof *START;
+  struct sock_filter filter[length + 2 * MAX_CALL + 1];
+  memcpy(filter, START, sizeof START);
+  for (int call = 0; call < MAX_CALL; call++) {
+    if (!handlers[call]) continue;
+    filter[length++] = (struct sock_filter)SKIP(BPF_JEQ, call, 0, 1);
+    filter[length++] = (struct sock_filter)RETURN(SECCOMP_RET_TRACE);
+  }
+  filter[length++] = (struct sock_filter)RETURN(SECCOMP_RET_ALLOW);
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) return -1;
+  return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &(struct sock_fprog){length, filter});
+}

@@ -1,0 +1,16 @@
+#pragma once
+
+#include "calls.h"
+#include "thread.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+extern const Call machine_calls[], no_network_calls[];
+
+uint64_t next_random(uint64_t *state);
+void seed_entropy(uint64_t seed);
+uint64_t next_entropy(void);
+bool poke_random(const Thread *, Address, size_t length);
+void answer_random(Thread *, Address, size_t length);
