@@ -1,6 +1,7 @@
 // Completes the system call at which a thread is stopped.
 #include "calls.h"
 
+#include "arguments.h"
 #include "tracee.h"
 
 #include <errno.h>
@@ -17,15 +18,10 @@ void answer(Thread *thread, int64_t result) {
 }
 
 // Runs a call in place of the thread's own, which gets its result. At most once for each stop.
-int64_t execute(Thread *thread, int call, const uint64_t args[ARGUMENTS]) {
+int64_t execute(Thread *thread, int call, const Register args[ARGUMENTS]) {
   struct user_regs_struct original = thread->registers, *registers = &thread->registers;
   registers->orig_rax = call;
-  registers->rdi = args[0];
-  registers->rsi = args[1];
-  registers->rdx = args[2];
-  registers->r10 = args[3];
-  registers->r8 = args[4];
-  registers->r9 = args[5];
+  write_arguments(registers, args);
   thread->has_new_registers = true;
   if (continue_thread(thread, PTRACE_SYSCALL, 0) == ENDED) return -ESRCH;
   // Programs rely on a system call to preserve its arguments.
@@ -35,11 +31,14 @@ int64_t execute(Thread *thread, int call, const uint64_t args[ARGUMENTS]) {
   return registers->rax;
 }
 
-// Runs the thread's own call with one argument replaced.
-int64_t execute_with(Thread *thread, int index, uint64_t value) {
-  uint64_t args[ARGUMENTS];
+// Runs the thread's own call now, so that the handler can see its result.
+int64_t execute_unchanged(Thread *thread) { return execute(thread, thread->call, thread->args); }
+
+// Runs the thread's own call with one argument replaced, which POSITION() names.
+int64_t execute_with(Thread *thread, size_t position, Register value) {
+  Register args[ARGUMENTS];
   memcpy(args, thread->args, sizeof args);
-  args[index] = value;
+  args[position] = value;
   return execute(thread, thread->call, args);
 }
 

@@ -9,11 +9,14 @@
 //   execute()   the kernel runs it now with other arguments
 //   wait_for()  the thread stays stopped until the call can complete
 //
+// A handler reads the call's arguments by name; see arguments.h.
+//
 // No thread ever sleeps in the kernel, so the supervisor knows when the program is idle, and until when.
 #pragma once
 
 #include "thread.h"
 
+#include <stddef.h>
 #include <stdint.h>
 
 typedef void Handler(Thread *);
@@ -25,6 +28,7 @@ typedef struct {
 } Call;
 
 void answer(Thread *, int64_t result);
-int64_t execute(Thread *, int call, const uint64_t args[ARGUMENTS]);
-int64_t execute_with(Thread *, int index, uint64_t value);
+int64_t execute(Thread *, int call, const Register args[ARGUMENTS]);
+int64_t execute_unchanged(Thread *);
+int64_t execute_with(Thread *, size_t position, Register value);
 void repeat_call(Thread *);

@@ -4,6 +4,7 @@
 // disk may behave in that way too, so a program that syncs correctly never loses data here.
 #include "disk.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
 #include "descriptors.h"
@@ -21,6 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
+#include <sys/types.h>
 #include <unistd.h>
 
 #define DISK_TIME (500 * MICROSECOND)
@@ -137,13 +139,13 @@ void lose_power(uint64_t seed) {
 
 // Runs a call that removes data or a name. It takes time, so that a crash can occur before the program replaces them.
 void execute_removal(Thread *thread) {
-  if (execute(thread, thread->call, thread->args) >= 0)
+  if (execute_unchanged(thread) >= 0)
     wait_for(thread, (Wait){.deadline = deadline_in(DISK_TIME), .ignores_signals = true});
 }
 
 static File *file_of_call(const Thread *thread) {
   struct stat status;
-  close(inspect(thread, thread->args[0], &status));
+  close(inspect(thread, fd_argument(thread), &status));
   return file_of(&status);
 }
 
@@ -166,12 +168,16 @@ static void on_sync_all(Thread *thread) {
   answer(thread, 0);
 }
 
+PROTOTYPE(fallocate, int fd, int mode, off_t offset, off_t len);
+
 // Stores reserve hundreds of megabytes for their logs. The disk is in memory, so they get a sparse file instead.
 static void on_fallocate(Thread *thread) {
+  struct fallocate_args args = fallocate_args(thread);
   struct stat status;
-  int copy = inspect(thread, thread->args[0], &status);
-  int64_t end = thread->args[2] + thread->args[3];
-  if ((int)thread->args[1] != 0 || !S_ISREG(status.st_mode)) execute(thread, SYS_fallocate, thread->args);
+  int copy = inspect(thread, args.fd, &status);
+  // Unsigned, since the program's values may overflow.
+  int64_t end = (uint64_t)args.offset + args.len;
+  if (args.mode != 0 || !S_ISREG(status.st_mode)) execute_unchanged(thread);
   else answer(thread, end > status.st_size && ftruncate(copy, end) < 0 ? -errno : 0);
   close(copy);
 }

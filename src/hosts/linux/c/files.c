@@ -2,6 +2,7 @@
 // size, and never block.
 #include "files.h"
 
+#include "arguments.h"
 #include "buffer.h"
 #include "clocks.h"
 #include "connections.h"
@@ -30,29 +31,57 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysmacros.h>
+#include <sys/types.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
 enum { MAX_SENDFILE_BYTES = 1 << 20 };
 
-// The arguments of any call that reads or writes, as those of sendmsg. The list of parts is valid until the next call.
-static struct msghdr arguments_of(const Thread *thread) {
-  static struct iovec parts[IOV_MAX];
-  const uint64_t *args = thread->args;
-  int call = thread->call;
-  struct msghdr header = {.msg_iov = (void *)args[1], .msg_iovlen = (uint32_t)args[2]};
-  if (call == SYS_sendmsg || call == SYS_recvmsg) {
-    peek(thread, args[1], &header, sizeof header);
-    header.msg_flags = args[2];
-  } else if (call != SYS_readv && call != SYS_writev && call != SYS_pwritev) {
-    parts[0] = (struct iovec){(void *)args[1], args[2]};
-    if (call != SYS_sendto && call != SYS_recvfrom) return (struct msghdr){.msg_iov = parts, .msg_iovlen = 1};
-    return (struct msghdr){(void *)args[4], args[5], .msg_iov = parts, .msg_iovlen = 1, .msg_flags = args[3]};
-  }
+// The calls that read have the same arguments.
+PROTOTYPE(write, int fd, Address buf, size_t count);
+PROTOTYPE(writev, int fd, Address iov, unsigned iovcnt);
+PROTOTYPE(pwrite, int fd, Address buf, size_t count, off_t offset);
+PROTOTYPE(sendto, int sockfd, Address buf, size_t len, int flags, Address dest_addr, socklen_t addrlen);
+PROTOTYPE(sendmsg, int sockfd, Address msg, int flags);
+
+// Replaces a list of parts in the program with our copy of it.
+static struct msghdr with_parts(const Thread *thread, struct msghdr header, struct iovec parts[IOV_MAX]) {
   if (header.msg_iovlen > IOV_MAX || !peek(thread, (Address)header.msg_iov, parts, header.msg_iovlen * sizeof *parts))
     header.msg_iovlen = 0;
   header.msg_iov = parts;
   return header;
+}
+
+// The arguments of any call that reads or writes, as those of sendmsg. The list of parts is valid until the next call.
+static struct msghdr as_message(const Thread *thread) {
+  static struct iovec parts[IOV_MAX];
+  switch (thread->call) {
+  case SYS_sendmsg:
+  case SYS_recvmsg: {
+    struct sendmsg_args args = sendmsg_args(thread);
+    struct msghdr header = {0};
+    peek(thread, args.msg, &header, sizeof header);
+    header.msg_flags = args.flags;
+    return with_parts(thread, header, parts);
+  }
+  case SYS_readv:
+  case SYS_writev:
+  case SYS_pwritev: {
+    struct writev_args args = writev_args(thread);
+    return with_parts(thread, (struct msghdr){.msg_iov = (void *)args.iov, .msg_iovlen = args.iovcnt}, parts);
+  }
+  case SYS_sendto:
+  case SYS_recvfrom: {
+    struct sendto_args args = sendto_args(thread);
+    parts[0] = (struct iovec){(void *)args.buf, args.len};
+    return (struct msghdr){.msg_name = (void *)args.dest_addr, .msg_namelen = args.addrlen, .msg_iov = parts, .msg_iovlen = 1, .msg_flags = args.flags};
+  }
+  default: {
+    struct write_args args = write_args(thread);
+    parts[0] = (struct iovec){(void *)args.buf, args.count};
+    return (struct msghdr){.msg_iov = parts, .msg_iovlen = 1};
+  }
+  }
 }
 
 static size_t length_of(const struct msghdr *header) {
@@ -80,7 +109,7 @@ static bool is_stream(int copy) {
 
 // For MSG_WAITALL, whose wait watches only for the end of the stream.
 static bool has_all_data(Thread *thread) {
-  struct msghdr header = arguments_of(thread);
+  struct msghdr header = as_message(thread);
   int available = 0;
   ioctl(thread->wait.files[0].fd, FIONREAD, &available);
   return (size_t)available >= length_of(&header) || has_ready_file(thread);
@@ -101,11 +130,11 @@ static bool is_random_device(const struct stat *status) {
 // This and start_write() return whether a wait has taken over the copy.
 static bool start_read(Thread *thread, int copy, const struct stat *status) {
   if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return false;
-  struct msghdr header = arguments_of(thread);
+  struct msghdr header = as_message(thread);
   if (is_random_device(status)) return answer_random(thread, (Address)header.msg_iov->iov_base, header.msg_iov->iov_len), false;
   if (answer_socket_error(thread, file_of(status)->socket, copy)) return false;
   Wait wait = {.is_ready = has_ready_file, .finish = finish_read, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
-  if (is_signalfd(thread->process, thread->args[0])) wait.finish = finish_signalfd_read;
+  if (is_signalfd(thread->process, fd_argument(thread))) wait.finish = finish_signalfd_read;
   else if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
   if (header.msg_flags & MSG_WAITALL && is_stream(copy)) wait.is_ready = has_all_data;
   watch_file(&wait, copy, wait.is_ready == has_all_data ? POLLRDHUP : POLLIN);
@@ -129,10 +158,10 @@ static bool finish_write(Thread *thread, Outcome outcome) {
 
 static bool start_write(Thread *thread, int copy, const struct stat *status) {
   static Buffer data;
-  struct msghdr header = arguments_of(thread);
+  struct msghdr header = as_message(thread);
   bool has_offset = thread->call == SYS_pwrite64 || thread->call == SYS_pwritev;
   if (S_ISREG(status->st_mode) && is_isolated())
-    record_write(copy, status, has_offset ? (int64_t)thread->args[3] : lseek(copy, 0, SEEK_CUR), length_of(&header));
+    record_write(copy, status, has_offset ? pwrite_args(thread).offset : lseek(copy, 0, SEEK_CUR), length_of(&header));
   if (S_ISREG(status->st_mode) || has_offset) return false;
 
   const File *file = file_of(status);
@@ -154,45 +183,49 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
   return true;
 }
 
+PROTOTYPE(sendfile, int out_fd, int in_fd, Address offset, size_t count);
+
 static void record_sendfile(const Thread *thread, int copy, const struct stat *status) {
+  struct sendfile_args args = sendfile_args(thread);
   struct stat source_status;
-  int source = inspect(thread, thread->args[1], &source_status);
+  int source = inspect(thread, args.in_fd, &source_status);
   int64_t offset = lseek(source, 0, SEEK_CUR);
   close(source);
-  peek(thread, thread->args[2], &offset, sizeof offset);
+  peek(thread, args.offset, &offset, sizeof offset);
   if (offset < 0 || offset >= source_status.st_size) return;
   size_t left = source_status.st_size - offset;
-  record_write(copy, status, lseek(copy, 0, SEEK_CUR), thread->args[3] < left ? thread->args[3] : left);
+  record_write(copy, status, lseek(copy, 0, SEEK_CUR), args.count < left ? args.count : left);
 }
 
 // Programs copy the data themselves after EINVAL, except for servers that send a file over TCP.
 static bool start_sendfile(Thread *thread, int copy, const struct stat *status) {
+  struct sendfile_args args = sendfile_args(thread);
   static char bytes[MAX_SENDFILE_BYTES];
   Socket *socket = file_of(status)->socket;
   if (S_ISREG(status->st_mode) && is_isolated()) record_sendfile(thread, copy, status);
-  if (S_ISREG(status->st_mode)) return execute(thread, SYS_sendfile, thread->args), false;
+  if (S_ISREG(status->st_mode)) return execute_unchanged(thread), false;
   if (!socket) return answer(thread, -EINVAL), false;
   if (!leads_to_network(socket, copy)) {
-    if (!answer_socket_error(thread, socket, copy)) execute(thread, SYS_sendfile, thread->args);
+    if (!answer_socket_error(thread, socket, copy)) execute_unchanged(thread);
     return false;
   }
-  int source = copy_descriptor(thread->process, thread->args[1]);
-  size_t length = thread->args[3] < sizeof bytes ? thread->args[3] : sizeof bytes;
+  int source = copy_descriptor(thread->process, args.in_fd);
+  size_t length = args.count < sizeof bytes ? args.count : sizeof bytes;
   int64_t offset = 0;
-  ssize_t count = peek(thread, thread->args[2], &offset, sizeof offset) ? pread(source, bytes, length, offset)
+  ssize_t count = peek(thread, args.offset, &offset, sizeof offset) ? pread(source, bytes, length, offset)
                                                                         : read(source, bytes, length);
   answer(thread, count < 0 ? -errno : count);
   close(source);
   if (count <= 0) return false;
   check_output_size(count);
-  poke(thread, thread->args[2], &(int64_t){offset + count}, sizeof offset);
+  poke(thread, args.offset, &(int64_t){offset + count}, sizeof offset);
   send_to_network(socket, &(Buffer){.bytes = bytes, .length = count});
   return false;
 }
 
 static void with_file(Thread *thread, bool (*start)(Thread *, int copy, const struct stat *)) {
   struct stat status;
-  int copy = inspect(thread, thread->args[0], &status);
+  int copy = inspect(thread, fd_argument(thread), &status);
   if (copy >= 0 && !start(thread, copy, &status)) close(copy);
 }
 
@@ -205,12 +238,12 @@ static void on_sendfile(Thread *thread) { with_file(thread, start_sendfile); }
 static void on_splice(Thread *thread) { answer(thread, -EINVAL); }
 
 static void on_close(Thread *thread) {
-  close_timer(thread->process, thread->args[0]);
-  if (is_signalfd(thread->process, thread->args[0])) thread->process->signalfd.mask = 0;
+  close_timer(thread->process, fd_argument(thread));
+  if (is_signalfd(thread->process, fd_argument(thread))) thread->process->signalfd.mask = 0;
 }
 
 // A signal would cut the listing short, and the watchdog sends none during execute().
-static void on_list_folder(Thread *thread) { execute(thread, thread->call, thread->args); }
+static void on_list_folder(Thread *thread) { execute_unchanged(thread); }
 
 // No data needs to reach the real disk. An isolated session has the handler of disk.c instead.
 static void on_sync(Thread *thread) { answer(thread, 0); }

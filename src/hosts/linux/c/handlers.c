@@ -1,6 +1,7 @@
 // The table of handlers, and the seccomp filter that stops the calls in it.
 #include "handlers.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "disk.h"
 #include "files.h"
@@ -50,6 +51,7 @@ void register_handlers(void) {
 Handler *handler_of(uint64_t call) { return call < MAX_CALL ? handlers[call] : NULL; }
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
+#define LOAD_ARGUMENT(call, name) LOAD(args[POSITION(call, name)])
 #define SKIP(test, value, if_true, if_false) BPF_JUMP(BPF_JMP | test | BPF_K, value, if_true, if_false)
 #define RETURN(action) BPF_STMT(BPF_RET | BPF_K, action)
 
@@ -63,15 +65,15 @@ int install_filter(void) {
       // Of epoll_wait, only calls that may wait. An event loop that never waits stops when it reads the clock.
       SKIP(BPF_JEQ, SYS_epoll_wait, 1, 0),
       SKIP(BPF_JEQ, SYS_epoll_pwait, 0, 2),
-      LOAD(args[3]),
+      LOAD_ARGUMENT(epoll_pwait, timeout),
       SKIP(BPF_JEQ, 0, 8, 7),
       // Of mmap, only mappings of code.
       SKIP(BPF_JEQ, SYS_mmap, 0, 2),
-      LOAD(args[2]),
+      LOAD_ARGUMENT(mmap, prot),
       SKIP(BPF_JSET, PROT_EXEC, 4, 5),
       // Of fcntl, only waits for a lock.
       SKIP(BPF_JEQ, SYS_fcntl, 0, 5),
-      LOAD(args[1]),
+      LOAD_ARGUMENT(fcntl, cmd),
       SKIP(BPF_JEQ, F_SETLKW, 1, 0),
       SKIP(BPF_JEQ, F_OFD_SETLKW, 0, 1),
       RETURN(SECCOMP_RET_TRACE),

@@ -4,7 +4,6 @@
 #include "clocks.h"
 #include "deadline.h"
 #include "scheduler.h"
-#include "thread.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -27,12 +26,15 @@ static void retry_if_taken(Thread *thread, int64_t result) {
   if (result == -EAGAIN) wait_for(thread, (Wait){.finish = finish_attempt, .deadline = deadline_in(RETRY_INTERVAL)});
 }
 
+PROTOTYPE(flock, int fd, int operation);
+
 static void on_flock(Thread *thread) {
-  if (!(thread->args[1] & LOCK_NB)) retry_if_taken(thread, execute_with(thread, 1, thread->args[1] | LOCK_NB));
+  struct flock_args args = flock_args(thread);
+  if (!(args.operation & LOCK_NB)) retry_if_taken(thread, execute_with(thread, POSITION(flock, operation), args.operation | LOCK_NB));
 }
 
 static void on_record_lock(Thread *thread) {
-  retry_if_taken(thread, execute_with(thread, 1, (int)thread->args[1] == F_SETLKW ? F_SETLK : F_OFD_SETLK));
+  retry_if_taken(thread, execute_with(thread, POSITION(fcntl, cmd), fcntl_args(thread).cmd == F_SETLKW ? F_SETLK : F_OFD_SETLK));
 }
 
 const Call lock_calls[] = {{SYS_flock, on_flock}, {SYS_fcntl, on_record_lock}, {0}};

@@ -1,6 +1,7 @@
 // The machine as the program sees it: seeded randomness, two processors, and the calls that it lacks.
 #include "machine.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
 #include "messages.h"
@@ -12,6 +13,7 @@
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
+#include <sys/types.h>
 
 #ifndef SYS_futex_waitv
 #define SYS_futex_waitv 449
@@ -50,20 +52,34 @@ void answer_random(Thread *thread, Address address, size_t length) {
   answer(thread, poke_random(thread, address, length) ? (int64_t)length : -EFAULT);
 }
 
-static void on_getrandom(Thread *thread) { answer_random(thread, thread->args[0], thread->args[1]); }
+PROTOTYPE(getrandom, Address buf, size_t buflen, unsigned flags);
+
+static void on_getrandom(Thread *thread) {
+  struct getrandom_args args = getrandom_args(thread);
+  answer_random(thread, args.buf, args.buflen);
+}
+
+PROTOTYPE(sched_getaffinity, pid_t pid, unsigned cpusetsize, Address mask);
 
 static void on_getaffinity(Thread *thread) {
+  struct sched_getaffinity_args args = sched_getaffinity_args(thread);
   uint64_t mask = PROCESSOR_MASK;
-  if ((uint32_t)thread->args[1] < sizeof mask) return answer(thread, -EINVAL);
-  answer(thread, poke(thread, thread->args[2], &mask, sizeof mask) ? (int64_t)sizeof mask : -EFAULT);
+  if (args.cpusetsize < sizeof mask) return answer(thread, -EINVAL);
+  answer(thread, poke(thread, args.mask, &mask, sizeof mask) ? (int64_t)sizeof mask : -EFAULT);
 }
 
 static void on_setaffinity(Thread *thread) { answer(thread, 0); }
 
+PROTOTYPE(getcpu, Address cpu, Address node);
+
 static void on_getcpu(Thread *thread) {
-  for (int i = 0; i < 2; i++) poke(thread, thread->args[i], &(unsigned){0}, sizeof(unsigned));
+  struct getcpu_args args = getcpu_args(thread);
+  poke(thread, args.cpu, &(unsigned){0}, sizeof(unsigned));
+  poke(thread, args.node, &(unsigned){0}, sizeof(unsigned));
   answer(thread, 0);
 }
+
+PROTOTYPE(sysinfo, Address info);
 
 static void on_sysinfo(Thread *thread) {
   struct sysinfo real, shown;
@@ -72,11 +88,13 @@ static void on_sysinfo(Thread *thread) {
   shown.uptime = monotonic_time() / SECOND;
   shown.totalram = shown.freeram = real.totalram;
   shown.mem_unit = real.mem_unit;
-  answer(thread, poke(thread, thread->args[0], &shown, sizeof shown) ? 0 : -EFAULT);
+  answer(thread, poke(thread, sysinfo_args(thread).info, &shown, sizeof shown) ? 0 : -EFAULT);
 }
 
+PROTOTYPE(socket, int domain, int type, int protocol);
+
 static void on_socket(Thread *thread) {
-  if ((int)thread->args[0] == AF_UNIX) return;
+  if (socket_args(thread).domain == AF_UNIX) return;
   report_unavailable("the network");
   answer(thread, -EAFNOSUPPORT);
 }

@@ -1,6 +1,7 @@
 // Opens files by name.
 #include "paths.h"
 
+#include "arguments.h"
 #include "disk.h"
 #include "isolation.h"
 #include "messages.h"
@@ -39,9 +40,17 @@ bool resolve_path(const Thread *thread, int dirfd, const char *path, char resolv
 
 static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
 
+PROTOTYPE(open, Address pathname, int flags, mode_t mode);
+PROTOTYPE(openat, int dirfd, Address pathname, int flags, mode_t mode);
+
+static struct openat_args as_openat(const Thread *thread) {
+  if (thread->call == SYS_openat) return openat_args(thread);
+  struct open_args args = open_args(thread);
+  return (struct openat_args){.dirfd = AT_FDCWD, .pathname = args.pathname, .flags = args.flags, .mode = args.mode};
+}
+
 // Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or none.
-// `index` is the position of the path among the arguments.
-static void open_in_proc(Thread *thread, int index, const char *path) {
+static void open_in_proc(Thread *thread, const char *path) {
   char replacement[PAGE] = HOST_FOLDER "/proc/";
   // All processes and threads have the files of "self".
   const char *rest = path + strlen("/proc/");
@@ -53,7 +62,8 @@ static void open_in_proc(Thread *thread, int index, const char *path) {
   snprintf(name, replacement + PAGE - name, "%s%.2000s", is_of_process ? "self" : "", rest);
   for (const char *const *prefix = CONSTANT; *prefix; prefix++)
     if (starts_with(name, *prefix)) return;
-  execute_with(thread, index, share(replacement, strlen(replacement) + 1));
+  size_t position = thread->call == SYS_openat ? POSITION(openat, pathname) : POSITION(open, pathname);
+  execute_with(thread, position, share(replacement, strlen(replacement) + 1));
 }
 
 static bool has_data(const Thread *thread, int dirfd, const char *path) {
@@ -64,16 +74,16 @@ static bool has_data(const Thread *thread, int dirfd, const char *path) {
 }
 
 static void on_open(Thread *thread) {
-  int index = thread->call == SYS_openat;
+  struct openat_args args = as_openat(thread);
   char path[PAGE];
-  if (!peek_path(thread, thread->args[index], path)) return;
+  if (!peek_path(thread, args.pathname, path)) return;
   if (starts_with(path, "/proc/")) {
-    open_in_proc(thread, index, path);
+    open_in_proc(thread, path);
   } else if (strcmp(path, "/dev/ptmx") == 0) {
     // The kernel moves their data in the background.
     report_unavailable("a pseudoterminal");
     answer(thread, -ENOENT);
-  } else if (thread->args[index + 1] & O_TRUNC && has_data(thread, index ? (int)thread->args[0] : AT_FDCWD, path)) {
+  } else if (args.flags & O_TRUNC && has_data(thread, args.dirfd, path)) {
     execute_removal(thread);
   }
 }

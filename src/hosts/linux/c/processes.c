@@ -3,6 +3,7 @@
 // virtual ones.
 #include "processes.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
 #include "isolation.h"
@@ -67,13 +68,18 @@ static void on_getppid(Thread *thread) {
   answer(thread, parent && !parent->has_ended ? parent->virtual_pid : outside_parent);
 }
 
+PROTOTYPE(getpgid, pid_t pid);
+
 static void on_get_group(Thread *thread) {
-  int64_t id = execute_with(thread, 0, translate(thread->args[0]));
+  int64_t id = execute_with(thread, POSITION(getpgid, pid), translate(getpgid_args(thread).pid));
   if (id > 0) answer(thread, virtual_pid_of(id));
 }
 
+PROTOTYPE(setpgid, pid_t pid, pid_t pgid);
+
 static void on_setpgid(Thread *thread) {
-  execute(thread, SYS_setpgid, (uint64_t[ARGUMENTS]){translate(thread->args[0]), translate(thread->args[1])});
+  struct setpgid_args args = setpgid_args(thread);
+  execute(thread, SYS_setpgid, (Register[ARGUMENTS]){translate(args.pid), translate(args.pgid)});
 }
 
 static bool is_last_thread(Thread *thread) { return thread->process->live_threads == 1; }
@@ -85,11 +91,15 @@ static void on_exit_thread(Thread *thread) {
     wait_for(thread, (Wait){.is_ready = is_last_thread, .deadline = NO_DEADLINE, .ignores_signals = true});
 }
 
+PROTOTYPE(wait4, pid_t pid, Address wstatus, int options, Address rusage);
+PROTOTYPE(waitid, idtype_t idtype, pid_t id, Address infop, int options, Address rusage);
+
 // The first argument of wait4 or its equivalent for waitid, with real ids.
 static pid_t awaited_children(const Thread *thread) {
-  if (thread->call == SYS_wait4) return translate(thread->args[0]);
-  pid_t id = translate(thread->args[1]);
-  return thread->args[0] == P_PID ? id : thread->args[0] == P_PGID ? -id : -1;
+  if (thread->call == SYS_wait4) return translate(wait4_args(thread).pid);
+  struct waitid_args args = waitid_args(thread);
+  pid_t id = translate(args.id);
+  return args.idtype == P_PID ? id : args.idtype == P_PGID ? -id : -1;
 }
 
 // Whether a child has ended, or none is left to wait for.
@@ -114,27 +124,29 @@ static pid_t record_reaping(pid_t pid, bool is_reaped) {
 
 static bool finish_wait4(Thread *thread, Outcome outcome) {
   (void)outcome;
-  int64_t pid = execute_with(thread, 0, awaited_children(thread));
+  int64_t pid = execute_with(thread, POSITION(wait4, pid), awaited_children(thread));
   if (pid <= 0) return true;
-  poke(thread, thread->args[3], &(struct rusage){0}, sizeof(struct rusage));
+  poke(thread, wait4_args(thread).rusage, &(struct rusage){0}, sizeof(struct rusage));
   answer(thread, record_reaping(pid, true));
   return true;
 }
 
 static bool finish_waitid(Thread *thread, Outcome outcome) {
   (void)outcome;
+  struct waitid_args args = waitid_args(thread);
   siginfo_t info;
-  if (execute_with(thread, 1, translate(thread->args[1])) < 0) return true;
-  if (!peek(thread, thread->args[2], &info, sizeof info) || !info.si_pid) return true;
-  info.si_pid = record_reaping(info.si_pid, !(thread->args[3] & WNOWAIT));
-  poke(thread, thread->args[2], &info, sizeof info);
-  poke(thread, thread->args[4], &(struct rusage){0}, sizeof(struct rusage));
+  if (execute_with(thread, POSITION(waitid, id), translate(args.id)) < 0) return true;
+  if (!peek(thread, args.infop, &info, sizeof info) || !info.si_pid) return true;
+  info.si_pid = record_reaping(info.si_pid, !(args.options & WNOWAIT));
+  poke(thread, args.infop, &info, sizeof info);
+  poke(thread, args.rusage, &(struct rusage){0}, sizeof(struct rusage));
   return true;
 }
 
 static void on_wait(Thread *thread) {
   bool is_wait4 = thread->call == SYS_wait4;
-  Deadline deadline = thread->args[is_wait4 ? 2 : 3] & WNOHANG ? deadline_in(0) : NO_DEADLINE;
+  int options = is_wait4 ? wait4_args(thread).options : waitid_args(thread).options;
+  Deadline deadline = options & WNOHANG ? deadline_in(0) : NO_DEADLINE;
   wait_for(thread, (Wait){.is_ready = can_reap, .finish = is_wait4 ? finish_wait4 : finish_waitid, .deadline = deadline});
 }
 

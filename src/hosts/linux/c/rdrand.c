@@ -23,11 +23,12 @@ static bool matches(const unsigned char code[4], int opcode) {
 }
 
 static void on_map_code(Thread *thread) {
+  struct mmap_args args = mmap_args(thread);
   char link[64], path[PAGE] = "";
-  sprintf(link, "/proc/%d/fd/%d", thread->tid, (int)thread->args[4]);
+  sprintf(link, "/proc/%d/fd/%d", thread->tid, args.fd);
   if (readlink(link, path, sizeof path - 1) < 0 || !strstr(path, "/libstdc++")) return;
-  int64_t base = execute(thread, SYS_mmap, thread->args);
-  size_t length = thread->args[1];
+  int64_t base = execute_unchanged(thread);
+  size_t length = args.length;
   unsigned char *code = malloc(length);
   if (base < 0 || !peek(thread, base, code, length)) length = 0;
   for (uint64_t i = 0, word; i + sizeof word <= length; i++) {

@@ -2,6 +2,7 @@
 // program gets an eventfd, which is kept readable while one of its signals is pending.
 #include "signalfd.h"
 
+#include "arguments.h"
 #include "descriptors.h"
 #include "failure.h"
 #include "signals.h"
@@ -29,18 +30,21 @@ void update_signalfds(void) {
     if (!process->has_ended && process->signalfd.mask) update(process);
 }
 
+PROTOTYPE(read, int fd, Address buf, size_t count);
+
 // Reads one signal.
 bool finish_signalfd_read(Thread *thread, Outcome outcome) {
-  struct Arguments {
+  struct read_args args = read_args(thread);
+  struct Query {
     uint64_t mask;
     struct timespec timeout;
     siginfo_t info;
-  } arguments = {.mask = thread->process->signalfd.mask};
+  } query = {.mask = thread->process->signalfd.mask};
   if (outcome == INTERRUPTED) return true;
-  if (thread->call != SYS_read || thread->args[2] < sizeof(struct signalfd_siginfo)) return answer(thread, -EINVAL), true;
-  Address mask = share(&arguments, sizeof arguments);
-  Address result = mask + offsetof(struct Arguments, info), timeout = mask + offsetof(struct Arguments, timeout);
-  if (execute(thread, SYS_rt_sigtimedwait, (uint64_t[ARGUMENTS]){mask, result, timeout, sizeof arguments.mask}) > 0) {
+  if (thread->call != SYS_read || args.count < sizeof(struct signalfd_siginfo)) return answer(thread, -EINVAL), true;
+  Address mask = share(&query, sizeof query);
+  Address result = mask + offsetof(struct Query, info), timeout = mask + offsetof(struct Query, timeout);
+  if (execute(thread, SYS_rt_sigtimedwait, (Register[ARGUMENTS]){mask, result, timeout, sizeof query.mask}) > 0) {
     siginfo_t info;
     peek(thread, result, &info, sizeof info);
     clean_signal_info(&info);
@@ -49,25 +53,28 @@ bool finish_signalfd_read(Thread *thread, Outcome outcome) {
                                       .ssi_pid = info.si_pid,
                                       .ssi_uid = info.si_uid,
                                       .ssi_status = info.si_status};
-    answer(thread, poke(thread, thread->args[1], &record, sizeof record) ? (int64_t)sizeof record : -EFAULT);
+    answer(thread, poke(thread, args.buf, &record, sizeof record) ? (int64_t)sizeof record : -EFAULT);
   }
   update(thread->process);
   return true;
 }
 
+PROTOTYPE(signalfd4, int fd, Address mask, size_t sizemask, int flags);
+
 static void on_signalfd(Thread *thread) {
+  struct signalfd4_args args = signalfd4_args(thread);
   Process *process = thread->process;
-  int fd = thread->args[0];
+  int fd = args.fd;
   if (process->signalfd.mask && !is_signalfd(process, fd)) fail("a process uses several signalfds, which is not simulated");
   if (fd >= 0) {
     answer(thread, fd);
   } else {
     // SFD_CLOEXEC and SFD_NONBLOCK equal the flags of eventfd.
-    fd = execute(thread, SYS_eventfd2, (uint64_t[ARGUMENTS]){0, thread->call == SYS_signalfd4 ? thread->args[3] : 0});
+    fd = execute(thread, SYS_eventfd2, (Register[ARGUMENTS]){0, thread->call == SYS_signalfd4 ? args.flags : 0});
     process->signalfd.is_readable = false;
   }
   process->signalfd.fd = fd;
-  if (fd >= 0) peek(thread, thread->args[1], &process->signalfd.mask, sizeof process->signalfd.mask);
+  if (fd >= 0) peek(thread, args.mask, &process->signalfd.mask, sizeof process->signalfd.mask);
 }
 
 const Call signalfd_calls[] = {{SYS_signalfd, on_signalfd}, {SYS_signalfd4, on_signalfd}, {0}};

@@ -2,6 +2,7 @@
 // it when the scheduler next runs that thread; so only the interruption of waits needs simulating.
 #include "signals.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
 #include "messages.h"
@@ -101,23 +102,28 @@ static bool is_target(const Process *process, const Process *sender, pid_t targe
   return getpgid(process->pid) == (target == 0 ? getpgid(sender->pid) : real_id(-target));
 }
 
+PROTOTYPE(kill, pid_t pid, int sig);
+
 // Processes outside the program do not exist for it.
 static void on_kill(Thread *thread) {
-  int signal = thread->args[1];
-  if (signal < 0 || signal >= NSIG) return answer(thread, -EINVAL);
-  if (signal == SIGSTOP) return refuse_stop(thread);
+  struct kill_args args = kill_args(thread);
+  if (args.sig < 0 || args.sig >= NSIG) return answer(thread, -EINVAL);
+  if (args.sig == SIGSTOP) return refuse_stop(thread);
   answer(thread, -ESRCH);
   for (Process *process = processes; process; process = process->next) {
-    if (process->is_reaped || !is_target(process, thread->process, thread->args[0])) continue;
+    if (process->is_reaped || !is_target(process, thread->process, args.pid)) continue;
     answer(thread, 0);
-    if (!process->has_ended) send_signal(process, signal);
+    if (!process->has_ended) send_signal(process, args.sig);
   }
 }
 
+PROTOTYPE(tkill, pid_t tid, int sig);
+PROTOTYPE(tgkill, pid_t tgid, pid_t tid, int sig);
+
 static void on_thread_kill(Thread *thread) {
-  const uint64_t *args = thread->args + (thread->call == SYS_tgkill);
-  pid_t tid = real_id(args[0]);
-  int signal = args[1];
+  bool is_tgkill = thread->call == SYS_tgkill;
+  pid_t tid = real_id(is_tgkill ? tgkill_args(thread).tid : tkill_args(thread).tid);
+  int signal = is_tgkill ? tgkill_args(thread).sig : tkill_args(thread).sig;
   if (signal == SIGSTOP) return refuse_stop(thread);
   for (int i = 0; i < thread_count; i++) {
     if (threads[i]->tid != tid || threads[i]->has_ended) continue;
@@ -125,7 +131,7 @@ static void on_thread_kill(Thread *thread) {
     expect_signal(process, signal);
     // The sender makes the call, since the C library checks the origin of its internal signals.
     if (signal != SIGKILL) {
-      execute(thread, SYS_tgkill, (uint64_t[ARGUMENTS]){process->pid, tid, signal});
+      execute(thread, SYS_tgkill, (Register[ARGUMENTS]){process->pid, tid, signal});
     } else {
       answer(thread, 0);
       kill_process(process);
@@ -135,15 +141,19 @@ static void on_thread_kill(Thread *thread) {
   answer(thread, -ESRCH);
 }
 
+PROTOTYPE(rt_sigsuspend, Address mask);
+
 static void on_pause(Thread *thread) {
-  Address mask = thread->call == SYS_rt_sigsuspend ? thread->args[0] : 0;
+  Address mask = thread->call == SYS_rt_sigsuspend ? rt_sigsuspend_args(thread).mask : 0;
   wait_for(thread, (Wait){.deadline = NO_DEADLINE, .signal_mask = mask});
 }
+
+PROTOTYPE(rt_sigtimedwait, Address set, Address info, Address timeout);
 
 static bool has_awaited_signal(Thread *thread) {
   if (!thread->process->may_have_signals) return false;
   uint64_t awaited = 0;
-  peek(thread, thread->args[0], &awaited, sizeof awaited);
+  peek(thread, rt_sigtimedwait_args(thread).set, &awaited, sizeof awaited);
   return (signals_of(thread).pending & awaited) != 0;
 }
 
@@ -155,7 +165,7 @@ static bool finish_sigtimedwait(Thread *thread, Outcome outcome) {
 static void on_sigtimedwait(Thread *thread) {
   // The kernel may have sent one, such as SIGPIPE.
   thread->process->may_have_signals = true;
-  Deadline deadline = deadline_in(peek_time(thread, thread->args[2], 1));
+  Deadline deadline = deadline_in(peek_time(thread, rt_sigtimedwait_args(thread).timeout, 1));
   wait_for(thread, (Wait){.is_ready = has_awaited_signal, .finish = finish_sigtimedwait, .deadline = deadline});
 }
 

@@ -2,6 +2,7 @@
 // ports take effect; the others tune buffers and congestion control, which the simulated TCP does not have.
 #include "socket-options.h"
 
+#include "arguments.h"
 #include "connections.h"
 #include "descriptors.h"
 #include "failure.h"
@@ -52,12 +53,15 @@ static bool is_emulated(int level, int name) {
          name == SO_REUSEPORT || name == SO_ERROR;
 }
 
-static void on_set(Thread *thread) {
+PROTOTYPE(setsockopt, int sockfd, int level, int optname, Address optval, socklen_t optlen);
+
+static void on_setsockopt(Thread *thread) {
+  struct setsockopt_args args = setsockopt_args(thread);
   Socket *socket = socket_of(thread);
   if (!socket) return;
-  int level = thread->args[1], name = thread->args[2], values[2] = {0};
-  socklen_t length = thread->args[4];
-  peek(thread, thread->args[3], values, length < sizeof values ? length : sizeof values);
+  int level = args.level, name = args.optname, values[2] = {0};
+  socklen_t length = args.optlen;
+  peek(thread, args.optval, values, length < sizeof values ? length : sizeof values);
   if (level == SOL_SOCKET && name == SO_LINGER) store(&socket->options, level, name, values[0] && !values[1]);
   if (!is_emulated(level, name)) return;
   store(&socket->options, level, name, values[0]);
@@ -65,8 +69,11 @@ static void on_set(Thread *thread) {
   answer(thread, 0);
 }
 
-static void on_get(Thread *thread) {
-  int level = thread->args[1], name = thread->args[2];
+PROTOTYPE(getsockopt, int sockfd, int level, int optname, Address optval, Address optlen);
+
+static void on_getsockopt(Thread *thread) {
+  struct getsockopt_args args = getsockopt_args(thread);
+  int level = args.level, name = args.optname;
   Socket *socket = is_emulated(level, name) ? socket_of(thread) : NULL;
   if (!socket) return;
   union {
@@ -78,16 +85,16 @@ static void on_get(Thread *thread) {
     result.info.tcpi_state = socket->state == CONNECTED ? TCP_ESTABLISHED : socket->state == LISTENING ? TCP_LISTEN : TCP_CLOSE;
     length = sizeof result.info;
   } else if (level == SOL_SOCKET && name == SO_ERROR) {
-    int copy = copy_descriptor(thread->process, thread->args[0]);
+    int copy = copy_descriptor(thread->process, args.sockfd);
     result.value = take_error(socket, copy);
     close(copy);
   } else {
     result.value = option_of(socket, level, name);
   }
-  peek(thread, thread->args[4], &room, sizeof room);
+  peek(thread, args.optlen, &room, sizeof room);
   if (room < length) length = room;
-  poke(thread, thread->args[3], &result, length);
-  answer(thread, poke(thread, thread->args[4], &length, sizeof length) ? 0 : -EFAULT);
+  poke(thread, args.optval, &result, length);
+  answer(thread, poke(thread, args.optlen, &length, sizeof length) ? 0 : -EFAULT);
 }
 
-const Call option_calls[] = {{SYS_setsockopt, on_set}, {SYS_getsockopt, on_get}, {0}};
+const Call option_calls[] = {{SYS_setsockopt, on_setsockopt}, {SYS_getsockopt, on_getsockopt}, {0}};

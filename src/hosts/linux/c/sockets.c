@@ -1,6 +1,7 @@
 // The calls that create, name and connect sockets. See sockets.h.
 #include "sockets.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "connections.h"
 #include "descriptors.h"
@@ -46,7 +47,7 @@ static Socket **slot_of(const Thread *thread, int fd) {
 }
 
 // The TCP socket in the call's first argument, or NULL.
-Socket *socket_of(const Thread *thread) { return *slot_of(thread, thread->args[0]); }
+Socket *socket_of(const Thread *thread) { return *slot_of(thread, fd_argument(thread)); }
 
 static bool peek_endpoint(const Thread *thread, Address address, Endpoint *endpoint) {
   struct sockaddr_in name;
@@ -59,39 +60,47 @@ static struct sockaddr_in name_of(Endpoint endpoint) {
   return (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(endpoint.address)}};
 }
 
-// For the calls whose second and third arguments receive an address and its length.
+PROTOTYPE(accept, int sockfd, Address addr, Address addrlen);
+
+// Also for getsockname and getpeername, which have the arguments of accept.
 static void poke_endpoint(const Thread *thread, Endpoint endpoint) {
+  struct accept_args args = accept_args(thread);
   struct sockaddr_in name = name_of(endpoint);
   socklen_t room, length = sizeof name;
-  if (!thread->args[1] || !peek(thread, thread->args[2], &room, sizeof room)) return;
-  poke(thread, thread->args[1], &name, room < length ? room : length);
-  poke(thread, thread->args[2], &length, sizeof length);
+  if (!args.addr || !peek(thread, args.addrlen, &room, sizeof room)) return;
+  poke(thread, args.addr, &name, room < length ? room : length);
+  poke(thread, args.addrlen, &length, sizeof length);
 }
+
+PROTOTYPE(socket, int domain, int type, int protocol);
 
 // UDP and netlink sockets are real, since programs list their interfaces with them. The machine has no IPv6.
 static void on_socket(Thread *thread) {
+  struct socket_args args = socket_args(thread);
   static int last_id;
-  int family = thread->args[0], type = thread->args[1] & TYPE_MASK, protocol = thread->args[2];
+  int family = args.domain, type = args.type & TYPE_MASK, protocol = args.protocol;
   if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE) || (family == AF_INET && type == SOCK_DGRAM))
     return;
   if (family != AF_INET) return answer(thread, -EAFNOSUPPORT);
   if (type != SOCK_STREAM || (protocol != 0 && protocol != IPPROTO_TCP)) return answer(thread, -EPROTONOSUPPORT);
-  int64_t fd = execute(thread, SYS_socket, (uint64_t[ARGUMENTS]){AF_UNIX, thread->args[1]});
+  int64_t fd = execute(thread, SYS_socket, (Register[ARGUMENTS]){AF_UNIX, args.type});
   if (fd < 0) return;
   Socket *socket = *slot_of(thread, fd) = calloc(1, sizeof *socket);
   socket->id = ++last_id;
 }
 
+PROTOTYPE(bind, int sockfd, Address addr, socklen_t addrlen);
+
 static void on_bind(Thread *thread) {
   Socket *socket = socket_of(thread);
   Endpoint wanted;
-  if (!peek_endpoint(thread, thread->args[1], &wanted)) return;
+  if (!peek_endpoint(thread, bind_args(thread).addr, &wanted)) return;
   if (!is_local(wanted.address)) return answer(thread, -EADDRNOTAVAIL);
   if (!wanted.port) wanted.port = allocate_port();
   if (!socket) {
     // The kernel would choose a random port.
     struct sockaddr_in name = name_of(wanted);
-    execute_with(thread, 1, share(&name, sizeof name));
+    execute_with(thread, POSITION(bind, addr), share(&name, sizeof name));
     return;
   }
   if (socket->local.port) return answer(thread, -EINVAL);
@@ -104,7 +113,7 @@ static void on_listen(Thread *thread) {
   Socket *socket = socket_of(thread);
   if (!socket) return;
   if (!socket->local.port) socket->local.port = allocate_port();
-  int copy = copy_descriptor(thread->process, thread->args[0]);
+  int copy = copy_descriptor(thread->process, fd_argument(thread));
   answer(thread, start_listening(socket, copy));
   close(copy);
 }
@@ -113,7 +122,7 @@ static bool finish_accept(Thread *thread, Outcome outcome) {
   Socket *listener = socket_of(thread);
   if (outcome == TIMED_OUT) answer(thread, -EAGAIN);
   if (outcome != READY || !listener) return true;
-  int64_t fd = execute_with(thread, 1, 0);
+  int64_t fd = execute_with(thread, POSITION(accept, addr), 0);
   if (fd < 0) return true;
   Socket *socket = *slot_of(thread, fd) = listener->next_to_accept;
   listener->next_to_accept = socket->next_to_accept;
@@ -122,7 +131,7 @@ static bool finish_accept(Thread *thread, Outcome outcome) {
 }
 
 static void on_accept(Thread *thread) {
-  int copy = copy_descriptor(thread->process, thread->args[0]);
+  int copy = copy_descriptor(thread->process, fd_argument(thread));
   Wait wait = {.is_ready = has_ready_file, .finish = finish_accept, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
   watch_file(&wait, copy, POLLIN);
   wait_for(thread, wait);
@@ -155,7 +164,7 @@ bool refuse_write(Thread *thread, int copy, Address destination, size_t length) 
 // Programs connect a UDP socket without sending, to learn their own address. A resolver reports its failure itself.
 static void connect_udp(Thread *thread, Endpoint peer) {
   if (peer.port == DNS_PORT) return answer(thread, -ENETUNREACH);
-  int copy = copy_descriptor(thread->process, thread->args[0]);
+  int copy = copy_descriptor(thread->process, fd_argument(thread));
   // The kernel would choose a random port. This fails if the socket has one.
   struct sockaddr_in name = name_of((Endpoint){INADDR_ANY, allocate_port()});
   bind(copy, (struct sockaddr *)&name, sizeof name);
@@ -173,12 +182,14 @@ static bool finish_connect(Thread *thread, Outcome outcome) {
   return true;
 }
 
+PROTOTYPE(connect, int sockfd, Address addr, socklen_t addrlen);
+
 // Returns the result of a connect that does not block.
 static int start_connect(const Thread *thread, Socket *socket, int copy) {
   if (socket->state == CONNECTING) return -EALREADY;
   if (socket->state == REFUSED) return socket->error ? -take_error(socket, copy) : -ECONNABORTED;
   if (socket->state != UNUSED) return -EISCONN;
-  if (!peek_endpoint(thread, thread->args[1], &socket->peer)) return -EAFNOSUPPORT;
+  if (!peek_endpoint(thread, connect_args(thread).addr, &socket->peer)) return -EAFNOSUPPORT;
   if (socket->peer.address == INADDR_ANY) socket->peer.address = INADDR_LOOPBACK;
   socket->local.address = socket->peer.address >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : own_address();
   if (!socket->local.port) socket->local.port = allocate_port();
@@ -190,11 +201,12 @@ static int start_connect(const Thread *thread, Socket *socket, int copy) {
 }
 
 static void on_connect(Thread *thread) {
+  struct connect_args args = connect_args(thread);
   Socket *socket = socket_of(thread);
   Endpoint peer;
-  if (!socket && peek_endpoint(thread, thread->args[1], &peer)) return connect_udp(thread, peer);
-  if (!socket) return (void)refuse_real_socket(thread, thread->args[1], (socklen_t)thread->args[2]);
-  int copy = copy_descriptor(thread->process, thread->args[0]);
+  if (!socket && peek_endpoint(thread, args.addr, &peer)) return connect_udp(thread, peer);
+  if (!socket) return (void)refuse_real_socket(thread, args.addr, args.addrlen);
+  int copy = copy_descriptor(thread->process, args.sockfd);
   answer(thread, start_connect(thread, socket, copy));
   Wait wait = {.is_ready = has_ready_file, .finish = finish_connect, .deadline = socket_deadline(copy, SO_SNDTIMEO)};
   if (socket->state != CONNECTING || time_left(wait.deadline) == 0) return (void)close(copy);

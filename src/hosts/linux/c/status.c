@@ -1,6 +1,7 @@
 // Hides what stat and statfs reveal of the real machine: times, the numbers of inodes and devices, and free space.
 #include "status.h"
 
+#include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
 #include "descriptors.h"
@@ -62,21 +63,32 @@ static bool is_real_time(struct timespec time) {
   return time.tv_sec <= real_now.tv_sec && nanoseconds(time) >= real_start;
 }
 
+PROTOTYPE(stat, Address pathname, Address statbuf);
+PROTOTYPE(fstat, int fd, Address statbuf);
+PROTOTYPE(fstatat, int dirfd, Address pathname, Address statbuf, int flags);
+
+static struct fstatat_args as_fstatat(const Thread *thread) {
+  if (thread->call == SYS_newfstatat) return fstatat_args(thread);
+  if (thread->call == SYS_fstat) return (struct fstatat_args){.dirfd = fstat_args(thread).fd, .statbuf = fstat_args(thread).statbuf};
+  struct stat_args args = stat_args(thread);
+  return (struct fstatat_args){.dirfd = AT_FDCWD, .pathname = args.pathname, .statbuf = args.statbuf};
+}
+
 // A file that has changed since it was last examined gets the virtual time of this examination.
 static struct timespec stamp(const Thread *thread, const struct stat *status) {
-  bool has_folder = thread->call == SYS_newfstatat || thread->call == SYS_fstat;
+  struct fstatat_args args = as_fstatat(thread);
   char path[PAGE] = "", resolved[PAGE];
-  if (thread->call != SYS_fstat) peek_path(thread, thread->args[has_folder], path);
+  if (args.pathname) peek_path(thread, args.pathname, path);
   struct timespec time = timespec_of(wall_time());
-  if (resolve_path(thread, has_folder ? (int)thread->args[0] : AT_FDCWD, path, resolved))
+  if (resolve_path(thread, args.dirfd, path, resolved))
     utimensat(AT_FDCWD, resolved, (struct timespec[]){time, time}, S_ISLNK(status->st_mode) ? AT_SYMLINK_NOFOLLOW : 0);
   return time;
 }
 
 static void on_stat(Thread *thread) {
-  Address result = thread->args[thread->call == SYS_newfstatat ? 2 : 1];
+  Address result = as_fstatat(thread).statbuf;
   struct stat status;
-  if (execute(thread, thread->call, thread->args) < 0 || !peek(thread, result, &status, sizeof status)) return;
+  if (execute_unchanged(thread) < 0 || !peek(thread, result, &status, sizeof status)) return;
   File *file = file_of(&status);
   // Installed files keep their times, with which caches such as Python's are validated. Folders change between runs.
   if (status.st_dev != disk_device && (!S_ISREG(status.st_mode) || status.st_dev == proc_device)) {
@@ -96,17 +108,20 @@ static void on_stat(Thread *thread) {
 // Some servers change the mode of a file as a heartbeat, and read the time of that change.
 static void on_fchmod(Thread *thread) {
   struct stat status;
-  close(inspect(thread, thread->args[0], &status));
+  close(inspect(thread, fd_argument(thread), &status));
   file_of(&status)->changed = wall_time();
 }
 
+PROTOTYPE(statfs, Address path, Address buf);
+
 static void on_statfs(Thread *thread) {
+  struct statfs_args args = statfs_args(thread);
   struct statfs status;
-  if (execute(thread, thread->call, thread->args) < 0 || !peek(thread, thread->args[1], &status, sizeof status)) return;
+  if (execute_unchanged(thread) < 0 || !peek(thread, args.buf, &status, sizeof status)) return;
   status.f_bfree = status.f_bavail = status.f_blocks;
   status.f_ffree = status.f_files;
   status.f_fsid = (fsid_t){0};
-  poke(thread, thread->args[1], &status, sizeof status);
+  poke(thread, args.buf, &status, sizeof status);
 }
 
 // Runtimes fall back to the older calls.

@@ -1,6 +1,7 @@
 // Runs a thread to its next stop.
 #include "stops.h"
 
+#include "arguments.h"
 #include "calls.h"
 #include "clocks.h"
 #include "deadline.h"
@@ -17,7 +18,6 @@
 
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/ptrace.h>
 #include <sys/user.h>
 #include <sys/wait.h>
@@ -52,7 +52,7 @@ static void read_call(Thread *thread) {
   const struct user_regs_struct *r = &thread->registers;
   if (!handler_of(r->orig_rax)) fail("the program makes system calls of 32-bit Linux");
   thread->call = r->orig_rax;
-  memcpy(thread->args, (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}, sizeof thread->args);
+  read_arguments(thread);
   if (is_traced) {
     char kind[32];
     sprintf(kind, "system call %d", thread->call);

@@ -13,6 +13,8 @@
 
 enum { ARGUMENTS = 6 };
 
+typedef uint64_t Register;
+
 // An address in the program.
 typedef uint64_t Address;
 
@@ -71,6 +73,6 @@ struct Thread {
   // The call at which the thread is stopped, and whether its handler has yet to run.
   bool is_before_call;
   int call;
-  uint64_t args[ARGUMENTS];
+  Register args[ARGUMENTS];
   Wait wait;
 };

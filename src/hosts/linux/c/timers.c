@@ -2,6 +2,7 @@
 // adds the expirations to its counter.
 #include "timers.h"
 
+#include "arguments.h"
 #include "buffer.h"
 #include "clocks.h"
 #include "deadline.h"
@@ -103,29 +104,37 @@ static void peek_setting(const Thread *thread, Address address, Timer *timer, in
   timer->deadline = time == 0 ? NO_DEADLINE : is_absolute ? (Deadline){time, timer->uses_wall_clock} : deadline_in(time);
 }
 
+PROTOTYPE(timerfd_create, clockid_t clockid, int flags);
+
 static void on_timerfd_create(Thread *thread) {
+  struct timerfd_create_args args = timerfd_create_args(thread);
   // TFD_CLOEXEC and TFD_NONBLOCK equal the flags of eventfd.
-  int64_t fd = execute(thread, SYS_eventfd2, (uint64_t[ARGUMENTS]){0, thread->args[1]});
-  if (fd >= 0) get_or_add_timer(thread->process, fd)->uses_wall_clock = is_wall_clock(thread->args[0]);
+  int64_t fd = execute(thread, SYS_eventfd2, (Register[ARGUMENTS]){0, args.flags});
+  if (fd >= 0) get_or_add_timer(thread->process, fd)->uses_wall_clock = is_wall_clock(args.clockid);
 }
 
 static Timer *timer_of_descriptor(const Thread *thread) {
-  Timer *timer = *find_timer(thread->process, thread->args[0]);
+  Timer *timer = *find_timer(thread->process, fd_argument(thread));
   if (!timer) fail("the program uses a duplicated or inherited timer descriptor, which is not simulated");
   return timer;
 }
 
+PROTOTYPE(timerfd_settime, int fd, int flags, Address new_value, Address old_value);
+
 static void on_timerfd_settime(Thread *thread) {
+  struct timerfd_settime_args args = timerfd_settime_args(thread);
   Timer *timer = timer_of_descriptor(thread);
-  poke_setting(thread, thread->args[3], timer, 1);
-  peek_setting(thread, thread->args[2], timer, 1, thread->args[1] & TFD_TIMER_ABSTIME);
+  poke_setting(thread, args.old_value, timer, 1);
+  peek_setting(thread, args.new_value, timer, 1, args.flags & TFD_TIMER_ABSTIME);
   // Setting a timer discards its unread expirations.
   reset_counter(timer->process, timer->fd, 0);
   answer(thread, 0);
 }
 
+PROTOTYPE(timerfd_gettime, int fd, Address curr_value);
+
 static void on_timerfd_gettime(Thread *thread) {
-  poke_setting(thread, thread->args[1], timer_of_descriptor(thread), 1);
+  poke_setting(thread, timerfd_gettime_args(thread).curr_value, timer_of_descriptor(thread), 1);
   answer(thread, 0);
 }
 
@@ -134,21 +143,27 @@ void close_timer(const Process *process, int fd) {
   if (*link && fd != ALARM) remove_timer(link);
 }
 
+PROTOTYPE(alarm, unsigned seconds);
+
 static void on_alarm(Thread *thread) {
   Timer *timer = get_or_add_timer(thread->process, ALARM);
-  unsigned seconds = thread->args[0];
+  unsigned seconds = alarm_args(thread).seconds;
   answer(thread, (remaining(timer) + SECOND - 1) / SECOND);
   timer->interval = 0;
   timer->deadline = seconds ? deadline_in(seconds * SECOND) : NO_DEADLINE;
 }
 
+PROTOTYPE(getitimer, int which, Address curr_value);
+PROTOTYPE(setitimer, int which, Address new_value, Address old_value);
+
 // The timers of CPU time never fire, since computing takes no virtual time.
 static void on_itimer(Thread *thread) {
+  struct setitimer_args args = setitimer_args(thread);
   Timer unused = {.deadline = NO_DEADLINE};
-  Timer *timer = (int)thread->args[0] == ITIMER_REAL ? get_or_add_timer(thread->process, ALARM) : &unused;
+  Timer *timer = args.which == ITIMER_REAL ? get_or_add_timer(thread->process, ALARM) : &unused;
   bool is_set = thread->call == SYS_setitimer;
-  poke_setting(thread, thread->args[is_set ? 2 : 1], timer, MICROSECOND);
-  if (is_set) peek_setting(thread, thread->args[1], timer, MICROSECOND, false);
+  poke_setting(thread, is_set ? args.old_value : getitimer_args(thread).curr_value, timer, MICROSECOND);
+  if (is_set) peek_setting(thread, args.new_value, timer, MICROSECOND, false);
   answer(thread, 0);
 }
 

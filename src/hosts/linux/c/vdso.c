@@ -122,7 +122,7 @@ static void attach(Thread *thread, Address instruction) {
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){UINT64_MAX});
   while (continue_thread(thread, PTRACE_SYSCALL, 0) >> 8 == SIGSTOP) thread->probe_steps = 0;
-  int64_t address = execute(thread, SYS_shmat, (uint64_t[ARGUMENTS]){segment, SHARED, SHM_EXEC});
+  int64_t address = execute(thread, SYS_shmat, (Register[ARGUMENTS]){segment, SHARED, SHM_EXEC});
   if (address != SHARED) fail("cannot share the clock with the program: %s", strerror(-address));
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
   thread->registers = start;
