@@ -1,4 +1,5 @@
 import { realpathSync } from 'node:fs';
+import { InternalError } from '../../support/internal-error.ts';
 import { packageFile } from '../../support/package-files.ts';
 import { entriesOfTmp } from './entries-of-tmp.ts';
 import { type Isolation, Session } from './session.ts';
@@ -31,6 +32,7 @@ function whyNoShell(advice: string, isolation?: Isolation): string | undefined {
     session.step(0, 0, { onOutput: (_, text) => (output += text), onReport: () => undefined });
     return output === 'ready\n' ? undefined : 'the supervisor is not available: it cannot run /bin/sh';
   } catch (error) {
+    if (error instanceof InternalError) throw error;
     const { message } = error as Error;
     const isForbidden = /(Operation not permitted|Permission denied)$/.test(message);
     return `the supervisor is not available: ${message}${isForbidden ? ` (${advice})` : ''}`;

@@ -31,6 +31,7 @@ const TYPES = [
   'unavailable', // text: a feature whose call has failed
   'stop', // text: the state of a thread
   'failure', // text: why the session has ended
+  'internal-error', // text: the place of a bug that has ended the session
   'idle', // double: monotonic time of the next step in microseconds
 ] as const;
 

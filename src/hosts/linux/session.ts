@@ -1,5 +1,6 @@
 import { copyFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import { InternalError } from '../../support/internal-error.ts';
 import { buildPreload } from './build-supervisor.ts';
 import { type Channel, openChannel } from './channel.ts';
 import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
@@ -45,7 +46,7 @@ export interface StepListener {
 
 /**
  * The processes of one host under the supervisor: they run only during `step`, in virtual time, and one thread at a time
- * in seeded order. `c/calls.h` explains how. All calls are synchronous, and throw SupervisorError.
+ * in seeded order. `c/calls.h` explains how. All calls are synchronous, and throw SupervisorError or InternalError.
  */
 export class Session {
   readonly #pid: number;
@@ -108,6 +109,12 @@ export class Session {
       if (report.type === 'failure') {
         this.close();
         throw new SupervisorError(report.bytes.toString());
+      }
+      if (report.type === 'internal-error') {
+        this.close();
+        throw new InternalError(
+          `internal error in the supervisor, which is a bug of capcheck: ${report.bytes.toString()}`,
+        );
       }
       onReport?.(report);
     }

@@ -3,6 +3,7 @@ import { workerData } from 'node:worker_threads';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { EventLog } from '../../simulation/digest.ts';
+import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { prepareTest } from './prepared-test.ts';
 import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
@@ -25,7 +26,7 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
   } catch (thrown) {
     const cause = thrown instanceof Error ? thrown.cause : undefined;
     const error = isOfTest(cause) ? cause : thrown;
-    const isInvalidTest = isOfTest(error) || prepared.status === 'rejected';
+    const isInvalidTest = isOfTest(error) || (prepared.status === 'rejected' && !(error instanceof InternalError));
     return { error: error instanceof Error ? error.message : String(error), isInvalidTest, log: log.entries };
   }
 }

@@ -2,6 +2,7 @@
 #include "calls.h"
 
 #include "arguments.h"
+#include "failure.h"
 #include "tracee.h"
 
 #include <errno.h>
@@ -36,6 +37,7 @@ int64_t execute_unchanged(Thread *thread) { return execute(thread, thread->call,
 
 // Runs the thread's own call with one argument replaced, which POSITION() names.
 int64_t execute_with(Thread *thread, size_t position, Register value) {
+  ASSERT(position < ARGUMENTS);
   Register args[ARGUMENTS];
   memcpy(args, thread->args, sizeof args);
   args[position] = value;

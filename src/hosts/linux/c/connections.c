@@ -39,6 +39,7 @@ void report_keep_alive(const Socket *socket) {
 }
 
 static void add_connection(Socket *socket, int far_end) {
+  ASSERT(!socket->far_end);
   if (epoll_ctl(poller, EPOLL_CTL_ADD, far_end, &(struct epoll_event){EPOLLRDHUP | EPOLLET, {.ptr = socket}}) < 0)
     fail("cannot open a connection: %s", strerror(errno));
   socket->far_end = far_end;
@@ -53,6 +54,7 @@ static Socket **find_connection(int id) {
 }
 
 static void remove_connection(Socket *socket) {
+  ASSERT(*find_connection(socket->id) == socket);
   *find_connection(socket->id) = socket->next;
   close(socket->far_end);
   free(socket->arrived.bytes);
@@ -60,6 +62,7 @@ static void remove_connection(Socket *socket) {
 }
 
 void connect_to_network(Socket *socket, int copy) {
+  ASSERT(socket->state == UNUSED);
   socket->state = CONNECTING;
   emit((Message){.type = CONNECT, .id = socket->id, .values = {socket->peer.address, socket->peer.port}}, NULL);
   connect_to_name(copy, GATEWAY);
@@ -69,6 +72,8 @@ void connect_to_network(Socket *socket, int copy) {
 }
 
 static void deliver(Socket *socket) {
+  ASSERT(socket->far_end);
+  ASSERT(socket->delivered <= socket->arrived.length);
   Buffer *data = &socket->arrived;
   ssize_t count = write(socket->far_end, data->bytes + socket->delivered, data->length - socket->delivered);
   // After any other error, the program has stopped reading.
@@ -96,6 +101,7 @@ static void accept_from_network(int id, Endpoint from, uint16_t port) {
 void receive_from_network(Message message, const char *bytes) {
   const int32_t *values = message.values;
   if (message.type == ACCEPT) return accept_from_network(message.id, (Endpoint){values[0], values[1]}, values[2]);
+  ASSERT(message.type == OPEN || message.type == DATA || message.type == END || message.type == ERROR);
   Socket *socket = *find_connection(message.id);
   if (!socket) return;
   switch (message.type) {
@@ -159,5 +165,6 @@ bool leads_to_network(const Socket *socket, int copy) {
 }
 
 void send_to_network(const Socket *socket, const Buffer *data) {
+  ASSERT(socket->far_end);
   emit((Message){.type = DATA, .id = socket->id, .length = data->length}, data->bytes);
 }

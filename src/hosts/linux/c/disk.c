@@ -13,6 +13,7 @@
 #include "machine.h"
 #include "scheduler.h"
 #include "status.h"
+#include "tracee.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -55,7 +56,8 @@ static int reopen(int fd, int flags) {
 static void mark_synced(File *file) {
   DirtyFile *dirty = file->dirty, **link = &dirty_files;
   if (!dirty) return;
-  while (*link != dirty) link = &(*link)->next;
+  while (*link && *link != dirty) link = &(*link)->next;
+  ASSERT(*link);
   *link = dirty->next;
   for (Undo *undo; (undo = dirty->latest); free(undo)) dirty->latest = undo->earlier;
   close(dirty->fd);
@@ -123,14 +125,17 @@ static void clear_volatile_folders(void) {
 
 // Half of the files lose all their unsynced writes, and the others those from a random one on. No process may be left.
 void lose_power(uint64_t seed) {
+  ASSERT(!processes);
   for (const DirtyFile *dirty = dirty_files; dirty; dirty = dirty->next) {
     struct stat status;
     if (fstat(dirty->fd, &status) < 0 || status.st_size != dirty->size || status.st_size == 0) continue;
     uint64_t lost = next_random(&seed) % 2 ? dirty->writes : next_random(&seed) % (dirty->writes + 1);
     int fd = reopen(dirty->fd, O_WRONLY);
-    for (const Undo *undo = dirty->latest; lost-- > 0; undo = undo->earlier)
+    for (const Undo *undo = dirty->latest; lost-- > 0; undo = undo->earlier) {
+      ASSERT(undo);
       if (pwrite(fd, undo->bytes, undo->length, undo->offset) < 0 || ftruncate(fd, undo->file_size) < 0)
         fail("cannot discard an unsynced write: %s", strerror(errno));
+    }
     close(fd);
   }
   sync_disk();
@@ -150,7 +155,7 @@ static File *file_of_call(const Thread *thread) {
 }
 
 static bool finish_sync(Thread *thread, Outcome outcome) {
-  (void)outcome;
+  ASSERT(outcome == TIMED_OUT);
   mark_synced(thread->wait.synced);
   return true;
 }

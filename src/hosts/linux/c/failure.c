@@ -7,15 +7,32 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
+
+static void emit_text(MessageType type, const char *format, va_list arguments) {
+  char text[1024];
+  vsnprintf(text, sizeof text, format, arguments);
+  emit((Message){.type = type, .length = strlen(text)}, text);
+}
 
 // Ends the session with a message for the user.
 void fail(const char *format, ...) {
-  char text[1024];
   va_list arguments;
   va_start(arguments, format);
-  vsnprintf(text, sizeof text, format, arguments);
+  emit_text(FAILURE, format, arguments);
   va_end(arguments);
-  emit((Message){.type = FAILURE, .length = strlen(text)}, text);
   send_batch();
   end_session();
+}
+
+// Reports a bug of capcheck. The session's state cannot be trusted, so its earlier messages are dropped, and the kernel
+// is left to kill its processes.
+void fail_internally(const char *format, ...) {
+  va_list arguments;
+  begin_batch();
+  va_start(arguments, format);
+  emit_text(INTERNAL_ERROR, format, arguments);
+  va_end(arguments);
+  send_batch();
+  _exit(1);
 }

@@ -8,6 +8,7 @@
 #include "connections.h"
 #include "descriptors.h"
 #include "disk.h"
+#include "failure.h"
 #include "isolation.h"
 #include "machine.h"
 #include "messages.h"
@@ -116,6 +117,7 @@ static bool has_all_data(Thread *thread) {
 }
 
 static bool finish_read(Thread *thread, Outcome outcome) {
+  ASSERT(thread->wait.file_count == 1);
   struct stat status;
   int copy = thread->wait.files[0].fd;
   if (outcome == TIMED_OUT) answer(thread, -EAGAIN);
@@ -144,6 +146,8 @@ static bool start_read(Thread *thread, int copy, const struct stat *status) {
 
 // A writable pipe only promises room for PIPE_BUF bytes, so the supervisor performs a larger write itself, in parts.
 static bool finish_write(Thread *thread, Outcome outcome) {
+  ASSERT(thread->wait.file_count == 1);
+  ASSERT(thread->wait.written <= thread->wait.data.length);
   Wait *wait = &thread->wait;
   size_t left = wait->data.length - wait->written;
   if (outcome == READY && left > 0) {

@@ -4,6 +4,7 @@
 #include "arguments.h"
 #include "clocks.h"
 #include "disk.h"
+#include "failure.h"
 #include "files.h"
 #include "futex.h"
 #include "isolation.h"
@@ -36,7 +37,10 @@ static Handler *handlers[MAX_CALL];
 
 static void add_lists(const Call *const *lists) {
   for (; *lists; lists++)
-    for (const Call *call = *lists; call->handle; call++) handlers[call->number] = call->handle;
+    for (const Call *call = *lists; call->handle; call++) {
+      ASSERT(call->number < MAX_CALL);
+      handlers[call->number] = call->handle;
+    }
 }
 
 // A later list overrides an earlier one.

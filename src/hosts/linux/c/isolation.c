@@ -6,6 +6,7 @@
 #include "failure.h"
 #include "shared.h"
 #include "status.h"
+#include "tracee.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -133,6 +134,8 @@ static void add_address(void) {
 
 // `folder` is that of the test, in which the host sees only its own changes. `visible` has names in the real /tmp.
 void isolate(uint32_t address, int disk_mebibytes, const char *name, const char *folder, char **visible) {
+  ASSERT(!has_namespaces);
+  ASSERT(!processes);
   has_namespaces = true;
   host_address = address;
   umask(022);

@@ -3,7 +3,6 @@
 #include "messages.h"
 
 #include "failure.h"
-#include "session.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -15,20 +14,28 @@ static Buffer outbox;
 // Returns false when capcheck has closed the connection.
 bool receive_batch(Buffer *batch) {
   uint32_t length;
-  batch->length = outbox.length = 0;
-  extend(&outbox, sizeof length);
+  batch->length = 0;
   return read_exactly(STDIN_FILENO, &length, sizeof length) && read_exactly(STDIN_FILENO, extend(batch, length), length);
 }
 
+// Empties the reply, and leaves room for its length.
+void begin_batch(void) {
+  outbox.length = 0;
+  extend(&outbox, sizeof(uint32_t));
+}
+
 void emit(Message message, const void *bytes) {
+  ASSERT(outbox.length >= sizeof(uint32_t));
+  ASSERT(bytes || !message.length);
   memcpy(extend(&outbox, sizeof message), &message, sizeof message);
   if (message.length) memcpy(extend(&outbox, message.length), bytes, message.length);
 }
 
-void send_batch(void) {
+// Returns false when capcheck has closed the connection.
+bool send_batch(void) {
   uint32_t length = outbox.length - sizeof length;
   memcpy(outbox.bytes, &length, sizeof length);
-  if (!write_exactly(STDOUT_FILENO, outbox.bytes, outbox.length)) end_session();
+  return write_exactly(STDOUT_FILENO, outbox.bytes, outbox.length);
 }
 
 // Fails if the program may not write this many more bytes in the current step.

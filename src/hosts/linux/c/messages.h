@@ -37,6 +37,7 @@ typedef enum {
   UNAVAILABLE,
   STOP,
   FAILURE,
+  INTERNAL_ERROR,
   IDLE,
 } MessageType;
 
@@ -45,9 +46,11 @@ typedef struct {
   int32_t type, id, values[3];
   uint32_t length;
 } Message;
+_Static_assert(sizeof(Message) == 24, "messages.ts repeats this size");
 
 bool receive_batch(Buffer *);
+void begin_batch(void);
 void emit(Message, const void *bytes);
-void send_batch(void);
+bool send_batch(void);
 void report_unavailable(const char *feature);
 void check_output_size(size_t length);

@@ -4,6 +4,7 @@
 #include "clocks.h"
 #include "connections.h"
 #include "deadline.h"
+#include "failure.h"
 #include "handlers.h"
 #include "launch.h"
 #include "machine.h"
@@ -27,6 +28,8 @@ enum { POLL_ODDS = 8 };
 #define MAX_LEAD MILLISECOND
 
 void wait_for(Thread *thread, Wait wait) {
+  ASSERT(!thread->is_waiting);
+  ASSERT(!thread->is_before_call);
   thread->wait = wait;
   thread->is_waiting = true;
   if (due_time(wait.deadline) <= monotonic_time()) count_poll();

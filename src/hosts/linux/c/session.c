@@ -6,6 +6,7 @@
 #include "connections.h"
 #include "deadline.h"
 #include "disk.h"
+#include "failure.h"
 #include "isolation.h"
 #include "launch.h"
 #include "machine.h"
@@ -35,6 +36,7 @@ void end_session(void) {
 
 // Returns the strings of a message, which each end with NUL, as a list that ends with NULL. Valid until the next call.
 static char **strings_of(char *bytes, size_t length) {
+  ASSERT(length > 0 && bytes[length - 1] == '\0');
   static char **strings;
   char **next = strings = realloc(strings, (length + 1) * sizeof *strings);
   for (char *string = bytes; string < bytes + length; string += strlen(string) + 1) *next++ = string;
@@ -49,10 +51,11 @@ static void spawn(int command, int argc, char **strings) {
   launch(command, folder, strings, strings + argc + 1);
 }
 
-static void step(const char *bytes) {
+static void step(const char *bytes, size_t length) {
   struct {
     double monotonic, wall;
   } micros;
+  ASSERT(length == sizeof micros);
   memcpy(&micros, bytes, sizeof micros);
   int64_t start = (int64_t)micros.monotonic * MICROSECOND;
   // The program's clock is ahead if it has polled.
@@ -100,19 +103,22 @@ static void handle(Message message, char *bytes) {
   case LOSE_POWER:
     return lose_power(seed);
   case STEP:
-    return step(bytes);
+    return step(bytes, message.length);
   default:
     return receive_from_network(message, bytes);
   }
 }
 
 void run_session(void) {
-  for (Buffer batch = {0}; receive_batch(&batch); send_batch()) {
+  for (Buffer batch = {0}; receive_batch(&batch);) {
+    begin_batch();
     Message message;
     for (char *next = batch.bytes; next < batch.bytes + batch.length; next += sizeof message + message.length) {
       memcpy(&message, next, sizeof message);
+      ASSERT(next + sizeof message + message.length <= batch.bytes + batch.length);
       handle(message, next + sizeof message);
     }
+    if (!send_batch()) break;
   }
   end_session();
 }

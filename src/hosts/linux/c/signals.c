@@ -5,6 +5,7 @@
 #include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
+#include "failure.h"
 #include "messages.h"
 #include "processes.h"
 #include "scheduler.h"
@@ -65,6 +66,7 @@ static void refuse_stop(Thread *thread) {
 }
 
 void send_signal(Process *process, int signal) {
+  ASSERT(!process->has_ended);
   expect_signal(process, signal);
   if (signal == SIGKILL) kill_process(process);
   else kill(process->pid, signal);

@@ -5,6 +5,7 @@
 #include "clocks.h"
 #include "connections.h"
 #include "descriptors.h"
+#include "failure.h"
 #include "isolation.h"
 #include "listeners.h"
 #include "messages.h"
@@ -174,6 +175,7 @@ static void connect_udp(Thread *thread, Endpoint peer) {
 }
 
 static bool finish_connect(Thread *thread, Outcome outcome) {
+  ASSERT(thread->wait.file_count == 1);
   struct stat status;
   int copy = thread->wait.files[0].fd;
   fstat(copy, &status);

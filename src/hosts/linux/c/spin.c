@@ -93,6 +93,7 @@ static const State *choose_point(State *cycle, int length) {
 }
 
 static int examine(Thread *thread, int max_steps) {
+  ASSERT(max_steps > 0 && max_steps <= MAX_STEPS);
   static State cycle[MAX_STEPS];
   int length = 0, status;
   if ((status = step(thread))) return status;

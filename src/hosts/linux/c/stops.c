@@ -99,6 +99,9 @@ static void pause_spin(Thread *thread) {
 
 // Runs a thread up to the next point at which another one may run instead.
 void resume(Thread *thread) {
+  ASSERT(!thread->has_ended);
+  ASSERT(!thread->is_waiting);
+  ASSERT(!thread->is_before_call);
   stops++;
   renew_budgets();
   for (int signal = 0;;) {

@@ -57,6 +57,7 @@ Process *add_process(Process *parent, pid_t pid) {
 // The structure stays valid until remove_ended_threads().
 static void end_thread(Thread *thread) {
   if (thread->has_ended) return;
+  ASSERT(thread->process->live_threads > 0);
   end_wait(thread);
   thread->has_ended = true;
   thread->process->live_threads--;
@@ -110,6 +111,7 @@ static void await_end(const Process *process) {
 }
 
 void kill_process(Process *process) {
+  ASSERT(!process->has_ended);
   kill(process->pid, SIGKILL);
   await_end(process);
 }
@@ -189,7 +191,7 @@ static void return_from_fork(Thread *parent, const Process *child) {
 }
 
 static bool finish_vfork(Thread *parent, Outcome outcome) {
-  (void)outcome;
+  ASSERT(outcome == READY);
   return_from_fork(parent, parent->wait.child);
   return true;
 }

@@ -25,6 +25,8 @@ enum { MAX_READINGS = 64, MAX_UNLOCKS = 4096 };
 static Shared *shared;
 static int segment;
 
+_Static_assert(SHARED == 0x10000 && offsetof(Shared, now) == 0 && offsetof(Shared, wall_offset) == 8 && offsetof(Shared, readings_left) == 16, "the assembly code repeats these addresses");
+
 extern const char shared_clock_gettime[], shared_gettimeofday[], shared_time[], shared_end[];
 __asm__(".pushsection .rodata\n"
         ".set NOW, 0x10000; .set WALL_OFFSET, NOW + 8; .set READINGS_LEFT, NOW + 16\n"
@@ -58,6 +60,7 @@ void open_shared_memory(void) {
   if (segment < 0 || (shared = shmat(segment, NULL, 0)) == (void *)-1) fail("cannot share memory: %s", strerror(errno));
   // It now ends with its last user. Linux still lets processes attach it.
   shmctl(segment, IPC_RMID, NULL);
+  ASSERT(shared_end - shared_clock_gettime <= PAGE);
   memcpy(shared->code, shared_clock_gettime, shared_end - shared_clock_gettime);
 }
 
@@ -76,6 +79,7 @@ void collect_time(void) { set_monotonic_time(shared->now); }
 
 // Copies up to a page into all processes, as an argument for execute(). Valid until the next call.
 Address share(const void *bytes, size_t length) {
+  ASSERT(length <= sizeof shared->arguments);
   memcpy(shared->arguments, bytes, length);
   return SHARED + offsetof(Shared, arguments);
 }

@@ -64,6 +64,7 @@ void configure_watchdog(int64_t cpu_limit, bool interrupts) {
 }
 
 void start_watchdog(void) {
+  ASSERT(!is_in_step);
   used_cpu = unchecked_time = 0;
   has_baseline = false;
   is_in_step = true;
