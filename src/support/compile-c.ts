@@ -4,6 +4,16 @@ import { fileURLToPath } from 'node:url';
 import { cacheEntry } from './disk-cache.ts';
 import { packageFile } from './package-files.ts';
 
+/** The flags of `CAPCHECK_CFLAGS` come last, so that they override ours. */
+function withExtraFlags(flags: readonly string[]): string[] {
+  return [...flags, ...(process.env['CAPCHECK_CFLAGS']?.match(/\S+/g) ?? [])];
+}
+
+/** The inputs of `compileC` for the key of a cache. The files must include the headers. */
+export function compilerInputs(files: readonly string[], flags: readonly string[]): string[] {
+  return [...withExtraFlags(flags), ...files.map((file) => readFileSync(packageFile(file), 'utf8'))];
+}
+
 /**
  * Compiles and links C files of this package.
  *
@@ -13,7 +23,8 @@ import { packageFile } from './package-files.ts';
  */
 export function compileC(sources: readonly string[], flags: readonly string[], output: string): void {
   const cwd = fileURLToPath(packageFile(''));
-  const { error, status, stderr } = spawnSync('cc', ['-o', output, ...sources, ...flags], { cwd, encoding: 'utf8' });
+  const args = ['-o', output, ...sources, ...withExtraFlags(flags)];
+  const { error, status, stderr } = spawnSync('cc', args, { cwd, encoding: 'utf8' });
   if (error !== undefined)
     throw new Error('the C compiler cc is not installed (on Debian: apt-get install gcc libc6-dev)');
   if (status !== 0) throw new Error(`cc failed: ${/^.*error.*$/m.exec(stderr)?.[0] ?? stderr.trim()}`);
@@ -26,13 +37,11 @@ export function compileC(sources: readonly string[], flags: readonly string[], o
 export function compileClockLibrary(source: string, output: string): void {
   const sources = [source, 'src/support/derived-clocks.c'];
   const flags = ['-shared', '-fPIC', '-O2', '-ldl'];
-  const paths = sources.map((path) => fileURLToPath(packageFile(path)));
   // The compiler prints its version and its target.
   const compiler = String(spawnSync('cc', ['-v']).stderr);
-  const entry = cacheEntry(paths[0]!, 'library', [
+  const entry = cacheEntry(fileURLToPath(packageFile(source)), 'library', [
     compiler,
-    ...flags,
-    ...paths.map((path) => readFileSync(path, 'utf8')),
+    ...compilerInputs(sources, flags),
   ]);
   const cached = entry.read();
   if (cached !== undefined) return writeFileSync(output, cached, { mode: 0o755 });

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../../support/build-cache.ts';
-import { compileC } from '../../support/compile-c.ts';
+import { compileC, compilerInputs } from '../../support/compile-c.ts';
 import { hashOf } from '../../support/disk-cache.ts';
 import { packageFile } from '../../support/package-files.ts';
 
@@ -25,7 +25,7 @@ export function buildPreload(): string {
 
 function build(name: string, files: readonly string[], flags: readonly string[]): string {
   const sources = files.map((file) => `${SOURCES}/${file}`);
-  const hash = hashOf([...flags, ...sources.map((source) => readFileSync(packageFile(source), 'utf8'))]);
+  const hash = hashOf(compilerInputs(sources, flags));
   const path = join(cacheFolder(), `${name}-${hash.slice(0, 16)}`);
   if (existsSync(path)) return path;
 

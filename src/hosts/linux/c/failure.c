@@ -4,7 +4,10 @@
 #include "messages.h"
 #include "session.h"
 
+#include <errno.h>
+#include <signal.h>
 #include <stdarg.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -36,3 +39,13 @@ void fail_internally(const char *format, ...) {
   send_batch();
   _exit(1);
 }
+
+static void on_trap(int signal, siginfo_t *info, void *context) {
+  (void)signal, (void)context;
+  extern const char __executable_start[];
+  fail_internally("undefined behavior; to find the line, run addr2line -i -e %s %#lx", program_invocation_name,
+                  (uintptr_t)info->si_addr - (uintptr_t)__executable_start);
+}
+
+// In its trap mode, UBSan raises SIGILL. Without a handler, the session would only appear to have been killed.
+void report_traps(void) { sigaction(SIGILL, &(struct sigaction){.sa_sigaction = on_trap, .sa_flags = SA_SIGINFO}, NULL); }

@@ -110,6 +110,7 @@ static void handle(Message message, char *bytes) {
 }
 
 void run_session(void) {
+  report_traps();
   for (Buffer batch = {0}; receive_batch(&batch);) {
     begin_batch();
     Message message;
