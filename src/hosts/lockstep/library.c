@@ -1,6 +1,6 @@
 /* A library, loaded before the C library, that makes a server deterministic. Its clocks, timers, random numbers and
-   process ids come from the simulation. Its processes take turns: where one would block in `epoll_wait`, it reports that
-   it is idle and until when, and continues only when the simulation wakes it. */
+   process ids come from the simulation. Its processes take turns: where one would block in `epoll_wait`, it reports
+   that it is idle and until when, and continues only when the simulation wakes it. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -24,7 +24,9 @@ enum { RUNNING, IDLE, EXITED };
 enum { FIRST_PID = 100, NEVER = 0, MAX_PROCESSES = 32768, WAKE_SIGNAL = SIGWINCH };
 
 /* The layout of ProcessTable. Times are in microseconds. */
-struct process { _Atomic int64_t state, signalled, deadline, pid; };
+struct process {
+  _Atomic int64_t state, signalled, deadline, pid;
+};
 static struct table {
   _Atomic int64_t wall, monotonic, seed, root_takes_turns, count;
   struct process processes[MAX_PROCESSES];
@@ -68,7 +70,7 @@ static void wait_for_turn(int64_t deadline) {
   process->deadline = deadline;
   process->state = IDLE;
   while (process->state != RUNNING)
-    if (sigtimedwait(&wake, 0, &(struct timespec){ .tv_sec = 1 }) < 0 && getppid() != parent) _exit(1);
+    if (sigtimedwait(&wake, 0, &(struct timespec){.tv_sec = 1}) < 0 && getppid() != parent) _exit(1);
   sigprocmask(SIG_SETMASK, &before, 0);
 }
 
@@ -169,7 +171,7 @@ long jrand48(unsigned short state[3]) {
 FILE *fopen64(const char *restrict path, const char *restrict mode) {
   static char seed[64];
   if (strcmp(path, "/dev/urandom") == 0) return fmemopen(seed, getrandom(seed, sizeof seed, 0), "r");
-  return ((FILE *(*)(const char *, const char *))dlsym(RTLD_NEXT, "fopen64"))(path, mode);
+  return ((FILE * (*)(const char *, const char *)) dlsym(RTLD_NEXT, "fopen64"))(path, mode);
 }
 
 /* Commands such as REPLICAOF and extensions such as dblink must not reach the real network. */
@@ -179,7 +181,7 @@ int socket(int domain, int type, int protocol) {
 }
 
 int getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **result) {
-  struct addrinfo numeric = hints ? *hints : (struct addrinfo){ 0 };
+  struct addrinfo numeric = hints ? *hints : (struct addrinfo){0};
   numeric.ai_flags |= AI_NUMERICHOST;
   return ((__typeof__(getaddrinfo) *)dlsym(RTLD_NEXT, "getaddrinfo"))(name, service, &numeric, result);
 }

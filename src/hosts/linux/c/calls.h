@@ -1,8 +1,8 @@
 // The supervisor runs Linux programs deterministically and in virtual time. Each host has one session of it.
 //
-// Only one of the program's threads runs at a time; the others are stopped by ptrace. A seccomp filter stops the running
-// thread at each system call that can wait, or that returns a time, an id or random bytes. A handler then does one of
-// four things:
+// Only one of the program's threads runs at a time; the others are stopped by ptrace. A seccomp filter stops the
+// running thread at each system call that can wait, or that returns a time, an id or random bytes. A handler then does
+// one of four things:
 //
 //   nothing     the kernel runs the call, which must not block
 //   answer()    the kernel skips the call

@@ -124,11 +124,12 @@ void receive_from_network(Message message, const char *bytes) {
   }
 }
 
-// Reports the connections that the program has closed or shut down. The kernel's order of these events would not repeat,
-// since the threads of a process that exits end at the same time.
+// Reports the connections that the program has closed or shut down. The kernel's order of these events would not
+// repeat, since the threads of a process that exits end at the same time.
 void report_closed_sockets(void) {
   remove_closed_listeners();
-  for (struct epoll_event event; epoll_wait(poller, &event, 1, 0) > 0;) ((Socket *)event.data.ptr)->events |= event.events;
+  for (struct epoll_event event; epoll_wait(poller, &event, 1, 0) > 0;)
+    ((Socket *)event.data.ptr)->events |= event.events;
   for (Socket *socket = connections, *next; socket; socket = next) {
     next = socket->next;
     uint32_t events = socket->events;

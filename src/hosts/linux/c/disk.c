@@ -165,7 +165,8 @@ static void on_sync_file(Thread *thread) {
   File *file = file_of_call(thread);
   answer(thread, file->inode ? 0 : -EBADF);
   if (!file->dirty) return;
-  wait_for(thread, (Wait){.finish = finish_sync, .deadline = deadline_in(DISK_TIME), .ignores_signals = true, .synced = file});
+  wait_for(thread,
+           (Wait){.finish = finish_sync, .deadline = deadline_in(DISK_TIME), .ignores_signals = true, .synced = file});
 }
 
 static void on_sync_all(Thread *thread) {

@@ -48,4 +48,6 @@ static void on_trap(int signal, siginfo_t *info, void *context) {
 }
 
 // In its trap mode, UBSan raises SIGILL. Without a handler, the session would only appear to have been killed.
-void report_traps(void) { sigaction(SIGILL, &(struct sigaction){.sa_sigaction = on_trap, .sa_flags = SA_SIGINFO}, NULL); }
+void report_traps(void) {
+  sigaction(SIGILL, &(struct sigaction){.sa_sigaction = on_trap, .sa_flags = SA_SIGINFO}, NULL);
+}

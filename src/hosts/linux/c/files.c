@@ -75,7 +75,11 @@ static struct msghdr as_message(const Thread *thread) {
   case SYS_recvfrom: {
     struct sendto_args args = sendto_args(thread);
     parts[0] = (struct iovec){(void *)args.buf, args.len};
-    return (struct msghdr){.msg_name = (void *)args.dest_addr, .msg_namelen = args.addrlen, .msg_iov = parts, .msg_iovlen = 1, .msg_flags = args.flags};
+    return (struct msghdr){.msg_name = (void *)args.dest_addr,
+                           .msg_namelen = args.addrlen,
+                           .msg_iov = parts,
+                           .msg_iovlen = 1,
+                           .msg_flags = args.flags};
   }
   default: {
     struct write_args args = write_args(thread);
@@ -97,7 +101,8 @@ static int64_t gather(const Thread *thread, const struct msghdr *header, Buffer 
   check_output_size(length);
   buffer->length = 0;
   struct iovec local = {extend(buffer, length), length};
-  if (process_vm_readv(thread->tid, &local, 1, header->msg_iov, header->msg_iovlen, 0) == (ssize_t)length) return length;
+  if (process_vm_readv(thread->tid, &local, 1, header->msg_iov, header->msg_iovlen, 0) == (ssize_t)length)
+    return length;
   buffer->length = 0;
   return -EFAULT;
 }
@@ -133,7 +138,8 @@ static bool is_random_device(const struct stat *status) {
 static bool start_read(Thread *thread, int copy, const struct stat *status) {
   if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return false;
   struct msghdr header = as_message(thread);
-  if (is_random_device(status)) return answer_random(thread, (Address)header.msg_iov->iov_base, header.msg_iov->iov_len), false;
+  if (is_random_device(status))
+    return answer_random(thread, (Address)header.msg_iov->iov_base, header.msg_iov->iov_len), false;
   if (answer_socket_error(thread, file_of(status)->socket, copy)) return false;
   Wait wait = {.is_ready = has_ready_file, .finish = finish_read, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
   if (is_signalfd(thread->process, fd_argument(thread))) wait.finish = finish_signalfd_read;
@@ -177,7 +183,8 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
     return false;
   }
   if (answer_socket_error(thread, file->socket, copy)) return false;
-  if (S_ISSOCK(status->st_mode) && !file->socket && refuse_write(thread, copy, (Address)header.msg_name, header.msg_namelen))
+  if (S_ISSOCK(status->st_mode) && !file->socket &&
+      refuse_write(thread, copy, (Address)header.msg_name, header.msg_namelen))
     return false;
   Wait wait = {.is_ready = has_ready_file, .finish = finish_write, .deadline = socket_deadline(copy, SO_SNDTIMEO)};
   if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
@@ -217,7 +224,7 @@ static bool start_sendfile(Thread *thread, int copy, const struct stat *status) 
   size_t length = args.count < sizeof bytes ? args.count : sizeof bytes;
   int64_t offset = 0;
   ssize_t count = peek(thread, args.offset, &offset, sizeof offset) ? pread(source, bytes, length, offset)
-                                                                        : read(source, bytes, length);
+                                                                    : read(source, bytes, length);
   answer(thread, count < 0 ? -errno : count);
   close(source);
   if (count <= 0) return false;

@@ -31,14 +31,15 @@ static bool has_value(const Thread *thread, uint32_t expected) {
 
 static uint32_t bitset_of(const Thread *thread) {
   int operation = operation_of(thread);
-  return operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET ? futex_args(thread).val3 : FUTEX_BITSET_MATCH_ANY;
+  return operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET ? futex_args(thread).val3
+                                                                          : FUTEX_BITSET_MATCH_ANY;
 }
 
 static bool is_shared(const Thread *thread) { return !(futex_args(thread).futex_op & FUTEX_PRIVATE_FLAG); }
 
 static bool waits_for(const Thread *waiter, const Thread *waker) {
-  return waiter->wait.turn && futex_args(waiter).uaddr == futex_args(waker).uaddr && (bitset_of(waiter) & bitset_of(waker)) &&
-         waiter->process == waker->process;
+  return waiter->wait.turn && futex_args(waiter).uaddr == futex_args(waker).uaddr &&
+         (bitset_of(waiter) & bitset_of(waker)) && waiter->process == waker->process;
 }
 
 // Shared memory may have another address in each process, but a word keeps its offset in the page. Waking too many is

@@ -45,9 +45,10 @@ static void add_lists(const Call *const *lists) {
 
 // A later list overrides an earlier one.
 void register_handlers(void) {
-  add_lists((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls,
-                                     process_calls, rdrand_calls, signal_calls, signalfd_calls, timer_calls, NULL});
-  if (is_isolated()) add_lists((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
+  add_lists((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls, process_calls,
+                             rdrand_calls, signal_calls, signalfd_calls, timer_calls, NULL});
+  if (is_isolated())
+    add_lists((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
   else add_lists((const Call *[]){no_network_calls, virtual_id_calls, NULL});
 }
 

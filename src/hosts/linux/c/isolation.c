@@ -1,5 +1,6 @@
-// Gives a host its own processes, network, name and disk, with the namespaces of Linux. They end with the session, whose
-// death kills every process in them. This keeps runs equal and the machine clean; it is no defence against hostile code.
+// Gives a host its own processes, network, name and disk, with the namespaces of Linux. They end with the session,
+// whose death kills every process in them. This keeps runs equal and the machine clean; it is no defence against
+// hostile code.
 #include "isolation.h"
 
 #include "connections.h"
@@ -116,7 +117,8 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
   mkdir("changes", 0755);
   mkdir("work", 0755);
   sprintf(options, "lowerdir=/proc/self/fd/%d,upperdir=changes,workdir=work,userxattr", folder_fd);
-  require(mount("overlay", folder, "overlay", 0, options), "overlay the test's folder, which must contain no mount point: ", folder);
+  require(mount("overlay", folder, "overlay", 0, options),
+          "overlay the test's folder, which must contain no mount point: ", folder);
   close(tmp_fd);
   close(folder_fd);
 }
@@ -125,7 +127,8 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
 static void add_address(void) {
   int fd = socket(AF_INET, SOCK_DGRAM, 0);
   struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP}, own = {.ifr_name = "lo:1"};
-  memcpy(&own.ifr_addr, &(struct sockaddr_in){.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(host_address)}}, sizeof own.ifr_addr);
+  memcpy(&own.ifr_addr, &(struct sockaddr_in){.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(host_address)}},
+         sizeof own.ifr_addr);
   if (access("/proc/sys/net/ipv6", F_OK) == 0) write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
   require(ioctl(fd, SIOCSIFFLAGS, &loopback), "start the loopback interface", "");
   require(ioctl(fd, SIOCSIFADDR, &own), "set the host's address", "");

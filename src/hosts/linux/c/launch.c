@@ -111,7 +111,8 @@ void report_exits(void) {
       process->is_reaped = true;
     }
     while (waitpid(-1, NULL, __WALL | WNOHANG) > 0) continue;
-    emit((Message){.type = EXIT, .id = root->command, .values = {WEXITSTATUS(root->status), WTERMSIG(root->status)}}, NULL);
+    emit((Message){.type = EXIT, .id = root->command, .values = {WEXITSTATUS(root->status), WTERMSIG(root->status)}},
+         NULL);
   }
 }
 

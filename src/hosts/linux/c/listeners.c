@@ -1,4 +1,5 @@
-// Sockets that listen. Each has an abstract Unix name made from its id, which the kernel frees with its last descriptor.
+// Sockets that listen. Each has an abstract Unix name made from its id, which the kernel frees with its last
+// descriptor.
 #include "listeners.h"
 
 #include "failure.h"

@@ -30,11 +30,13 @@ PROTOTYPE(flock, int fd, int operation);
 
 static void on_flock(Thread *thread) {
   struct flock_args args = flock_args(thread);
-  if (!(args.operation & LOCK_NB)) retry_if_taken(thread, execute_with(thread, POSITION(flock, operation), args.operation | LOCK_NB));
+  if (!(args.operation & LOCK_NB))
+    retry_if_taken(thread, execute_with(thread, POSITION(flock, operation), args.operation | LOCK_NB));
 }
 
 static void on_record_lock(Thread *thread) {
-  retry_if_taken(thread, execute_with(thread, POSITION(fcntl, cmd), fcntl_args(thread).cmd == F_SETLKW ? F_SETLK : F_OFD_SETLK));
+  retry_if_taken(
+      thread, execute_with(thread, POSITION(fcntl, cmd), fcntl_args(thread).cmd == F_SETLKW ? F_SETLK : F_OFD_SETLK));
 }
 
 const Call lock_calls[] = {{SYS_flock, on_flock}, {SYS_fcntl, on_record_lock}, {0}};

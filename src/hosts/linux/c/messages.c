@@ -15,7 +15,8 @@ static Buffer outbox;
 bool receive_batch(Buffer *batch) {
   uint32_t length;
   batch->length = 0;
-  return read_exactly(STDIN_FILENO, &length, sizeof length) && read_exactly(STDIN_FILENO, extend(batch, length), length);
+  return read_exactly(STDIN_FILENO, &length, sizeof length) &&
+         read_exactly(STDIN_FILENO, extend(batch, length), length);
 }
 
 // Empties the reply, and leaves room for its length.
@@ -46,4 +47,6 @@ void check_output_size(size_t length) {
 }
 
 // For a call that fails instead of ending the run, since runtimes probe for features that the program may never use.
-void report_unavailable(const char *feature) { emit((Message){.type = UNAVAILABLE, .length = strlen(feature)}, feature); }
+void report_unavailable(const char *feature) {
+  emit((Message){.type = UNAVAILABLE, .length = strlen(feature)}, feature);
+}

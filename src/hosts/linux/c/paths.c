@@ -49,7 +49,8 @@ static struct openat_args as_openat(const Thread *thread) {
   return (struct openat_args){.dirfd = AT_FDCWD, .pathname = args.pathname, .flags = args.flags, .mode = args.mode};
 }
 
-// Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or none.
+// Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or
+// none.
 static void open_in_proc(Thread *thread, const char *path) {
   char replacement[PAGE] = HOST_FOLDER "/proc/";
   // All processes and threads have the files of "self".

@@ -1,6 +1,6 @@
 // Process ids, exits and waits for children. Programs derive unique ids and seeds from their process id, so it must
-// repeat between runs and differ between nodes. An isolated session has ids of its own, as a container has, and needs no
-// virtual ones.
+// repeat between runs and differ between nodes. An isolated session has ids of its own, as a container has, and needs
+// no virtual ones.
 #include "processes.h"
 
 #include "arguments.h"
@@ -147,7 +147,8 @@ static void on_wait(Thread *thread) {
   bool is_wait4 = thread->call == SYS_wait4;
   int options = is_wait4 ? wait4_args(thread).options : waitid_args(thread).options;
   Deadline deadline = options & WNOHANG ? deadline_in(0) : NO_DEADLINE;
-  wait_for(thread, (Wait){.is_ready = can_reap, .finish = is_wait4 ? finish_wait4 : finish_waitid, .deadline = deadline});
+  wait_for(thread,
+           (Wait){.is_ready = can_reap, .finish = is_wait4 ? finish_wait4 : finish_waitid, .deadline = deadline});
 }
 
 const Call process_calls[] = {{SYS_exit, on_exit_thread}, {SYS_wait4, on_wait}, {SYS_waitid, on_wait}, {0}};

@@ -77,7 +77,8 @@ static Thread *choose_thread(uint64_t *random, bool polls, Outcome *outcome, int
 
 // Runs threads until all of them wait, and returns the time at which the first wakes without input.
 int64_t run_until_idle(uint64_t seed, int64_t start) {
-  // Each step has its own sequence, so that removing one, as shrinking does, leaves the choices of the others unchanged.
+  // Each step has its own sequence, so that removing one, as shrinking does, leaves the choices of the others
+  // unchanged.
   uint64_t random = next_random(&seed) ^ start;
   Thread *thread = NULL;
   while (monotonic_time() < start + MAX_LEAD) {

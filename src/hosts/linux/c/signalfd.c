@@ -65,7 +65,8 @@ static void on_signalfd(Thread *thread) {
   struct signalfd4_args args = signalfd4_args(thread);
   Process *process = thread->process;
   int fd = args.fd;
-  if (process->signalfd.mask && !is_signalfd(process, fd)) fail("a process uses several signalfds, which is not simulated");
+  if (process->signalfd.mask && !is_signalfd(process, fd))
+    fail("a process uses several signalfds, which is not simulated");
   if (fd >= 0) {
     answer(thread, fd);
   } else {

@@ -38,7 +38,8 @@ static int index_of(const Options *options, int level, int name) {
 // For SO_LINGER, the result is whether a close resets the connection.
 int option_of(const Socket *socket, int level, int name) {
   int i = index_of(&socket->options, level, name);
-  return i < socket->options.count ? socket->options.entries[i].value : DEFAULTS.entries[index_of(&DEFAULTS, level, name)].value;
+  return i < socket->options.count ? socket->options.entries[i].value
+                                   : DEFAULTS.entries[index_of(&DEFAULTS, level, name)].value;
 }
 
 static void store(Options *options, int level, int name, int value) {
@@ -82,7 +83,9 @@ static void on_getsockopt(Thread *thread) {
   } result = {0};
   socklen_t room = 0, length = sizeof result.value;
   if (level == IPPROTO_TCP && name == TCP_INFO) {
-    result.info.tcpi_state = socket->state == CONNECTED ? TCP_ESTABLISHED : socket->state == LISTENING ? TCP_LISTEN : TCP_CLOSE;
+    result.info.tcpi_state = socket->state == CONNECTED   ? TCP_ESTABLISHED
+                             : socket->state == LISTENING ? TCP_LISTEN
+                                                          : TCP_CLOSE;
     length = sizeof result.info;
   } else if (level == SOL_SOCKET && name == SO_ERROR) {
     int copy = copy_descriptor(thread->process, args.sockfd);

@@ -58,7 +58,8 @@ static bool peek_endpoint(const Thread *thread, Address address, Endpoint *endpo
 }
 
 static struct sockaddr_in name_of(Endpoint endpoint) {
-  return (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(endpoint.address)}};
+  return (struct sockaddr_in){
+      .sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(endpoint.address)}};
 }
 
 PROTOTYPE(accept, int sockfd, Address addr, Address addrlen);
@@ -80,7 +81,8 @@ static void on_socket(Thread *thread) {
   struct socket_args args = socket_args(thread);
   static int last_id;
   int family = args.domain, type = args.type & TYPE_MASK, protocol = args.protocol;
-  if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE) || (family == AF_INET && type == SOCK_DGRAM))
+  if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE) ||
+      (family == AF_INET && type == SOCK_DGRAM))
     return;
   if (family != AF_INET) return answer(thread, -EAFNOSUPPORT);
   if (type != SOCK_STREAM || (protocol != 0 && protocol != IPPROTO_TCP)) return answer(thread, -EPROTONOSUPPORT);
@@ -225,7 +227,13 @@ static void on_get_name(Thread *thread) {
 }
 
 const Call socket_calls[] = {
-    {SYS_socket, on_socket},   {SYS_bind, on_bind},           {SYS_listen, on_listen},
-    {SYS_accept, on_accept},   {SYS_accept4, on_accept},      {SYS_connect, on_connect},
-    {SYS_getsockname, on_get_name}, {SYS_getpeername, on_get_name}, {0},
+    {SYS_socket, on_socket},
+    {SYS_bind, on_bind},
+    {SYS_listen, on_listen},
+    {SYS_accept, on_accept},
+    {SYS_accept4, on_accept},
+    {SYS_connect, on_connect},
+    {SYS_getsockname, on_get_name},
+    {SYS_getpeername, on_get_name},
+    {0},
 };

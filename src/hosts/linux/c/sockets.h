@@ -1,6 +1,6 @@
-// TCP. Each TCP socket is really a Unix stream socket, so that reads, polling and inheritance remain the kernel's. Within
-// a host, two of them are connected directly. For a connection to another host, the supervisor holds the far end, and
-// capcheck's simulated TCP decides what arrives there, and when.
+// TCP. Each TCP socket is really a Unix stream socket, so that reads, polling and inheritance remain the kernel's.
+// Within a host, two of them are connected directly. For a connection to another host, the supervisor holds the far
+// end, and capcheck's simulated TCP decides what arrives there, and when.
 #pragma once
 
 #include "buffer.h"

@@ -74,7 +74,8 @@ static bool is_at(const Thread *thread, const State *expected) {
   return compare(&state, expected) == 0;
 }
 
-// Returns 0 after one instruction. SYSCALL and PUSHF would show the trap flag to the program, and POPF would keep it set.
+// Returns 0 after one instruction. SYSCALL and PUSHF would show the trap flag to the program, and POPF would keep it
+// set.
 static int step(Thread *thread) {
   unsigned char code[2];
   if (!peek(thread, thread->registers.rip, code, sizeof code)) return COMPUTES;
@@ -83,7 +84,8 @@ static int step(Thread *thread) {
   return status != ENDED && status >> 8 == SIGTRAP ? 0 : status;
 }
 
-// An address does not identify a point of a loop, which may call a function twice. The least state that occurs once does.
+// An address does not identify a point of a loop, which may call a function twice. The least state that occurs once
+// does.
 static const State *choose_point(State *cycle, int length) {
   qsort(cycle, length, sizeof *cycle, compare);
   for (State *state = cycle; state < cycle + length; state++)

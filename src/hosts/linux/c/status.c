@@ -69,7 +69,8 @@ PROTOTYPE(fstatat, int dirfd, Address pathname, Address statbuf, int flags);
 
 static struct fstatat_args as_fstatat(const Thread *thread) {
   if (thread->call == SYS_newfstatat) return fstatat_args(thread);
-  if (thread->call == SYS_fstat) return (struct fstatat_args){.dirfd = fstat_args(thread).fd, .statbuf = fstat_args(thread).statbuf};
+  if (thread->call == SYS_fstat)
+    return (struct fstatat_args){.dirfd = fstat_args(thread).fd, .statbuf = fstat_args(thread).statbuf};
   struct stat_args args = stat_args(thread);
   return (struct fstatat_args){.dirfd = AT_FDCWD, .pathname = args.pathname, .statbuf = args.statbuf};
 }
@@ -128,7 +129,7 @@ static void on_statfs(Thread *thread) {
 static void on_statx(Thread *thread) { answer(thread, -ENOSYS); }
 
 const Call status_calls[] = {
-    {SYS_stat, on_stat},     {SYS_lstat, on_stat},     {SYS_fstat, on_stat},  {SYS_newfstatat, on_stat},
-    {SYS_statfs, on_statfs}, {SYS_fstatfs, on_statfs}, {SYS_statx, on_statx}, {SYS_fchmod, on_fchmod},
-    {0},
+    {SYS_stat, on_stat},       {SYS_lstat, on_stat},    {SYS_fstat, on_stat},
+    {SYS_newfstatat, on_stat}, {SYS_statfs, on_statfs}, {SYS_fstatfs, on_statfs},
+    {SYS_statx, on_statx},     {SYS_fchmod, on_fchmod}, {0},
 };

@@ -43,8 +43,8 @@ static void trace_stop(const Thread *thread, const char *kind) {
   int length = snprintf(text, sizeof text,
                         "%ld ns, thread %d, %s (%llx %llx %llx %llx %llx %llx) at %llx, stack %llx, "
                         "saved %llx %llx %llx %llx %llx %llx",
-                        monotonic_time(), thread->virtual_tid, kind, r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9, r->rip, r->rsp,
-                        r->rbx, r->rbp, r->r12, r->r13, r->r14, r->r15);
+                        monotonic_time(), thread->virtual_tid, kind, r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9,
+                        r->rip, r->rsp, r->rbx, r->rbp, r->r12, r->r13, r->r14, r->r15);
   emit((Message){.type = STOP, .length = length}, text);
 }
 
@@ -93,7 +93,8 @@ static void pause_spin(Thread *thread) {
   trace_stop(thread, "spin");
   int64_t pause = FIRST_SPIN_PAUSE << thread->spins++;
   if (pause > MAX_SPIN_SECONDS * SECOND)
-    fail("a thread has spun for %d s of virtual time without a system call; check for an endless loop", MAX_SPIN_SECONDS);
+    fail("a thread has spun for %d s of virtual time without a system call; check for an endless loop",
+         MAX_SPIN_SECONDS);
   wait_for(thread, (Wait){.deadline = deadline_in(pause), .ignores_signals = true});
 }
 

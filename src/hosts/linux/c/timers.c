@@ -101,7 +101,9 @@ static void poke_setting(const Thread *thread, Address address, const Timer *tim
 static void peek_setting(const Thread *thread, Address address, Timer *timer, int64_t unit, bool is_absolute) {
   int64_t time = address ? peek_time(thread, address + sizeof(struct timespec), unit) : 0;
   timer->interval = address ? peek_time(thread, address, unit) : 0;
-  timer->deadline = time == 0 ? NO_DEADLINE : is_absolute ? (Deadline){time, timer->uses_wall_clock} : deadline_in(time);
+  timer->deadline = time == 0     ? NO_DEADLINE
+                    : is_absolute ? (Deadline){time, timer->uses_wall_clock}
+                                  : deadline_in(time);
 }
 
 PROTOTYPE(timerfd_create, clockid_t clockid, int flags);

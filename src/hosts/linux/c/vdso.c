@@ -25,7 +25,9 @@ enum { MAX_READINGS = 64, MAX_UNLOCKS = 4096 };
 static Shared *shared;
 static int segment;
 
-_Static_assert(SHARED == 0x10000 && offsetof(Shared, now) == 0 && offsetof(Shared, wall_offset) == 8 && offsetof(Shared, readings_left) == 16, "the assembly code repeats these addresses");
+_Static_assert(SHARED == 0x10000 && offsetof(Shared, now) == 0 && offsetof(Shared, wall_offset) == 8 &&
+                   offsetof(Shared, readings_left) == 16,
+               "the assembly code repeats these addresses");
 
 extern const char shared_clock_gettime[], shared_gettimeofday[], shared_time[], shared_end[];
 __asm__(".pushsection .rodata\n"
@@ -100,7 +102,8 @@ static Address find_function(const char *name) {
   return 0;
 }
 
-// Replaces the start of a function with "mov $value, %eax" and three more bytes. Returns its address, or 0 if it is missing.
+// Replaces the start of a function with "mov $value, %eax" and three more bytes. Returns its address, or 0 if it is
+// missing.
 static Address patch(const Thread *thread, Address base, const char *name, uint32_t value, const char rest[3]) {
   Address address = base + find_function(name);
   if (address == base) return 0;

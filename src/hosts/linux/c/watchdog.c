@@ -1,8 +1,8 @@
 // Ends a step that would never finish. Neither limit depends on the machine's load: one counts CPU time, and the other
 // counts only while the thread sleeps in the kernel.
 //
-// It also interrupts a thread that computes for long, so that spin.c can examine it. This is the supervisor's only use of
-// real time, and must not influence the program. To test that, a session can interrupt threads all the time.
+// It also interrupts a thread that computes for long, so that spin.c can examine it. This is the supervisor's only use
+// of real time, and must not influence the program. To test that, a session can interrupt threads all the time.
 #include "watchdog.h"
 
 #include "deadline.h"

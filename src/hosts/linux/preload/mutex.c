@@ -1,5 +1,6 @@
 // Preloaded into the programs of a host. A thread that checks a condition under a mutex in a loop makes no system call,
-// and if it also counts, as MongoDB's do, c/spin.c cannot prove that it spins. So it sleeps after many unlocks in a row.
+// and if it also counts, as MongoDB's do, c/spin.c cannot prove that it spins. So it sleeps after many unlocks in a
+// row.
 #define _GNU_SOURCE
 #include "../c/shared.h"
 
