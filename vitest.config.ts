@@ -50,7 +50,11 @@ export default defineConfig({
       // Processes, because these tests change the working directory.
       tier('e2e', { include: ['test/e2e/**/*.test.ts'], exclude: [SIM, LONG], pool: 'forks' }),
       tier('corpora', { include: CORPORA }),
-      tier('browser', { include: ['test/browser/**/*.test.ts'], expect: { poll: { timeout: 120_000 } } }),
+      tier('browser', {
+        include: ['test/browser/**/*.test.ts'],
+        exclude: [LONG],
+        expect: { poll: { timeout: 120_000 } },
+      }),
       tier('site', { include: ['test/site/**/*.test.ts'] }),
       tier('programs', { include: ['test/programs/**/*.test.ts'], exclude: [LONG], pool: 'forks' }),
       tier('long', { include: [LONG], exclude: ['test/live/**'], pool: 'forks' }),

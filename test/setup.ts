@@ -1,7 +1,7 @@
 // Runs before each test file.
 import fc from 'fast-check';
 import { afterAll, beforeEach, type RunnerTestCase, vi } from 'vitest';
-import { shellWord } from '../src/report/command-line.ts';
+import { shellWord } from '../src/support/shell-words.ts';
 import { seedFromEnvironment } from './helpers/seeds.ts';
 
 const DEFAULT_PROPERTY_SEED = 20;

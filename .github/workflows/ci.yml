@@ -3,21 +3,26 @@ name: CI
 on:
   push:
     branches: [main]
+    tags: ['v*']
   pull_request:
   schedule:
     - cron: '0 3 * * 1'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 240
+    env:
+      CAPCHECK_CI_CACHE: /var/tmp/capcheck-ci
+      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -27,7 +32,12 @@ jobs:
           cache: npm
       - name: Allow the user namespaces in which real stores run
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/run
-        env:
-          # The weekly run tries all seeds and random inputs.
-          CAPCHECK_TEST_SCALE: ${{ github.event_name == 'schedule' && '1' || '' }}
+      - if: env.FULL == 'false'
+        run: .ci/run
+      - if: env.FULL == 'true'
+        uses: actions/cache@v4
+        with:
+          path: ${{ env.CAPCHECK_CI_CACHE }}
+          key: servers-${{ hashFiles('.ci/install', '.ci/java/**', 'examples/*/requirements.txt') }}
+      - if: env.FULL == 'true'
+        run: .ci/run --full

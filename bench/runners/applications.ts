@@ -100,7 +100,10 @@ function fileOf(subject: string, build: string): string {
   const { exports } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8')) as { exports: object };
   const entry = './service' in exports ? 'capcheck/service' : 'capcheck';
   const file = join(applications, `${subject}-${builds.indexOf(build)}.mjs`);
-  writeFileSync(file, `import { defineTest, get, node, post, postgres, set } from '${entry}';${APPLICATIONS[subject]}`);
+  // Earlier builds have no namespaces.
+  const imports = `import * as api from '${entry}';
+    const { defineTest, get, node, post, postgres, set } = { ...api, ...api.http, ...api.workloads };`;
+  writeFileSync(file, imports + APPLICATIONS[subject]);
   return file;
 }
 

@@ -8,8 +8,9 @@ import { History } from '../../src/history/history.ts';
 import { HistoryError, locate } from '../../src/history/history-error.ts';
 import { openChunks, visitOperations } from '../../src/history/input.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { commandLine, countOf, flagOf, shellWord } from '../../src/history/text/plain-text.ts';
+import { commandLine, countOf, flagOf } from '../../src/history/text/plain-text.ts';
 import { historyContent } from '../../src/report/html/case/case-page.tsx';
+import { shellWord } from '../../src/support/shell-words.ts';
 import type { HistoryOptions, JobProgress, Outcome } from '../messages.ts';
 import { htmlOf } from './page.ts';
 

@@ -1,8 +1,7 @@
 import type { RecordedOptions } from '../definition/plan.ts';
 import type { HasSource } from '../definition/systems/code-source.ts';
 import { flagOf } from '../history/text/plain-text.ts';
-
-const PLAIN_WORD = /^[\w./:=@%+-]+$/;
+import { quoted, shellWord } from '../support/shell-words.ts';
 
 /** The command that replays, shrinks or explains a case. The case records the flags that change its test. */
 export function caseCommand({ source }: HasSource, command: 'replay' | 'shrink' | 'explain', caseFile: string): string {
@@ -21,17 +20,4 @@ function flagWords(options: RecordedOptions): readonly string[] {
   return Object.entries(options).flatMap(([name, given]) =>
     given === true ? [flagOf(name)] : [given].flat().flatMap((one) => [flagOf(name), one]),
   );
-}
-
-/** Quotes a path for a POSIX shell if necessary, and keeps it from looking like an option. */
-export function shellWord(word: string): string {
-  return word.startsWith('-') ? inQuotes(`./${word}`) : quoted(word);
-}
-
-function quoted(word: string): string {
-  return PLAIN_WORD.test(word) ? word : inQuotes(word);
-}
-
-function inQuotes(word: string): string {
-  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

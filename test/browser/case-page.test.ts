@@ -1,78 +1,11 @@
 import { readFileSync } from 'node:fs';
-import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../src/history/read.ts';
-import {
-  axeViolations,
-  CHROMIUM,
-  HAS_CHROMIUM,
-  overflowOf,
-  overlapping,
-  type Screen,
-  type TextBox,
-  useReport,
-} from '../helpers/report/browser.ts';
-import { makeSampleReport } from '../helpers/report/sample-report.ts';
-
-const { pages: PAGES } = HAS_CHROMIUM ? await makeSampleReport() : { pages: [] };
-const caseNamed = (part: string): string =>
-  PAGES.find(({ file }) => file.startsWith('case-') && file.includes(part))?.file ?? '';
-const CART = caseNamed('last-writer-wins-everything-1');
-const ORDER = caseNamed('synod');
-const CYCLE = caseNamed('no-read-locks');
-const WHOLE = caseNamed('last-writer-wins-everything-3');
-const LEASES = caseNamed('hasty-lease');
-const REFUSAL = caseNamed('strict-quorum');
-
-/** One page of each kind. */
-const KINDS: ReadonlyMap<string, string> = new Map([
-  ['an index', 'index.html'],
-  ['a system', 'system-spanner.html'],
-  ['a shrunk case', CART],
-  ['a case with a cycle', CYCLE],
-  ['a case without an order', ORDER],
-  ['an explained case', caseNamed('no-commit-wait')],
-  ['a case with observations of servers', LEASES],
-  ['a run in full', WHOLE],
-  ['an incident with its bug', caseNamed('controller-without-epoch')],
-  ['the same incident after the fix', caseNamed('kafka-split-brain-2013')],
-]);
-
-// Layout and colours are independent, so two of the four combinations cover everything.
-const DESKTOP: Screen = { width: 1440, colorScheme: 'light' };
-const PHONE: Screen = { width: 390, colorScheme: 'dark' };
+import { axeViolations, CHROMIUM, HAS_CHROMIUM } from '../helpers/report/browser.ts';
+import { CART, CYCLE, LEASES, ORDER, PHONE, REFUSAL, useSamples, WHOLE } from '../helpers/report/sample-pages.ts';
 
 describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no ${CHROMIUM})`, () => {
-  const visit = useReport(() => PAGES);
-
-  /** Visits a page, and unfolds its interactive timeline if the run is small. */
-  async function explore(file: string, screen?: Screen): Promise<Page> {
-    const page = await visit(file, screen);
-    for (const summary of await page.locator('.explore > summary').all()) await summary.click();
-    return page;
-  }
-
-  describe.each([DESKTOP, PHONE])('$colorScheme, $width wide', (screen) => {
-    test.each([...KINDS])('%s: no axe findings, console messages, external requests or overflow', async (_, file) => {
-      const page = await explore(file, screen);
-      expect(await axeViolations(page)).toEqual([]);
-      expect(await overflowOf(page)).toBe(0);
-      const cutOff =
-        await page.evaluate(`[...document.querySelectorAll('table.signatures, svg.linearization text, .cap-chart text')]
-        .filter((part) => part.getBoundingClientRect().right > part.closest('svg, .scroll').getBoundingClientRect().right + 1)
-        .map((part) => part.textContent)`);
-      expect(cutOff).toEqual([]);
-    });
-
-    test('the chart of the index names several systems, and none of its texts overlap', async () => {
-      const page = await visit('index.html', screen);
-      const texts = await page.evaluate<TextBox[]>(`[...document.querySelectorAll('.cap-chart text')]
-        .map((text) => ({ ...text.getBoundingClientRect().toJSON(), text: text.textContent }))
-        .filter(({ width }) => width > 0)`);
-      expect(texts.filter(({ text }) => /\(\d+\)$/.test(text)).length).toBeGreaterThan(4);
-      expect(overlapping(texts)).toEqual([]);
-    });
-  });
+  const { visit, explore } = useSamples();
 
   test.each([
     ['with a pause between its two operations', ORDER],

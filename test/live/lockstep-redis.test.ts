@@ -4,17 +4,12 @@ import { Worker } from 'node:worker_threads';
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { obstacleTo } from '../../src/hosts/lockstep/workspace.ts';
 import { REDIS_SERVER } from '../../src/stores/redis/connection.ts';
-import { embeddedRedis } from '../../src/stores/redis/embedded.ts';
 import type { RedisEngine } from '../../src/stores/redis/engine.ts';
 import { redis } from '../../src/stores/redis/redis.ts';
 import { realRedis } from '../../src/stores/redis/server.ts';
-import { scaled } from '../helpers/scale.ts';
-import { seeds } from '../helpers/seeds.ts';
-import { compareRedis } from '../helpers/stores/compare-redis.ts';
 import { connectRedis, testRedis } from '../helpers/stores/redis-behavior.ts';
 import { testRedisCommands } from '../helpers/stores/redis-commands.ts';
 import { withRedis } from '../helpers/stores/redis-connection.ts';
-import { randomSequence } from '../helpers/stores/redis-sequences.ts';
 import { testRedisVerdicts } from '../helpers/stores/redis-verdicts.ts';
 import { prepare, runClient } from '../helpers/stores/run-client.ts';
 
@@ -72,13 +67,6 @@ describe('Redis in lockstep', () => {
           expect(await observer.send(['pubsub', 'numsub', 'news'])).toEqual([['news', ':0']]);
         }
       });
-    });
-
-    // `npm run soak -- redis` runs more sequences, and shrinks those that differ.
-    it('have the same replies and effects on the embedded engine, in random sequences', async () => {
-      const embedded = await embeddedRedis('.');
-      for (const seed of seeds(scaled(1000)))
-        expect(await compareRedis(embedded, engine(), randomSequence(seed))).toBeUndefined();
     });
   });
 });

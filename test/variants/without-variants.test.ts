@@ -17,7 +17,7 @@ test.each(ALL_SYSTEMS)('the folder of $name has the common names, and only its v
 });
 
 test('the correct systems have the same digests with empty variants as after a run of a variant', async () => {
-  const outfile = `node_modules/.cache/without-variants-${process.env['CAPCHECK_TEST_SCALE'] ?? 'default'}.mjs`;
+  const outfile = 'node_modules/.cache/without-variants.mjs';
   await build({
     entryPoints: ['scripts/mutation/run-mutant.ts'],
     outfile,

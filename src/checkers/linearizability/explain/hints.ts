@@ -2,7 +2,7 @@ import { sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { INVOKE, OK } from '../../../history/operation.ts';
-import { shellWord } from '../../../report/command-line.ts';
+import { shellWord } from '../../../support/shell-words.ts';
 import { HINT_ON_FAIL } from '../../core/describe.ts';
 import { add, isInteger } from '../../core/operations/integer.ts';
 import { INDEPENDENT_HINT, looksIndependent } from '../advice.ts';

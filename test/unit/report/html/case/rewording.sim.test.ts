@@ -12,7 +12,7 @@ import { scaled } from '../../../../helpers/scale.ts';
 
 const HISTORIES = fileURLToPath(new URL('../../../../../histories/', import.meta.url));
 
-/** A sample of each system's recorded cases; all of them in the long tier. */
+/** A sample of each system's recorded cases; all of them at full scale. */
 const CASES = ALL_SYSTEMS.filter(({ name }) => existsSync(`${HISTORIES}${name}`)).flatMap(({ name }) => {
   const files = readdirSync(`${HISTORIES}${name}`).filter((file) => file.endsWith('.case.json'));
   return files.slice(0, scaled(files.length)).map((file) => `${name}/${file}`);
