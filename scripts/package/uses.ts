@@ -52,14 +52,25 @@ function compile(project: Project, file: string, source: string): void {
   project.write({ [file]: source });
   // The declarations of vitest 3 import a file without types, which TypeScript 6 rejects by default.
   const flags = ['--strict', '--noEmit', '--skipDefaultLibCheck', '--noUncheckedSideEffectImports', 'false'];
-  project.run('node', [TSC_6, ...flags, '--module', 'nodenext', file]);
+  project.run('node', [TSC_6, ...flags, '--declaration', '--module', 'nodenext', file]);
 }
+
+/** Their declarations can be written only if the entry exports each type that they name. */
+const EXPORTED_TESTS = `
+import { defineTest, defineWorkload, library, maelstromNode, node, workloads } from 'capcheck';
+export const program = defineTest({ nodes: { n: maelstromNode('./kv') }, workload: 'lin-kv' });
+export const module = defineTest({ nodes: { n: library('./a.js') }, workload: defineWorkload({ add: ({ id }) => id }) });
+export const service = defineTest({
+  nodes: { api: node('./a.js') },
+  workload: workloads.payments(),
+  client: () => ({ charge: ({ amount }) => amount, listCharges: () => [] }),
+});`;
 
 /** Compiles and loads every entry point that needs no other package. */
 export function useLibrary(project: Project): void {
   const specifiers = Object.keys(publicEntries()).filter((specifier) => specifier !== 'capcheck/vitest');
   const source = specifiers.map((specifier, index) => `export * as entry${index} from '${specifier}';`).join('\n');
-  compile(project, 'entries.ts', source);
+  compile(project, 'entries.ts', source + EXPORTED_TESTS);
   project.run('node', ['--input-type=module', '--eval', source]);
 }
 

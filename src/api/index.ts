@@ -23,7 +23,7 @@ export type {
   RoleHooks,
   StartContext,
 } from '../definition/nodes/live-role.ts';
-export type { NodeDefinition } from '../definition/nodes/node-definition.ts';
+export type { LibraryNode, NodeDefinition } from '../definition/nodes/node-definition.ts';
 export { command, type CommandOptions } from '../definition/nodes/command.ts';
 export { library } from '../definition/nodes/library.ts';
 export { node, type NodeOptions } from '../definition/nodes/node.ts';

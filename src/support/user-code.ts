@@ -1,10 +1,11 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createJiti } from './jiti.ts';
 import { ModuleError } from './module-error.ts';
 import { builtFile, publicEntries } from './package-files.ts';
 import { addUserFile } from './stack-frames.ts';
+import { UnknownNameError } from './unknown-name-error.ts';
 
 /**
  * The exports of a JavaScript or TypeScript file.
@@ -19,8 +20,27 @@ export async function importFile(path: string): Promise<Readonly<Record<string, 
     Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(builtFile(entry))]),
   );
   try {
-    return await createJiti(import.meta.url, { alias, interopDefault: false }).import(resolve(path));
+    const loader = createJiti(import.meta.url, { alias, interopDefault: false });
+    const imported = importedValues(readFileSync(path, 'utf8'));
+    if (imported.length > 0) requireExports(await loader.import('capcheck'), imported);
+    return await loader.import(resolve(path));
   } catch (error) {
     throw new ModuleError(`cannot load ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
+}
+
+/** The names of the functions and namespaces that a module imports from `capcheck`. Types begin with a capital. */
+function importedValues(code: string): readonly string[] {
+  const lists = [...code.matchAll(/^import \{([\w\s,]*)\} from ['"]capcheck['"]/gm)];
+  return lists.flatMap(([, list]) => list!.split(',').flatMap((item) => /^(?!type )[a-z]\w*/.exec(item.trim()) ?? []));
+}
+
+/** The loader makes a missing import undefined. A client function that calls it would only have an unknown outcome. */
+function requireExports(entry: Readonly<Record<string, unknown>>, names: readonly string[]): void {
+  const missing = names.find((name) => !(name in entry));
+  if (missing === undefined) return;
+  const known = Object.entries(entry).flatMap(([name, value]) =>
+    typeof value === 'object' ? [name, ...Object.keys(value!).map((member) => `${name}.${member}`)] : [name],
+  );
+  throw new UnknownNameError('export of capcheck', missing, known);
 }

@@ -7,10 +7,13 @@ export function python(...args: string[]) {
   return command(['python', ...args], { count: 2, env: { PYTHONPATH } });
 }
 
-/** A client that sends each of these operations to a random host of the role `app`. */
+/** A client function that sends its operation to a random host of the role `app`. */
+export function call<Output>({ pick }: ClientContext<'app'>, name: string) {
+  return (input: unknown) => http.post<Output>(`http://${pick('app')}:8000/${name}`, input);
+}
+
+/** A client with a `call` for each of these operations. */
 export function calls<Name extends string>(...names: Name[]) {
-  return ({ pick }: ClientContext<'app'>) => {
-    const call = (name: Name) => (input: unknown) => http.post(`http://${pick('app')}:8000/${name}`, input);
-    return Object.fromEntries(names.map((name) => [name, call(name)])) as Record<Name, ReturnType<typeof call>>;
-  };
+  return (context: ClientContext<'app'>) =>
+    Object.fromEntries(names.map((name) => [name, call(context, name)])) as Record<Name, ReturnType<typeof call>>;
 }

@@ -1,11 +1,14 @@
 import assert from 'node:assert';
 import { defineTest, defineWorkload, redis } from 'capcheck';
-import { calls, python } from '../common/commands.ts';
+import { call, python } from '../common/commands.ts';
 
 export default defineTest({
   nodes: { redis: redis(), app: python('app.py', '{}') },
   workload: defineWorkload({ chain: ({ id }) => `job${id}`, registries: { access: 'read', final: true, weight: 0 } }),
-  client: calls('chain', 'registries'),
+  client: (context) => ({
+    chain: call(context, 'chain'),
+    registries: call<{ finished: string[]; deferred: string[] }>(context, 'registries'),
+  }),
   guarantees: ({ invariant }) => [
     invariant('no job waits for a finished one', ({ ok, final, effects }) => {
       const { finished, deferred } = final('registries');

@@ -6,7 +6,7 @@ import { functionNameOf } from '../tests/call-types.ts';
 import { InvalidResultError } from '../tests/service-error.ts';
 import type { ClientContext, ClientFunctions } from '../tests/test-definition.ts';
 import { type NodeOptions, nodeProcess } from './node.ts';
-import { defineNode, type NodeDefinition } from './node-definition.ts';
+import { defineNode, type LibraryNode } from './node-definition.ts';
 
 const PORT = 7411;
 
@@ -15,10 +15,15 @@ const PORT = 7411;
  * operation with its name, and returns JSON data or throws, like a client function. A test with one such role needs no
  * `client`. Otherwise, call a function with `http.post('http://HOST:7411/NAME', input)`; `Refused` is the status 409.
  *
+ * Its outputs are `any`, unless you name the module's type: `library<typeof import('./notes.js')>('./notes.js')`.
+ *
  * @param module relative to the test file: CommonJS, ESM or TypeScript
  * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
  */
-export function library(module: string, options: Omit<NodeOptions, 'args' | 'aliases'> = {}): NodeDefinition {
+export function library<Exports extends object = object>(
+  module: string,
+  options: Omit<NodeOptions, 'args' | 'aliases'> = {},
+): LibraryNode<NoInfer<Exports>> {
   checkOptions('library', options, {
     count: undefined,
     env: undefined,

@@ -1,6 +1,7 @@
 import type { NodeImplementation } from './node-implementation.ts';
 
 declare const OPAQUE: unique symbol;
+declare const EXPORTS: unique symbol;
 
 /**
  * An entry of a test's `nodes`: the result of `node()`, `command()`, `maelstromNode()`, or a store such as `redis()`. Its
@@ -8,6 +9,11 @@ declare const OPAQUE: unique symbol;
  */
 export interface NodeDefinition {
   readonly [OPAQUE]: true;
+}
+
+/** A node that may have the type of the exports of a `library()`. Every `NodeDefinition` is one. */
+export interface LibraryNode<Exports> extends NodeDefinition {
+  readonly [EXPORTS]?: Exports;
 }
 
 /** Hides the content of a node from the compiler. */

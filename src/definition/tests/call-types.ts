@@ -24,26 +24,20 @@ export type OutputIn<Calls, Name> = Name extends keyof Calls
     : never
   : Untyped;
 
-declare const NO_CLIENT: unique symbol;
-
-/** Marks the type of the client of a test that has none. */
-export interface NoClient {
-  readonly [NO_CLIENT]?: never;
-}
-
-/**
- * The calls of a workload. An output that it leaves `unknown` has the type that the client function returns. Without a
- * client, as for a `library()`, nothing declares that type.
- */
-export type ClientCalls<Calls, Client> = {
+/** The calls of a workload. An output that it leaves `unknown` has the type that the client or the library returns. */
+export type ClientCalls<Calls, Client, Library> = {
   [Name in keyof Calls]: (
     input: InputIn<Calls, Name>,
-  ) => unknown extends OutputIn<Calls, Name>
-    ? keyof NoClient extends keyof Client
-      ? Untyped
-      : RecordedOutput<InputIn<Calls, Name>, OutputIn<Client, Name>>
-    : OutputIn<Calls, Name>;
+  ) => FirstKnown<
+    OutputIn<Calls, Name>,
+    RecordedOutput<
+      InputIn<Calls, Name>,
+      unknown extends Library ? OutputIn<Client, Name> : FirstKnown<OutputIn<Client, Name>, OutputIn<Library, Name>>
+    >
+  >;
 };
+
+type FirstKnown<First, Second> = unknown extends First ? Second : First;
 
 /** A write that returns nothing repeats its input in the history. */
 type RecordedOutput<Input, Output> = unknown extends Output ? Output : Output extends void ? Input : Output;

@@ -7,7 +7,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
 import { invariant } from '../invariants/invariant.ts';
 import { linearizableModel } from '../model/linearizable-model.ts';
-import type { ClientCalls, NoClient } from './call-types.ts';
+import type { ClientCalls } from './call-types.ts';
 import { finalQueriesOf } from './final-queries.ts';
 import { allHosts, hasPrograms, isDependency, librariesOf, type TestContent } from './test.ts';
 import type { ClientFunctions, GuaranteeFactories, TestDefinition } from './test-definition.ts';
@@ -18,10 +18,11 @@ export interface DefinedTest<
   Calls = UntypedCalls,
   Setup = unknown,
   Client = ClientFunctions<Calls>,
+  Library = unknown,
 > {
   readonly format: 'capcheck-test/1';
   /** The argument of `defineTest`, with `guarantees` as a list. Spread it into another definition to test a variation. */
-  readonly definition: Omit<TestDefinition<Role, Calls, Setup, Client>, 'guarantees'> & {
+  readonly definition: Omit<TestDefinition<Role, Calls, Setup, Client, Library>, 'guarantees'> & {
     readonly guarantees?: readonly Guarantee[];
   };
 }
@@ -55,10 +56,15 @@ export function defineTest<
   Role extends string,
   Calls = UntypedCalls,
   Setup = unknown,
-  Client extends ClientFunctions<Calls> = ClientFunctions<Calls> & NoClient,
->(definition: TestDefinition<Role, Calls, Setup, Client>): DefinedTest<Role, Calls, Setup, Client> {
+  Client extends ClientFunctions<Calls> = ClientFunctions<Calls>,
+  Library = unknown,
+>(definition: TestDefinition<Role, Calls, Setup, Client, Library>): DefinedTest<Role, Calls, Setup, Client, Library> {
   const { guarantees, ...others } = definition;
-  const factories = { invariant, linearizableModel } as GuaranteeFactories<Role, ClientCalls<Calls, Client>, Setup>;
+  const factories = { invariant, linearizableModel } as GuaranteeFactories<
+    Role,
+    ClientCalls<Calls, Client, Library>,
+    Setup
+  >;
   // A function that returns nothing must be refused, and not count as a test without guarantees.
   const list = typeof guarantees === 'function' ? (guarantees(factories) ?? null) : guarantees;
   const test = {

@@ -5,7 +5,7 @@ import type { FaultName } from '../../nemesis/fault-names.ts';
 import type { UntypedCalls, Workload } from '../../workloads/workload.ts';
 import type { InvariantContext, InvariantOptions } from '../invariants/invariant-context.ts';
 import type { ModelDefinition } from '../model/linearizable-model.ts';
-import type { NodeDefinition } from '../nodes/node-definition.ts';
+import type { LibraryNode } from '../nodes/node-definition.ts';
 import type { ClientCalls, TestGuarantee } from './call-types.ts';
 
 /** The argument of a test's `client`. */
@@ -65,6 +65,7 @@ export interface TestDefinition<
   Calls = UntypedCalls,
   Setup = unknown,
   Client = ClientFunctions<Calls>,
+  Library = unknown,
 > {
   /** Appears in results and names of case files. Default: the file's name. */
   readonly name?: string;
@@ -73,7 +74,7 @@ export interface TestDefinition<
   /** The verdict that the documentation of the system implies. With the opposite one, no command exits with 0. */
   readonly expect?: ExpectedVerdict;
   /** The servers by role. A role with one node is also its host name; several are numbered: `api1`, `api2`. */
-  readonly nodes: Readonly<Record<Role, NodeDefinition>>;
+  readonly nodes: Readonly<Record<Role, LibraryNode<Library>>>;
   /** A workload such as `workloads.payments()`, or the name of one in the catalogue. Programs have Maelstrom's messages for a name. */
   readonly workload: Workload<Calls> | string;
   /**
@@ -106,7 +107,7 @@ export interface TestDefinition<
   readonly guarantees?:
     | readonly (Guarantee | TestGuarantee<NoInfer<Calls>, NoInfer<Setup>>)[]
     | ((
-        factories: GuaranteeFactories<NoInfer<Role>, NoInfer<ClientCalls<Calls, Client>>, NoInfer<Setup>>,
+        factories: GuaranteeFactories<NoInfer<Role>, NoInfer<ClientCalls<Calls, Client, Library>>, NoInfer<Setup>>,
       ) => readonly Guarantee[]);
   /**
    * The faults to inject, as for `--faults`: one preset, or kinds, partition shapes and aliases. Default: crash,

@@ -113,6 +113,6 @@ export function exportSystem(system: System, name = 'default'): string {
   const file = join(temporaryFolder(), 'tally.js');
   writeFileSync(file, `const system = globalThis.exportedSystem; export { system as ${name} };`);
   vi.stubGlobal('exportedSystem', system);
-  onTestFinished(() => void vi.unstubAllGlobals());
+  onTestFinished(() => void vi.unstubAllGlobals().unstubAllEnvs());
   return file;
 }

@@ -8,10 +8,10 @@ export interface RequestOptions {
   readonly headers?: HttpHeaders;
   /**
    * The status codes that prove that the request had no effect, each with the reason for the history, as in
-   * `{ 402: 'card declined' }`. After any other error status, the outcome is unknown. So it is if a write redirects to
-   * a page that fails.
+   * `{ 402: 'card declined' }`. A path stands for a redirect to it, as in `{ '/login': 'not logged in' }`. After any other
+   * error status, or if a write redirects to a page that fails, the outcome is unknown.
    */
-  readonly refusals?: Readonly<Record<number, string>>;
+  readonly refusals?: Readonly<Record<number | `/${string}`, string>>;
 }
 
 export const REQUEST_OPTIONS: readonly (keyof RequestOptions)[] = ['headers', 'refusals'];
@@ -32,12 +32,14 @@ const MAX_REDIRECTS = 20;
  */
 export async function send(request: HttpRequest, jar: CookieJar): Promise<unknown> {
   let { method, refusals } = request;
+  const invalid = Object.keys(refusals ?? {}).find((key) => !/^(\d{3}|\/[^?#]*)$/.test(key));
+  if (invalid !== undefined) throw new TypeError(`invalid key "${invalid}" of refusals: expected a status or a path`);
   let { body, headers } = encodeBody(request.body, mergeHeaders(request.headers));
   let url = parseUrl(request.url);
-  const jars = new Map([[url.hostname, jar]]);
+  const { hostname } = url;
   for (let redirects = 0; ; redirects++) {
-    const cookies = jars.get(url.hostname) ?? new CookieJar();
-    jars.set(url.hostname, cookies);
+    // The hosts of a test have no domain. Any other name is an outside service, which gets no cookies.
+    const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
     const response = await fetch(url, {
       method,
       headers: withCookies(headers, cookies.pairsFor(url)),
@@ -53,6 +55,9 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     const location = response.headers.get('location');
     if (!REDIRECTS.includes(status) || location === null || redirects === MAX_REDIRECTS)
       throw new HttpError(method, url.href, status, text);
+    const next = new URL(location, url);
+    const refusal = refusals?.[next.pathname as `/${string}`];
+    if (refusal !== undefined) throw new Refused(refusal);
     // Only 307 and 308 say that the write was not performed, so after any other, no status proves that.
     if (method !== 'GET' && status < 307) refusals = undefined;
     if (status === 303 || (method === 'POST' && status < 303))
@@ -61,7 +66,6 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
         null,
         withoutHeaders(headers, 'content-type', 'content-length', 'content-encoding'),
       ];
-    const next = new URL(location, url);
     if (next.origin !== url.origin) headers = withoutHeaders(headers, 'authorization', 'proxy-authorization', 'cookie');
     url = next;
   }

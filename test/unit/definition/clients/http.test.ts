@@ -99,6 +99,20 @@ describe('redirects', () => {
     await expect(api.post('/status/307?to=/status/404')).rejects.toThrow(Refused);
   });
 
+  test('a redirect to a declared path is a refusal', async () => {
+    const api = http.client({ baseUrl, refusals: { '/sign-in': 'not logged in' } });
+    await expect(api.post('/status/303?to=/sign-in?next=1')).rejects.toEqual(new Refused('not logged in'));
+    expect(await api.post('/status/303?to=/orders/1')).toMatchObject({ url: '/orders/1' });
+    await expect(api.get('/', { refusals: { '4xx': 'a' } as never })).rejects.toThrow('invalid key "4xx"');
+  });
+
+  test('cookies follow to another host of the test, but not to an outside service', async () => {
+    const cookieAt = async (from: string, to: string) =>
+      (await http.client({ baseUrl: from, cookies: { a: '1' } }).get<Seen>(`/status/307?to=${to}`)).headers['cookie'];
+    expect(await cookieAt(baseUrl, otherHost)).toBe('a=1');
+    expect(await cookieAt(otherHost, baseUrl)).toBeUndefined();
+  });
+
   test('a loop ends', async () => {
     await expect(http.get(`${baseUrl}/status/302`)).rejects.toThrow('GET /status/302 returned 302');
   });
