@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { defaultExclude, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
-import { entryFile, publicEntries } from './src/support/package-files.ts';
+import { packageFile, publicEntries } from './src/support/package-files.ts';
 
 /** A suffix assigns a file to a tier, whatever its folder. CONTRIBUTING.md describes the tiers. */
 const SIM = 'test/**/*.sim.test.ts';
@@ -15,7 +15,7 @@ function tier(name: string, test: NonNullable<TestProjectInlineConfiguration['te
     resolve: {
       alias: Object.entries(publicEntries()).map(([specifier, entry]) => ({
         find: new RegExp(`^${specifier}$`),
-        replacement: fileURLToPath(entryFile(entry)),
+        replacement: fileURLToPath(packageFile(`src/${entry}.ts`)),
       })),
     },
     test: {

@@ -1,9 +1,10 @@
 import manifest from '../../package.json' with { type: 'json' };
 import type { System } from '../../src/definition/systems/system.ts';
-import { caseCommand, countOf } from '../../src/history/text/plain-text.ts';
+import { countOf } from '../../src/history/text/plain-text.ts';
 import { STARTUP_MICROS } from '../../src/nemesis/draw-faults.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import type { PartitionShape } from '../../src/nemesis/partition-shapes.ts';
+import { caseCommand } from '../../src/report/command-line.ts';
 import { caseContent } from '../../src/report/html/case/case-page.tsx';
 import { caseText } from '../../src/report/html/exports.ts';
 import { faultGroupOf } from '../../src/report/html/faults.ts';

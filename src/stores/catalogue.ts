@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { builtFile } from '../support/package-files.ts';
+import { entryFile } from '../support/package-files.ts';
 
 /** The bundled stores. Each has a folder of that name, with the test file tests.ts. */
 export const STORE_NAMES: readonly string[] = [
@@ -27,5 +27,5 @@ export function storeEntry(name: string): string {
 
 /** The absolute path of a store's test file. */
 export function storeFile(name: string): string {
-  return fileURLToPath(builtFile(storeEntry(name)));
+  return fileURLToPath(entryFile(storeEntry(name)));
 }

@@ -1,7 +1,6 @@
 // Locates the files of this package. This module is one folder below `src`, and its chunk one folder below `dist`. The
 // build keeps the paths of entry points, so the same relative URLs are valid in both.
 import { readFileSync } from 'node:fs';
-import { extname } from 'node:path';
 
 /** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
 export const PROGRAMS = {
@@ -53,12 +52,10 @@ export function publicEntries(): Readonly<Record<string, string>> {
   return Object.fromEntries(entries);
 }
 
-/** The file of a program or a public entry point in the running code. */
+/**
+ * The built file of a program or a public entry point. Tests that import the sources get it too, since each process would
+ * take seconds to compile them.
+ */
 export function entryFile(entry: string): URL {
-  return new URL(`${entry}${extname(import.meta.url)}`, CODE_ROOT);
-}
-
-/** The same file in the build. The loader of test files would take many seconds to compile the sources. */
-export function builtFile(entry: string): URL {
   return packageFile(`dist/${entry}.js`);
 }

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createJiti } from './jiti.ts';
 import { ModuleError } from './module-error.ts';
-import { builtFile, publicEntries } from './package-files.ts';
+import { entryFile, publicEntries } from './package-files.ts';
 import { addUserFile } from './stack-frames.ts';
 import { UnknownNameError } from './unknown-name-error.ts';
 
@@ -17,7 +17,7 @@ export async function importFile(path: string): Promise<Readonly<Record<string, 
   addUserFile(resolve(path));
   // Lets the module import this package without installing it.
   const alias = Object.fromEntries(
-    Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(builtFile(entry))]),
+    Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),
   );
   try {
     const loader = createJiti(import.meta.url, { alias, interopDefault: false });

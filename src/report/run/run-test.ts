@@ -4,7 +4,6 @@ import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MAX_SEEDS } from '../../search/plans/setting.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { nodeArgv } from '../../support/processes.ts';
 import { runProcess } from '../../support/run-process.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
@@ -70,9 +69,13 @@ export async function runTest(source: string | URL, options: TestOptions = {}): 
   const folder = mkdtempSync(join(tmpdir(), 'capcheck-result-'));
   const file = join(folder, 'result.json');
   const input = JSON.stringify({ ...others, name: pathOfTest(source), resultFile: file } satisfies TestJob);
-  const [node = '', ...args] = nodeArgv(fileURLToPath(entryFile(PROGRAMS.testProcess)));
+  const args = [fileURLToPath(entryFile(PROGRAMS.testProcess))];
   try {
-    const { code, out, err } = await runProcess(node, args, { environment: { NO_COLOR: '1' }, input, signal });
+    const { code, out, err } = await runProcess(process.execPath, args, {
+      environment: { NO_COLOR: '1' },
+      input,
+      signal,
+    });
     if (code === null || code >= EXIT_USAGE || !existsSync(file)) throw new Error(err.trim());
     return { ...(JSON.parse(readFileSync(file, 'utf8')) as RunDocument), text: out, exitCode: code };
   } finally {

@@ -4,7 +4,7 @@ import type { ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { aliasesOf, type Test } from '../../definition/tests/test.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { execute, nodeArgv } from '../../support/processes.ts';
+import { execute } from '../../support/processes.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { usesProxies } from './doctor.ts';
 
@@ -39,6 +39,6 @@ export function trustFor(test: Test): NodeJS.ProcessEnv {
 
 /** In the driver: the process that passes the `https` requests for a fake to its port 80. */
 export function tlsFront(): ProcessCommand {
-  const argv = [...nodeArgv(fileURLToPath(entryFile(PROGRAMS.tlsFront))), process.env[TRUST[0]!]!];
+  const argv = [process.execPath, fileURLToPath(entryFile(PROGRAMS.tlsFront)), process.env[TRUST[0]!]!];
   return { argv, env: {}, cwd: 'data' };
 }

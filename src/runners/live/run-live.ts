@@ -8,7 +8,7 @@ import type { ServiceTest } from '../../definition/tests/test.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { inNamespaces, SEARCH_PATH } from '../../support/machine.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { endWithThisProcess, forEachLine, nodeArgv } from '../../support/processes.ts';
+import { endWithThisProcess, forEachLine } from '../../support/processes.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
@@ -99,7 +99,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
 }
 
 function startDriver(proxies: boolean, env: NodeJS.ProcessEnv): ChildProcess {
-  const node = nodeArgv(fileURLToPath(entryFile(PROGRAMS.liveDriver)));
+  const node = [process.execPath, fileURLToPath(entryFile(PROGRAMS.liveDriver))];
   // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
   const prefix = proxies ? endWithThisProcess('SIGTERM') : [...endWithThisProcess(), ...inNamespaces()];
   const [program = '', ...args] = [...prefix, ...node];

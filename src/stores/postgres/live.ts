@@ -5,7 +5,6 @@ import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../defi
 import type { SupervisedRole } from '../../definition/nodes/node-implementation.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { nodeArgv } from '../../support/processes.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
 import { query } from './connection.ts';
@@ -100,7 +99,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     },
     processes: ({ host }) => [
       serverOf(host, options),
-      { argv: [...nodeArgv(fileURLToPath(entryFile(PROGRAMS.postgresFront))), host.bind], env: {}, cwd: 'data' },
+      { argv: [process.execPath, fileURLToPath(entryFile(PROGRAMS.postgresFront)), host.bind], env: {}, cwd: 'data' },
     ],
     ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
     async afterReady({ hosts, directory }) {

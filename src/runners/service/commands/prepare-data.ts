@@ -8,7 +8,6 @@ import { hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../../hosts/linux/session.ts';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { entryFile, PROGRAMS } from '../../../support/package-files.ts';
-import { nodeArgv } from '../../../support/processes.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../../support/units.ts';
 import { type Image, readImage } from './folder-image.ts';
 import { inheritedEnvironment } from './launches.ts';
@@ -39,7 +38,8 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
   const sizes = roles.map((role) => nodes[role]!.live!.diskMebibytes ?? DISK_MEBIBYTES);
   const launch = {
     argv: [
-      ...nodeArgv(fileURLToPath(entryFile(PROGRAMS.prepareMain))),
+      process.execPath,
+      fileURLToPath(entryFile(PROGRAMS.prepareMain)),
       ENVIRONMENT_FILE,
       file,
       exportName,

@@ -1,5 +1,3 @@
-import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import {
   type ClockReadings,
@@ -25,18 +23,9 @@ const WORKER_TIMEOUT_MILLIS = 120_000;
 let worker: Worker | undefined;
 
 function startWorker(): Worker {
-  const file = fileURLToPath(entryFile(PROGRAMS.processWorker));
-  const started = file.endsWith('.ts')
-    ? new Worker(loaderOf(file), { eval: true, execArgv: [] })
-    : new Worker(file, { execArgv: [] });
+  const started = new Worker(entryFile(PROGRAMS.processWorker), { execArgv: [] });
   started.unref();
   return started;
-}
-
-/** Node 20 cannot load the sources itself. */
-function loaderOf(source: string): string {
-  const [jiti, file] = [createRequire(source).resolve('jiti'), source].map((path) => JSON.stringify(path));
-  return `require(${jiti}).createJiti(${file}).import(${file})`;
 }
 
 const realMicros = (): number => performance.now() * 1000;
