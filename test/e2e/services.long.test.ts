@@ -46,7 +46,7 @@ test('a test that does not work without faults is reported once, as bad input', 
 
 test('a pass names the stores to which nothing connected', async () => {
   const cwd = project(GENERATE);
-  edit(cwd, 'test.ts', 'post, ', 'post, redis, ');
+  edit(cwd, 'test.ts', 'node, ', 'node, redis, ');
   edit(cwd, 'test.ts', 'nodes: {', 'nodes: { used: redis(), unused: redis(),');
   edit(cwd, 'server.mjs', 'import ', "import { connect } from 'node:net';\nconnect(6379, 'used');\nimport ");
   const { code, out } = await runBuiltCli(['run', 'test.ts', '--seed', '1', '--faults', 'none'], { cwd });

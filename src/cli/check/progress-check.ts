@@ -1,8 +1,5 @@
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
-import type { Progress } from '../../checkers/progress/measure-progress.ts';
-import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
-import { formatTable } from '../../report/reporters/text/table.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { parseDuration } from '../options/arguments.ts';
@@ -39,18 +36,4 @@ export function outageOption({ maxRecovery }: CheckOptions): { readonly outageNa
   return maxRecovery === undefined
     ? {}
     : { outageNanos: parseDuration('--max-recovery', maxRecovery) * NANOS_PER_MILLI };
-}
-
-/** The notes on a lack of progress and, if `isFull`, the tables. */
-export function formatProgress(progress: Progress, isFull: boolean): string {
-  const lines = progressNotes(progress).map((note) => `  note: ${note}`);
-  if (isFull) {
-    const { unrecognized } = progress;
-    if (unrecognized.length > 0)
-      lines.push(
-        `  note: unknown nemesis operations: ${unrecognized.join(', ')}; name them start-KIND or stop-KIND with --rename`,
-      );
-    lines.push(...progressTables(progress).flatMap(({ rows }) => ['', ...formatTable(rows, '  ')]));
-  }
-  return lines.map((line) => `${line}\n`).join('');
 }

@@ -1,5 +1,8 @@
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
-import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
+import type { Progress } from '../../checkers/progress/measure-progress.ts';
+import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
+import { formatTable } from '../reporters/text/table.ts';
+import { describeExercised, paintVerdict } from '../reporters/text/words.ts';
 import type { Finding } from './check-types.ts';
 import type { Headline } from './circumstances.ts';
 
@@ -70,4 +73,18 @@ function shorten(steps: readonly string[]): readonly string[] {
   const hidden = steps.length - STEPS_SHOWN;
   if (hidden < 2) return steps;
   return [...steps.slice(0, 1), `… ${hidden} more steps (use --json to see all) …`, ...steps.slice(1 - STEPS_SHOWN)];
+}
+
+/** The notes on a lack of progress and, if `isFull`, the tables. */
+export function formatProgress(progress: Progress, isFull: boolean): string {
+  const lines = progressNotes(progress).map((note) => `  note: ${note}`);
+  if (isFull) {
+    const { unrecognized } = progress;
+    if (unrecognized.length > 0)
+      lines.push(
+        `  note: unknown nemesis operations: ${unrecognized.join(', ')}; name them start-KIND or stop-KIND with --rename`,
+      );
+    lines.push(...progressTables(progress).flatMap(({ rows }) => ['', ...formatTable(rows, '  ')]));
+  }
+  return lines.map((line) => `${line}\n`).join('');
 }

@@ -1,0 +1,76 @@
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { progressOf } from '../../checkers/progress/measure-progress.ts';
+import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
+import { SAMPLE_RECORDS } from '../../history/input.ts';
+import { OutcomeLog } from '../../history/outcome-log.ts';
+import type { Job } from '../../report/check/check-files.ts';
+import type { LiveInput } from '../../report/check/live-input.ts';
+import type { Terminal } from '../../report/terminal.ts';
+import type { LoadCatalog } from '../options/load-systems.ts';
+import type { CheckOptions } from './check-options.ts';
+import { chooseCheck } from './choose-check.ts';
+import { inferCheck } from './infer-check.ts';
+import { loadSpec } from './load-spec.ts';
+import { outageOption, progressGuarantees } from './progress-check.ts';
+
+const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
+  ns: 'nanoseconds',
+  us: 'microseconds',
+  ms: 'milliseconds',
+  s: 'seconds',
+};
+
+/** Translates the flags into the check of one file. */
+export async function prepareJob(
+  file: string,
+  options: CheckOptions,
+  load: LoadCatalog,
+  terminal: Terminal,
+  input?: LiveInput,
+): Promise<Job> {
+  const inferred = await inferCheck(file, options);
+  const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);
+  const dependsOnUnit =
+    /\D/.test(options.maxStaleness ?? '') || (options.maxRecovery ?? options.settle ?? options.tolerance) !== undefined;
+  if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
+  const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
+    if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
+  };
+  const fields = new Set<string>();
+  let outcomes = new OutcomeLog();
+  const files = new Map<string, string>();
+  const chosen = await chooseCheck({ ...options, ...inferred?.options }, load, {
+    onAssumedTimeUnit,
+    onOtherField: (name) => fields.add(name),
+    onOutcomes: (read) => (outcomes = read),
+    ...outageOption(options),
+    onEarlyVerdict: (text) => terminal.err(`${file}: ${text}\n`),
+    onFile: (path, text) => files.set(path, text),
+    loadSpec,
+    ...(input && { live: () => input.take() }),
+  });
+  const { claim, rejections } = chosen;
+  const counted = {
+    ...(options.only && { fs: options.only }),
+    expectedErrors: [...rejections, ...(options.expectedError ?? [])],
+    operations: claim.operations,
+  };
+  return {
+    ...chosen,
+    file,
+    files,
+    // The guarantees of a system may read any field that it records.
+    assumed: () => [...assumed, ...(options.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
+    progress: () => progressOf(outcomes, counted),
+    outcomes: () => outcomes,
+    progressGuarantees: await progressGuarantees(options, counted, claim.guarantees.length === 0),
+  };
+}
+
+/** Names the fields of operations that none of the guarantees reads, so that a misspelt `final?` does not go unnoticed. */
+function describeAnnotations(fields: ReadonlySet<string>, guarantees: readonly Guarantee[]): readonly string[] {
+  const unread = [...fields].filter((name) => !guarantees.some((one) => one.fields?.includes(name) === true));
+  if (unread.length === 0 || guarantees.length === 0) return [];
+  const names = unread.map((name) => (name === 'error' ? '"error" of an ok' : JSON.stringify(name))).join(', ');
+  return [`these fields are annotations, which the check does not read: ${names}`];
+}

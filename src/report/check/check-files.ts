@@ -1,0 +1,218 @@
+import { writeFileSync } from 'node:fs';
+import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
+import { labelFindings, labelSource } from '../../checkers/core/claims/labels.ts';
+import { overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
+import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
+import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
+import type { Progress } from '../../checkers/progress/measure-progress.ts';
+import { History } from '../../history/history.ts';
+import { locate } from '../../history/history-error.ts';
+import { stringifyDocument } from '../../history/json/exact-json.ts';
+import { OutcomeLog } from '../../history/outcome-log.ts';
+import { locateInFile } from '../../history/read.ts';
+import { historyFile } from '../../search/parallel-check/history-file.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { WriteError, writingTo } from '../../support/write-atomically.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
+import type { Stop } from './check-online.ts';
+import type { Check, Finding } from './check-types.ts';
+import type { ExplainedFindings } from './circumstances.ts';
+import { formatFindings, formatProgress } from './findings-text.ts';
+import type { LiveInput } from './live-input.ts';
+import type { RecentEntries } from './recent-entries.ts';
+
+/** The findings on one file. */
+interface FileResult {
+  readonly file: string;
+  readonly verdict: VerdictKind;
+  readonly guarantees: readonly Finding[];
+  readonly progress: Progress;
+  /** The inferred options, such as the unit of time, and the fields that were not checked; absent if there are none. */
+  readonly assumed?: readonly string[];
+  /** Present if an online check did not read its input to the end. */
+  readonly stopped?: Stop;
+}
+
+/** The findings on one file before they are explained. An online check adds the entries that it has kept. */
+interface Checked {
+  readonly findings: readonly Finding[];
+  readonly recent?: RecentEntries;
+  readonly stopped?: Stop;
+}
+
+const STOPPED_NOTE =
+  '  note: stopped at the first violation; to list all, save the history (tee FILE) and check the complete file\n';
+
+/** A file with its check. */
+export interface Job extends Check {
+  readonly file: string;
+  /** Valid after the file has been read. */
+  readonly assumed: () => readonly string[];
+  /** The outcomes and the progress of the history. Valid after the file has been read. */
+  readonly outcomes: () => OutcomeLog;
+  readonly progress: () => Progress;
+  readonly progressGuarantees: readonly ProgressGuarantee[];
+  /** The files that the check has produced, by path. */
+  readonly files: ReadonlyMap<string, string>;
+}
+
+/** The findings on progress. It is undecided if the input was not read to its end. */
+async function checkProgress(job: Job, stopped: Stop | undefined): Promise<readonly Finding[]> {
+  const unknown = stopped && (await import('./check-online.ts')).undecided(stopped);
+  try {
+    return job.progressGuarantees.map(({ name, checkLog }) => ({ name, verdict: unknown ?? checkLog(job.outcomes()) }));
+  } catch (error) {
+    throw locate(error, { file: job.file });
+  }
+}
+
+/** The job's guarantees, including those about progress, and the wording of its operations. */
+function fullClaim({ claim, progressGuarantees }: Job): Check['claim'] {
+  return { ...claim, guarantees: [...claim.guarantees, ...progressGuarantees] };
+}
+
+/** The verdict on parts that must each hold by themselves, so that one that holds does not hide a vacuous one. */
+function verdictOnAll(verdicts: readonly VerdictKind[]): VerdictKind {
+  const overall = overallVerdict(verdicts);
+  return overall === 'holds' && verdicts.includes('vacuous') ? 'vacuous' : overall;
+}
+
+/** Progress is no evidence of safety, nor the reverse. */
+function verdictOnFile(findings: readonly Finding[], job: Job): VerdictKind {
+  const groups = groupBy(findings, ({ name }) => job.progressGuarantees.find((one) => one.name === name));
+  return verdictOnAll([...groups.values()].map((group) => overallVerdict(group.map(({ verdict }) => verdict.verdict))));
+}
+
+/** Writes the first reported cycle as a graph, or reports that there is none. */
+function writeCycle(file: string, history: History, findings: readonly Finding[], terminal: Terminal): void {
+  const anomalies = findings.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? verdict.anomalies : []));
+  const cycle = anomalies.find((anomaly) => anomaly.cycle !== undefined)?.cycle;
+  if (cycle === undefined) terminal.err(`capcheck: no cycle was found, so ${file} was not written.\n`);
+  else writingTo(file, () => writeFileSync(file, cycleToDot(history, cycle)));
+}
+
+/** Options of `checkFiles`. */
+export interface CheckFilesOptions {
+  readonly threads: number | undefined;
+  /** Whether the entries must be sorted by time, which rules out an online check. */
+  readonly sort?: boolean;
+  /** The directory for pages, and the file for the graph of a cycle. */
+  readonly out?: string;
+  readonly dot?: string;
+  /** Whether to print the details of progress, and whether to print JSON. */
+  readonly progress?: boolean;
+  readonly json?: boolean;
+}
+
+/**
+ * Checks history files, reports the findings, and returns the exit code.
+ *
+ * @param input set if the only file is still being written
+ */
+export async function checkFiles(
+  jobs: readonly Job[],
+  options: CheckFilesOptions,
+  terminal: Terminal,
+  input: LiveInput | undefined,
+): Promise<number> {
+  if (options.out !== undefined) prepareDirectory(options.out);
+  const results: FileResult[] = [];
+  const texts: string[] = [];
+  const pages: string[] = [];
+  const unwritten: WriteError[] = [];
+  for (const job of jobs) {
+    const checked = input === undefined ? await checkOne(job) : await checkLive(job, input);
+    const { stopped } = checked;
+    const { findings, headline } = await explain(job, checked);
+    const assumed = job.assumed();
+    texts.push(formatFindings(job.file, findings, headline), ...assumed.map((one) => `  assumed: ${one}\n`));
+    if (stopped?.reason === 'violation') texts.push(STOPPED_NOTE);
+    const progress = job.progress();
+    texts.push(formatProgress(progress, options.progress === true));
+    results.push({
+      file: job.file,
+      verdict: verdictOnFile(findings, job),
+      guarantees: findings,
+      progress,
+      ...(assumed.length === 0 ? {} : { assumed }),
+      ...(stopped && { stopped }),
+    });
+  }
+  const verdict = verdictOnAll(results.map((result) => result.verdict));
+  if (options.json === true) terminal.out(`${stringifyDocument({ verdict, results })}\n`);
+  else terminal.out(texts.join(''));
+  for (const page of pages) terminal.err(`page: ${page}\n`);
+  if (unwritten[0] !== undefined) throw unwritten[0];
+  return results[0]?.stopped?.reason === 'interrupt' ? EXIT_INTERRUPTED : exitCodeOf(verdict);
+
+  async function explain(job: Job, { findings, recent }: Checked): Promise<ExplainedFindings> {
+    if (findings.every((finding) => finding.verdict.verdict !== 'violated')) return { findings };
+    const { explainFindings } = await import('./circumstances.ts');
+    return explainFindings(job.file, job.read, findings, fullClaim(job), recent);
+  }
+
+  /** Checks a complete file. Errors that name an operation by position get its line number. */
+  async function checkOne(job: Job): Promise<Checked> {
+    const { file, read, claim } = job;
+    const source = historyFile(file, read, options.threads);
+    const [guarantee, ...others] = claim.guarantees;
+    const isStreamed = guarantee === undefined || (guarantee.checkFile !== undefined && others.length === 0);
+    try {
+      if (!isStreamed || job.needsHistory || (options.dot ?? options.out) !== undefined) {
+        const history = await source.history();
+        return { findings: await finish(job, history, checkGuarantees(history, claim)) };
+      }
+      if (guarantee === undefined) await source.operations(() => undefined);
+      const findings = guarantee === undefined ? [] : [resultOf(guarantee, await guarantee.checkFile!(source))];
+      const reports = new History(job.outcomes().brokenInvariants, { approximateTime: true });
+      const invariants = checkGuarantees(reports, { guarantees: [] });
+      return { findings: [...findings, ...invariants, ...(await checkProgress(job, undefined))] };
+    } catch (error) {
+      throw await locateInFile(error, file, read);
+    }
+  }
+
+  async function checkLive(job: Job, live: LiveInput): Promise<Checked> {
+    const { checkOnline, expectWholeHistory } = await import('./check-online.ts');
+    const { guarantees } = job.claim;
+    const isOnline = guarantees.length > 0 && guarantees.every(({ online }) => online !== undefined);
+    if (!isOnline || job.needsHistory || options.sort === true) {
+      await expectWholeHistory(job.file, fullClaim(job), live, terminal);
+      return checkOne(job);
+    }
+    const { recent, findings, stopped } = await checkOnline(job.file, job, live, terminal);
+    try {
+      const history = recent.history();
+      const all = await finish(job, history, findings ?? checkGuarantees(history, job.claim), stopped);
+      return { findings: all, recent, ...(stopped && { stopped }) };
+    } catch (error) {
+      throw recent.locateByPosition(error, job.file);
+    }
+  }
+
+  /** Adds the findings on progress, and writes the files that the flags ask for. */
+  async function finish(
+    job: Job,
+    history: History,
+    checked: readonly Finding[],
+    stopped?: Stop,
+  ): Promise<readonly Finding[]> {
+    const findings = labelFindings([...checked, ...(await checkProgress(job, stopped))], labelSource(history));
+    try {
+      for (const [path, text] of job.files) writingTo(path, () => writeFileSync(path, text));
+      if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
+      if (options.out !== undefined) {
+        const { writeHistoryPage } = await import('../html/write-report.ts');
+        const { file: name, spec } = job;
+        const content = { name, history, guarantees: findings, claim: fullClaim(job), progress: job.progress() };
+        pages.push(await writeHistoryPage(options.out, { ...content, ...(spec && { spec }) }));
+      }
+    } catch (error) {
+      // Print the verdicts first.
+      if (!(error instanceof WriteError)) throw error;
+      unwritten.push(error);
+    }
+    return findings;
+  }
+}
