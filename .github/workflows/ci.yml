@@ -21,7 +21,6 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     env:
-      CAPCHECK_CI_CACHE: /var/tmp/capcheck-ci
       FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
     steps:
       - uses: actions/checkout@v4
@@ -37,7 +36,7 @@ jobs:
       - if: env.FULL == 'true'
         uses: actions/cache@v4
         with:
-          path: ${{ env.CAPCHECK_CI_CACHE }}
+          path: ~/.cache/capcheck-ci
           key: servers-${{ hashFiles('.ci/install', '.ci/java/**', 'examples/*/requirements.txt') }}
       - if: env.FULL == 'true'
         run: .ci/run --full

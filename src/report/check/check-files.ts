@@ -8,7 +8,7 @@ import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { History } from '../../history/history.ts';
 import { locate } from '../../history/history-error.ts';
 import { stringifyDocument } from '../../history/json/exact-json.ts';
-import { OutcomeLog } from '../../history/outcome-log.ts';
+import type { OutcomeLog } from '../../history/outcome-log.ts';
 import { locateInFile } from '../../history/read.ts';
 import { historyFile } from '../../search/parallel-check/history-file.ts';
 import { groupBy } from '../../support/group-by.ts';
