@@ -8,7 +8,8 @@ export default defineTest({
   client: calls('insert', 'cancel'),
   guarantees: ({ invariant }) => [
     invariant('a waiting job is cancelled at once', ({ ok }) => {
-      for (const { input, output } of ok('cancel')) assert(output === 'cancelled', `job ${input} is still ${output}`);
+      for (const { input, output } of ok('cancel'))
+        assert(output === 'cancelled', `job ${input} is still ${String(output)}`);
     }),
   ],
 });
