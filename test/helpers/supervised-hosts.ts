@@ -57,7 +57,7 @@ export function runHosts(nodes: Record<string, NodeDefinition>, options: HostsOp
       script?.(simulation, (seconds) => kernel.runUntil(seconds * 1e6));
       kernel.runUntil(kernel.nowMicros + 10e6);
     });
-    const notes = [...cluster.describeWrongPorts(), ...[...roles.values()].flatMap((role) => role.caveatsOfRun!())];
+    const notes = [...cluster.describeWrongPorts(), ...cluster.describeLimits()];
     return { output, log: log.entries.map(({ text }) => text), notes, simulation };
   };
   // Services cannot run inside a promise job.

@@ -93,7 +93,7 @@ test.for([
   ['the signal SIGSTOP', 'lambda: os.kill(os.getpid(), signal.SIGSTOP)'],
 ])('the use of %s fails with a note', async ([feature, action]) => {
   const { notes } = await runHosts({ a: python(`outcome(${action})`) });
-  expect(notes).toEqual([expect.stringContaining(`a tried to use ${feature}, which is not simulated`)]);
+  expect(notes).toEqual([expect.stringContaining(`a uses ${feature}. In the simulation, the call fails`)]);
 });
 
 describe('errors name the host', () => {

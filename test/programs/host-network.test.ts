@@ -109,7 +109,7 @@ test('UDP fails, and a note names the host and the alternative', async () => {
     a: python(`print(outcome(lambda: socket.socket(type=socket.SOCK_DGRAM).sendto(b'x', ('10.0.0.2', 8125))))`),
   });
   expect(output['a']).toContain('ENETUNREACH');
-  expect(notes).toEqual([expect.stringMatching(/^a tried to use UDP, .*capcheck live/)]);
+  expect(notes).toEqual([expect.stringMatching(/^a uses UDP.*capcheck live/)]);
 });
 
 test('a UDP socket that only finds the address of its host gives no note', async () => {

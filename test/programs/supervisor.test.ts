@@ -103,7 +103,7 @@ test('input and output larger than a pipe arrive in one step, with their charact
 });
 
 test('the network is unavailable, and the error output says so', () => {
-  expect(scenario('network')).toMatchObject({ stdout: '-1\n', stderr: expect.stringContaining('the network is not') });
+  expect(scenario('network')).toMatchObject({ stdout: '-1\n', stderr: expect.stringContaining('uses the network') });
 });
 
 describe('failures', () => {

@@ -125,6 +125,8 @@ export interface Machine {
   spawn(options: ProcessOptions): SimulatedProcess;
   /** Registers a function that releases real resources when this boot ends. It must not use the machine. */
   onStop(listener: (reason: StopReason) => void): void;
+  /** Adds a note to the result of the run. The name is a key of `LIMITS`. Repeated calls are cheap. */
+  noteLimit(name: string): void;
 }
 
 export type StopReason = 'crash' | 'power-loss' | 'end-of-run';

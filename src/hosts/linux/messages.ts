@@ -28,7 +28,7 @@ const TYPES = [
   'keep-alive', // connection; values: idle seconds, or 0
   'close', // connection
   'reset', // connection
-  'unavailable', // text: a feature whose call has failed
+  'limit', // text: the name of a limit that the program has reached
   'stop', // text: the state of a thread
   'failure', // text: why the session has ended
   'internal-error', // text: the place of a bug that has ended the session

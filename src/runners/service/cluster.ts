@@ -1,3 +1,4 @@
+import { describeLimit } from '../../definition/limits/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { saveCompiledModules } from '../../hosts/node/process/compile.ts';
@@ -91,6 +92,18 @@ export class Cluster {
     return [...this.#stacks.values()].flatMap((stack) => stack.describeWrongPorts());
   }
 
+  /** A sentence for each limit of the simulation that some host has reached so far. */
+  describeLimits(): readonly string[] {
+    const hosts = [...this.#chassis.values()];
+    const names = new Set(hosts.flatMap(({ limits }) => [...limits]));
+    return [...names].sort().map((name) => {
+      const users = hosts.filter(({ limits }) => limits.has(name));
+      return describeLimit(name, [
+        ...new Set(users.map(({ node }) => (node.role === 'server' ? node.name : 'the client'))),
+      ]);
+    });
+  }
+
   /** The names that some host has failed to resolve so far. */
   unresolvedNames(): readonly string[] {
     return [...new Set([...this.#stacks.values()].flatMap(({ unresolved }) => [...unresolved]))];
@@ -152,6 +165,7 @@ export class Cluster {
       processes: new ProcessManager(),
       isInterrupted,
       usedKeys: this.#usedKeys,
+      limits: new Set<string>(),
       onOutput,
     };
     this.#stacks.set(node.name, tcp);

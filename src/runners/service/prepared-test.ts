@@ -178,6 +178,7 @@ class PreparedTest {
       ...cluster.unresolvedNames().map(describeUnresolved),
       ...unused,
       ...ofNodes,
+      ...cluster.describeLimits(),
     ];
     if (caveats.length > 0) recorder.observe('nemesis', 'caveats', caveats);
   }

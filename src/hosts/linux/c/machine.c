@@ -95,7 +95,7 @@ PROTOTYPE(socket, int domain, int type, int protocol);
 
 static void on_socket(Thread *thread) {
   if (socket_args(thread).domain == AF_UNIX) return;
-  report_unavailable("the network");
+  report_limit("no-network");
   answer(thread, -EAFNOSUPPORT);
 }
 
@@ -103,10 +103,10 @@ static void on_socket(Thread *thread) {
 static void on_connect(Thread *thread) { answer(thread, -ECONNREFUSED); }
 
 static void on_unsupported(Thread *thread) {
-  report_unavailable(thread->call == SYS_timer_create ? "the system call timer_create"
-                     : thread->call == SYS_mq_open    ? "the system call mq_open"
-                     : thread->call == SYS_ptrace     ? "the system call ptrace"
-                                                      : "the function sigqueue");
+  report_limit(thread->call == SYS_timer_create ? "timer-create"
+               : thread->call == SYS_mq_open    ? "mq-open"
+               : thread->call == SYS_ptrace     ? "ptrace"
+                                                : "sigqueue");
   answer(thread, -ENOSYS);
 }
 

@@ -46,7 +46,14 @@ void check_output_size(size_t length) {
          MAX_OUTPUT_MIB);
 }
 
-// For a call that fails instead of ending the run, since runtimes probe for features that the program may never use.
-void report_unavailable(const char *feature) {
-  emit((Message){.type = UNAVAILABLE, .length = strlen(feature)}, feature);
+// Adds a note to the result of the run. The name is a string literal, and a key of the table in src/definition/limits.
+void report_limit(const char *name) {
+  enum { MAX_LIMITS = 128 };
+  static const char *reported[MAX_LIMITS];
+  int i = 0;
+  for (; reported[i]; i++)
+    if (reported[i] == name) return;
+  ASSERT(i < MAX_LIMITS - 1);
+  reported[i] = name;
+  emit((Message){.type = LIMIT, .length = strlen(name)}, name);
 }

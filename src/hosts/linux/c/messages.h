@@ -34,7 +34,7 @@ typedef enum {
   KEEP_ALIVE,
   CLOSE,
   RESET,
-  UNAVAILABLE,
+  LIMIT,
   STOP,
   FAILURE,
   INTERNAL_ERROR,
@@ -52,5 +52,5 @@ bool receive_batch(Buffer *);
 void begin_batch(void);
 void emit(Message, const void *bytes);
 bool send_batch(void);
-void report_unavailable(const char *feature);
+void report_limit(const char *name);
 void check_output_size(size_t length);

@@ -82,7 +82,7 @@ static void on_open(Thread *thread) {
     open_in_proc(thread, path);
   } else if (strcmp(path, "/dev/ptmx") == 0) {
     // The kernel moves their data in the background.
-    report_unavailable("a pseudoterminal");
+    report_limit("pseudoterminal");
     answer(thread, -ENOENT);
   } else if (args.flags & O_TRUNC && has_data(thread, args.dirfd, path)) {
     execute_removal(thread);

@@ -61,7 +61,7 @@ static void expect_signal(Process *process, int signal) {
 }
 
 static void refuse_stop(Thread *thread) {
-  report_unavailable("the signal SIGSTOP");
+  report_limit("sigstop");
   answer(thread, -EPERM);
 }
 

@@ -160,7 +160,7 @@ bool refuse_write(Thread *thread, int copy, Address destination, size_t length) 
   int family = 0;
   getsockopt(copy, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof family});
   if (family != AF_INET) return destination && refuse_real_socket(thread, destination, length);
-  report_unavailable("UDP");
+  report_limit("udp");
   return answer(thread, -ENETUNREACH), true;
 }
 

@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
+import { describeLimit, limitNamed } from '../../../definition/limits/limits.ts';
 import type {
   Connection,
   ConnectionHandler,
@@ -30,6 +31,8 @@ export interface Chassis {
   readonly isInterrupted: boolean;
   /** Keys of the events of the run that have drawn random numbers. Shared by all hosts. */
   readonly usedKeys: Set<number>;
+  /** The names of the limits that the host has reached. */
+  readonly limits: Set<string>;
   readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
 }
 
@@ -123,6 +126,13 @@ export class BootedMachine implements Hardware {
     if (stream === 'stdout') this.#readEffects(text);
     this.processes.recordOutput(stream, text);
     this.#chassis.onOutput?.(this.host.name, stream, text);
+  }
+
+  noteLimit(name: string): void {
+    const { limits } = this.#chassis;
+    if (limits.has(name)) return;
+    limits.add(name);
+    if (limitNamed(name).fails) this.log('stderr', `capcheck: ${describeLimit(name, [this.host.name])}\n`);
   }
 
   /** Adds a line to the log by which two runs are compared. */

@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { describeLimit, limitNamed } from '../../../definition/limits/limits.ts';
 import {
   type ClockReadings,
   type Engine,
@@ -36,7 +37,6 @@ function signalName(number: number): string {
 
 class SupervisedProcess implements ProgramProcess {
   readonly #session: Session;
-  readonly #unavailable = new Set<string>();
 
   constructor(session: Session) {
     this.#session = session;
@@ -46,7 +46,8 @@ class SupervisedProcess implements ProgramProcess {
     const step: { stdout: string; stderr: string; exit?: number | string } = { stdout: '', stderr: '' };
     const onReport = ({ type, values: [code, signal], bytes }: Report): void => {
       if (type === 'exit') step.exit = signal === 0 ? code : signalName(signal);
-      if (type === 'unavailable') step.stderr += this.#warn(bytes.toString());
+      if (type === 'limit' && limitNamed(bytes.toString()).fails)
+        step.stderr += `capcheck: ${describeLimit(bytes.toString(), ['the program'])}\n`;
     };
     this.#session.send({ type: 'input', bytes: Buffer.from(input) });
     try {
@@ -66,13 +67,6 @@ class SupervisedProcess implements ProgramProcess {
 
   kill(): void {
     this.#session.close();
-  }
-
-  /** A line for the program's error output, where the user looks if the program then fails. Empty after the first time. */
-  #warn(feature: string): string {
-    if (this.#unavailable.has(feature)) return '';
-    this.#unavailable.add(feature);
-    return `capcheck: ${feature} is not available under the supervisor; if the program needs it, use --engine real-time\n`;
   }
 }
 

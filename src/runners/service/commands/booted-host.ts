@@ -21,7 +21,6 @@ interface Command extends ManagedProcess {
 export class BootedHost implements StepListener {
   readonly #machine: BootedMachine;
   readonly #session: Session;
-  readonly #onUnavailable: (feature: string) => void;
   readonly #sockets: SocketBridge;
   readonly #commands = new Map<number, Command>();
   readonly #output = { stdout: '', stderr: '' };
@@ -29,11 +28,9 @@ export class BootedHost implements StepListener {
   readonly #tickOffsetMicros: number;
   #nextStep: { readonly micros: number; readonly timer: Cancellable } | undefined = undefined;
 
-  /** @param onUnavailable gets each feature whose call has failed because it is not simulated */
-  constructor(machine: BootedMachine, session: Session, onUnavailable: (feature: string) => void) {
+  constructor(machine: BootedMachine, session: Session) {
     this.#machine = machine;
     this.#session = session;
-    this.#onUnavailable = onUnavailable;
     this.#sockets = new SocketBridge(machine, (message) => this.#deliver(message));
     this.#tickOffsetMicros = (machine.randomBits() >>> 0) % TICK_MICROS;
     session.send({ type: 'seed', values: [machine.randomBits()] });
@@ -82,7 +79,7 @@ export class BootedHost implements StepListener {
     this.#machine.logEvent(
       () => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${CRC32.buf(bytes) >>> 0}`,
     );
-    if (type === 'unavailable') return this.#onUnavailable(bytes.toString());
+    if (type === 'limit') return this.#machine.noteLimit(bytes.toString());
     if (type !== 'exit') return this.#sockets.handle(report);
     for (const stream of ['stdout', 'stderr'] as const) if (this.#output[stream] !== '') this.onOutput(stream, '\n');
     const [code, signal] = values;

@@ -48,7 +48,6 @@ class SupervisedHosts implements PreparedNode {
   readonly #live: LiveRole;
   readonly #data: ReadonlyMap<string, Image>;
   readonly #sessions = new Map<string, Session>();
-  readonly #caveatsOfRun = new Set<string>();
 
   constructor(test: Test, role: string, data: ReadonlyMap<string, Image>) {
     const { live, graceMillis } = test.nodes[role]!;
@@ -68,12 +67,7 @@ class SupervisedHosts implements PreparedNode {
     if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
     let isFirstStart = !this.#sessions.has(name);
     if (isFirstStart) withAdvice(name, () => this.#open(machine));
-    const host = new BootedHost(machine, this.#sessions.get(name)!, (feature) => {
-      const caveat = `${name} tried to use ${feature}, which is not simulated, so the call failed. ${USE_LIVE}`;
-      // A program that cannot start without the feature is reported with its output.
-      machine.log('stderr', `capcheck: ${caveat}\n`);
-      this.#caveatsOfRun.add(caveat);
-    });
+    const host = new BootedHost(machine, this.#sessions.get(name)!);
     const launches = (): readonly Launch[] => this.#launchesOf(name, isFirstStart, version);
     for (const [i, { argv, cwd }] of launches().entries())
       machine.processes.keepRunning(machine, { entry: basename(argv[0]!), cwd }, (id, onExit) =>
@@ -86,15 +80,10 @@ class SupervisedHosts implements PreparedNode {
     for (const session of this.#sessions.values()) session.send({ type: 'sync' });
   }
 
-  caveatsOfRun(): readonly string[] {
-    return [...this.#caveatsOfRun];
-  }
-
   /** A host that was down at the end of the last run still has its session. */
   reset(): void {
     for (const session of this.#sessions.values()) session.close();
     this.#sessions.clear();
-    this.#caveatsOfRun.clear();
   }
 
   #open({ host: { name }, isLogged, isInterrupted }: BootedMachine): void {
