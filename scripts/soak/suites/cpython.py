@@ -4,8 +4,8 @@ import json, os, sys, tempfile, unittest
 os.chdir(tempfile.gettempdir())
 from test import support
 
-# As in a plain "python -m test": no tests that need the internet, or much time or space.
-support.use_resources = []
+# Leaves out the tests that need much time or space.
+support.use_resources = ["network"]
 support.verbose = 0
 
 
