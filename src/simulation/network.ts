@@ -4,7 +4,7 @@ import { mix } from './hash.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
 import type { LinkPriorities } from './link-priorities.ts';
 import type { Node } from './node.ts';
-import type { Segment } from './operating-system.ts';
+import type { Packet } from './operating-system.ts';
 import { EventKind, QueuedEvent } from './queued-event.ts';
 import { Incoming, type Message } from './request.ts';
 import type { Trace } from './trace.ts';
@@ -147,8 +147,8 @@ export class Network {
   /** Schedules the arrival of each copy. `identity` keys the random decisions about the message. */
   #carry(kind: EventKind, from: Node, to: Node, content: unknown, call: Call | undefined, identity: number): void {
     const kernel = this.#kernel;
-    const segment = to.os === undefined ? undefined : (content as Segment);
-    const isReply = segment === undefined ? kind === EventKind.Reply : segment.isFromServer && segment.kind === 'data';
+    const packet = to.os === undefined ? undefined : (content as Packet);
+    const isReply = packet === undefined ? kind === EventKind.Reply : packet.kind === 'data' && packet.isFromServer;
     const arrivals = this.arrivals(from, to, identity, kernel.nowMicros, isReply);
     if (arrivals === CLOGGED) {
       this.#clogged.push(new QueuedEvent(kind, to, identity, content, from, call));
@@ -160,7 +160,11 @@ export class Network {
       to.name,
       kindOf(kind, content),
       arrivals.length,
-      segment === undefined ? this.model && { text: this.model.describe(content as Message) } : { segment },
+      packet === undefined
+        ? this.model && { text: this.model.describe(content as Message) }
+        : 'connection' in packet
+          ? { segment: packet }
+          : { datagram: packet },
     );
     const sentBy = from === to && kind === EventKind.Deliver ? from.epoch : 0;
     let label = identity;
@@ -233,7 +237,7 @@ export class Network {
     kernel.trace?.arrived(kernel.nowMicros, event, isLost);
     if (isLost) return;
     if (kind === EventKind.Reply) call?.resolveLast(event.subject);
-    else if (to.os !== undefined) to.os.receive(from.name, event.subject as Segment);
+    else if (to.os !== undefined) to.os.receive(from.name, event.subject as Packet);
     else
       program?.receive(
         new Incoming(from.name, event.subject as Message, call && ((value) => this.#reply(to, call, value))),

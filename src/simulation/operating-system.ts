@@ -1,13 +1,33 @@
-/** A TCP segment between two nodes that have an operating system. */
+export interface SocketAddress {
+  readonly address: string;
+  readonly port: number;
+}
+
+export interface Route {
+  readonly from: SocketAddress;
+  readonly to: SocketAddress;
+}
+
+/** A message between two nodes that have an operating system. */
+export type Packet = Segment | Datagram;
+
+/** A UDP datagram, or the answer that no socket has its port. */
+export interface Datagram extends Route, Pick<Segment, 'data' | 'source'> {
+  readonly kind: 'datagram' | 'unreachable';
+}
+
+/** A TCP segment. */
 export interface Segment {
   readonly kind: 'syn' | 'syn-ack' | 'data' | 'fin' | 'rst';
-  /** Host and port of the end that connected, such as `c1:32768`. Unique in a run. */
+  /** The host that connected and a number, such as `c1:7`. Unique in a run. */
   readonly connection: string;
-  /** The server's port. */
-  readonly port: number;
+  /** From the client to the server. */
+  readonly route: Route;
   readonly isFromServer: boolean;
   /** Position among the segments of its direction, from 0. A retransmission repeats it. -1 for an `rst` that overtakes data. */
   readonly sequence: number;
+  /** For the `rst` of a program: the number of earlier segments, which it overtakes only if they are late. */
+  readonly follows?: number;
   /** The payload, one character per byte (latin1). */
   readonly data: string;
   /** Set if the next segment has the rest of the same writes. */
@@ -20,7 +40,7 @@ export interface Segment {
 
 /** The part of a node that keeps working while its program is paused or dead. It receives all of the node's messages. */
 export interface OperatingSystem {
-  receive(from: string, segment: Segment): void;
+  receive(from: string, packet: Packet): void;
   /** The program was killed. */
   kill(): void;
   /** The machine is off until its program starts again. Precedes `kill`. */

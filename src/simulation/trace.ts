@@ -1,4 +1,4 @@
-import type { Segment } from './operating-system.ts';
+import type { Datagram, Segment } from './operating-system.ts';
 import type { QueuedEvent } from './queued-event.ts';
 import type { TaskRunner } from './task.ts';
 import type { Timer } from './timer.ts';
@@ -20,6 +20,7 @@ export interface TracedMessage {
   readonly arrivals: { readonly micros: number; readonly isLost: boolean }[];
   /** The content, for a message between the hosts of services. */
   readonly segment?: Segment;
+  readonly datagram?: Datagram;
 }
 
 /** An annotation of a node, made with `Host.annotate`. */
@@ -44,7 +45,7 @@ export interface TracedRun {
   readonly annotations: readonly TracedAnnotation[];
 }
 
-type Content = Pick<TracedMessage, 'segment' | 'text'>;
+type Content = Pick<TracedMessage, 'segment' | 'datagram' | 'text'>;
 
 const NOBODY: Origin = { operation: -1, cause: '' };
 

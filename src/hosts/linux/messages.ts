@@ -11,21 +11,26 @@ const TYPES = [
   'sync',
   'lose-power',
   'accept', // connection, negative; values: remote address, remote port, local port
-  'open', // connection; values: local port
+  'open', // connection
+  'acknowledge', // connection; values: number of bytes that have left the send buffer
   'error', // connection; values: errno
   'step', // doubles: monotonic and wall time in microseconds
 
   // In both directions.
   'data', // connection; bytes
   'end', // connection
+  'datagram', // values: remote address, remote port, local port; bytes
+  'unreachable', // values: the same, for a datagram that found no socket
 
   // From the session.
   'output', // 1 or 2; bytes
   'exit', // command; values: exit code, signal or 0
-  'listen', // listener; values: address, port
-  'unlisten', // listener; values: address, port
-  'connect', // connection; values: address, port
-  'keep-alive', // connection; values: idle seconds, or 0
+  'listen', // listener; values: port, whether only for IPv6; text: address
+  'unlisten', // listener
+  'connect', // connection; values: remote address, remote port, local port
+  'options', // connection; 32-bit integers: see `TcpOptions`
+  'read', // connection; values: number of bytes that have left the receive buffer
+  'full', // connection, which waits for the next acknowledgement
   'close', // connection
   'reset', // connection
   'limit', // text: the name of a limit that the program has reached
@@ -48,7 +53,7 @@ export interface Message {
 
 /** A message from the session. */
 export interface Report extends Required<Message> {
-  readonly values: readonly [number, number];
+  readonly values: readonly [number, number, number];
 }
 
 export function encodeStrings(strings: readonly string[]): Buffer {
@@ -74,6 +79,6 @@ export function* decodeBatch(batch: Buffer): Generator<Report> {
     const field = (index: number): number => batch.readInt32LE(start + 4 * index);
     end = start + HEADER_BYTES + field(5);
     const bytes = batch.subarray(start + HEADER_BYTES, end);
-    yield { type: TYPES[field(0)]!, id: field(1), values: [field(2), field(3)], bytes };
+    yield { type: TYPES[field(0)]!, id: field(1), values: [field(2), field(3), field(4)], bytes };
   }
 }

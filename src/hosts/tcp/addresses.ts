@@ -1,7 +1,10 @@
 import type { Node } from '../../simulation/node.ts';
 
 const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+const GROUP = /^(2(2[4-9]|3\d)\.|ff..:)|\.255\.255$/;
 export const LOOPBACK_ADDRESS = '127.0.0.1';
+export const ANY_IPV4 = '0.0.0.0';
+export const ANY_IPV6 = '::';
 
 /** The IPv4 address of a host: 10.0.0.1 for the first. */
 export function addressOf({ id }: Pick<Node, 'id'>): string {
@@ -10,6 +13,19 @@ export function addressOf({ id }: Pick<Node, 'id'>): string {
 
 export function isLoopback(nameOrAddress: string): boolean {
   return LOOPBACK.test(nameOrAddress);
+}
+
+export function isIpv6(address: string): boolean {
+  return address.includes(':');
+}
+
+export function isWildcard(address: string): boolean {
+  return address === ANY_IPV4 || address === ANY_IPV6;
+}
+
+/** Whether an address is one for multicast or broadcast. */
+export function isGroup(address: string): boolean {
+  return GROUP.test(address);
 }
 
 /** The host that a name or address means on `from`. Names ignore case, as in DNS. */

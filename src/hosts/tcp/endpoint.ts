@@ -1,19 +1,18 @@
 import type { Connection, ConnectionErrorCode, ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
-import type { Segment } from '../../simulation/operating-system.ts';
+import type { Route, Segment, SocketAddress } from '../../simulation/operating-system.ts';
 import type { Timer } from '../../simulation/timer.ts';
+import { ByteQueue } from './byte-queue.ts';
+import { DEFAULT_OPTIONS, type TcpOptions } from './options.ts';
+import { EndpointTimers, type ProbeAnswer, RETRANSMIT_MICROS } from './timers.ts';
 
-/** Timeouts before a retransmission, and numbers of attempts: the defaults of Linux. */
-const SYN_RETRIES = { firstMicros: 1_000_000, attempts: 6 };
-const DATA_RETRIES = { firstMicros: 200_000, attempts: 15 };
-const MAX_RETRANSMIT_MICROS = 120_000_000;
-/** Keep-alive probes as Node configures them. */
-const PROBE_INTERVAL_MICROS = 1_000_000;
-const MAX_PROBES = 10;
+/** The time in which a sender learns that the receiver has room again. */
+const WINDOW_UPDATE_MICROS = 100;
 /** One in this many writes is split in two. Each split costs an event. */
 const WRITES_PER_SPLIT = 8;
 
 /** The services of a host's TCP stack to one of its endpoints. */
 export interface EndpointOwner {
+  readonly nowMicros: number;
   send(to: string, segment: Segment): void;
   /** Whether a fault drops a reply that is sent to this host now, or breaks it off. */
   hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean;
@@ -25,15 +24,25 @@ export interface EndpointOwner {
   notify(action: () => void): void;
   /** Asks for a call of `flush` at the end of the current event. */
   flushLater(endpoint: Endpoint): void;
-  /** The answer to a keep-alive probe. */
-  probe(endpoint: Endpoint): 'alive' | 'reset' | 'silent';
+  probe(endpoint: Endpoint): ProbeAnswer;
+  /** The other end, if the link to it is not cut. */
+  reachablePeerOf(endpoint: Endpoint): Endpoint | undefined;
+}
+
+/** A handler that may take part in flow control. Any other reads at once, and may write any amount. */
+export interface EndpointHandler extends ConnectionHandler {
+  /** Set if data counts as unread until the handler calls `consume`. */
+  readonly buffersInput?: true;
+  /** This many bytes have left the send buffer. Called outside the events of the program, which may be paused. */
+  onAcknowledged?(count: number): void;
 }
 
 /** The identity of an endpoint. */
 export interface EndpointAddress {
   readonly connection: string;
   readonly peer: string;
-  readonly port: number;
+  /** From the client to the server. */
+  readonly route: Route;
   readonly isServer: boolean;
 }
 
@@ -41,7 +50,10 @@ export interface EndpointAddress {
 export class Endpoint implements Connection {
   readonly address: EndpointAddress;
   /** Undefined once the program has closed this end, or has been notified of an error. */
-  handler: ConnectionHandler | undefined = undefined;
+  handler: EndpointHandler | undefined = undefined;
+  options: TcpOptions = DEFAULT_OPTIONS;
+  /** The bytes in the send buffer: written, but not acknowledged. */
+  queuedBytes = 0;
   /** Number of segments received in order. */
   received = 0;
   /** Whether this end has forgotten the connection, and answers with `rst`. */
@@ -52,19 +64,27 @@ export class Endpoint implements Connection {
   answeredWrites = 0;
   readonly #owner: EndpointOwner;
   readonly #early = new Map<number, Segment>();
-  #unacknowledged: Segment[] = [];
+  readonly #unacknowledged: Segment[] = [];
   #sent = 0;
   #hasPeerEnded = false;
-  readonly #written: Buffer[] = [];
+  readonly #unsent = new ByteQueue();
+  #sentBytes = 0;
+  #receivedBytes = 0;
+  #consumedBytes = 0;
+  /** The total of bytes for which the peer has announced room. */
+  #windowEnd = DEFAULT_OPTIONS.receiveBufferBytes;
+  #isWindowFull = false;
+  #isResetByProgram = false;
+  /** The number of segments after which a reset of the peer takes effect. */
+  #resetAfter = Infinity;
   #source: string | undefined = undefined;
   #direction: 'open' | 'ending' | 'ended' = 'open';
-  #retransmission: Timer | undefined = undefined;
-  #keepAlive: Timer | undefined = undefined;
-  #keepAliveMicros = 0;
+  readonly #timers: EndpointTimers;
 
   constructor(owner: EndpointOwner, address: EndpointAddress) {
     this.#owner = owner;
     this.address = address;
+    this.#timers = new EndpointTimers(owner, this);
   }
 
   get peer(): string {
@@ -76,17 +96,20 @@ export class Endpoint implements Connection {
     return this.handler !== undefined && !this.isAborted && !this.#hasPeerEnded;
   }
 
+  get local(): SocketAddress {
+    return this.address.route[this.address.isServer ? 'to' : 'from'];
+  }
+
+  get remote(): SocketAddress {
+    return this.address.route[this.address.isServer ? 'from' : 'to'];
+  }
+
   get localPort(): number {
-    return this.address.isServer ? this.address.port : this.#clientPort;
+    return this.local.port;
   }
 
   get remotePort(): number {
-    return this.address.isServer ? this.#clientPort : this.address.port;
-  }
-
-  get #clientPort(): number {
-    const { connection } = this.address;
-    return Number(connection.slice(connection.lastIndexOf(':') + 1));
+    return this.remote.port;
   }
 
   /** Sends this end's part of the handshake. */
@@ -97,9 +120,17 @@ export class Endpoint implements Connection {
   /** @param source the line of code that writes, for the trace */
   write(bytes: Uint8Array, source?: string): void {
     if (this.#direction !== 'open' || this.isAborted || bytes.length === 0) return;
-    this.#written.push(Buffer.from(bytes));
+    this.#unsent.push(Buffer.from(bytes));
+    this.queuedBytes += bytes.length;
     this.#source ??= source;
     this.#owner.flushLater(this);
+  }
+
+  /** The program has read this many bytes. */
+  consume(count: number): void {
+    this.#consumedBytes += count;
+    // Announcing each small gain would make the peer send tiny segments.
+    if (2 * (this.#receivedBytes - this.#consumedBytes) <= this.options.receiveBufferBytes) this.#announceWindow();
   }
 
   end(): void {
@@ -112,33 +143,43 @@ export class Endpoint implements Connection {
     this.handler = undefined;
     this.setKeepAlive(0);
     if (this.received === 0) this.abort();
+    else if (this.#consumedBytes < this.#receivedBytes) this.reset();
     else this.end();
   }
 
   reset(): void {
     this.handler = undefined;
     this.flush();
-    if (!this.isAborted) this.#sendReset();
+    if (this.isAborted) return;
+    this.#isResetByProgram = true;
+    this.#sendReset();
     this.abort();
   }
 
   setKeepAlive(idleMicros: number): void {
-    this.#keepAliveMicros = idleMicros;
-    this.#keepAlive?.cancel();
-    if (idleMicros > 0 && !this.isAborted) this.#probeAfter(idleMicros, 0);
+    if (idleMicros !== this.options.keepAliveMicros) this.configure({ ...this.options, keepAliveMicros: idleMicros });
+  }
+
+  configure(options: TcpOptions): void {
+    const before = this.options;
+    this.options = options;
+    if (options.keepAliveMicros !== before.keepAliveMicros) this.#timers.restartKeepAlive();
+    if (options.receiveBufferBytes !== before.receiveBufferBytes) this.#announceWindow();
   }
 
   /** Sends all writes since the last call together, so that a run doesn't depend on how a library splits them. */
   flush(): void {
     if (this.received === 0 || this.isAborted) return;
-    if (this.#written.length > 0) {
+    if (this.#unsent.length > 0 && this.#sentBytes < this.#windowEnd) {
       if (this.address.isServer && this.#owner.hitsReply(this.peer, 'lossPerMillion')) {
         this.#sendReset();
         return this.abort('ECONNRESET');
       }
-      this.#sendData(Buffer.concat(this.#written.splice(0)).toString('latin1'));
+      this.#sendData(this.#unsent.take(this.#windowEnd - this.#sentBytes).toString('latin1'));
       this.#source = undefined;
     }
+    this.#isWindowFull = this.#unsent.length > 0;
+    if (this.#isWindowFull) return this.#probeWindow();
     if (this.#direction !== 'ending') return;
     this.#direction = 'ended';
     this.#send('fin');
@@ -148,28 +189,58 @@ export class Endpoint implements Connection {
   abort(code?: ConnectionErrorCode): void {
     if (this.isAborted) return;
     this.isAborted = true;
-    this.#retransmission?.cancel();
-    this.#keepAlive?.cancel();
+    this.#timers.stop();
     if (code !== undefined) this.#fail(code);
   }
 
   receive(segment: Segment): void {
-    if (segment.sequence < 0) return this.abort(this.received === 0 ? 'ECONNREFUSED' : 'ECONNRESET');
+    if (segment.sequence < 0) return this.#receiveReset(segment);
     if (this.isAborted) return this.#sendReset();
     if (segment.sequence >= this.received) this.#early.set(segment.sequence, segment);
-    if (this.#keepAliveMicros > 0) this.setKeepAlive(this.#keepAliveMicros);
+    this.#timers.restartKeepAlive();
     for (let next; !this.isAborted && (next = this.#early.get(this.received)) !== undefined;) {
       this.#early.delete(this.received++);
       this.#accept(next);
     }
+    if (this.received >= this.#resetAfter) this.abort('ECONNRESET');
   }
 
-  /** The peer has received this many segments in order. */
-  acknowledge(count: number): void {
-    if (this.isAborted || (this.#unacknowledged[0]?.sequence ?? Infinity) >= count) return;
-    this.#unacknowledged = this.#unacknowledged.filter(({ sequence }) => sequence >= count);
-    this.#retransmission?.cancel();
-    if (this.#unacknowledged.length > 0) this.#retransmitLater(0);
+  /** Tells the peer what has arrived, and how much more may follow. */
+  acknowledge(): void {
+    const peer = this.#announceWindow();
+    if (peer !== undefined) peer.#onAcknowledged(this.received);
+  }
+
+  /** Returns the peer, if it was reached. */
+  #announceWindow(): Endpoint | undefined {
+    const peer = this.#owner.reachablePeerOf(this);
+    if (peer === undefined || peer.isAborted) return undefined;
+    peer.#windowEnd = this.#consumedBytes + this.options.receiveBufferBytes;
+    if (peer.#isWindowFull && peer.#sentBytes < peer.#windowEnd) {
+      peer.#isWindowFull = false;
+      this.#owner.after(WINDOW_UPDATE_MICROS, () => peer.flush());
+    }
+    return peer;
+  }
+
+  /** @param count the number of segments that the peer has received in order */
+  #onAcknowledged(count: number): void {
+    const first = this.#unacknowledged[0]?.sequence ?? Infinity;
+    if (first >= count) return;
+    const bytes = this.#unacknowledged.splice(0, count - first).reduce((sum, { data }) => sum + data.length, 0);
+    this.#timers.onProgress();
+    if (this.#unacknowledged.length > 0) this.#retransmitLater();
+    else if (this.#isWindowFull) this.#probeWindow();
+    this.queuedBytes -= bytes;
+    if (bytes > 0) this.handler?.onAcknowledged?.(bytes);
+  }
+
+  #receiveReset({ follows = 0 }: Segment): void {
+    const abort = (): void => this.abort(this.received === 0 ? 'ECONNREFUSED' : 'ECONNRESET');
+    if (this.isAborted || this.received >= follows) return abort();
+    // Each message has its own latency, but a healthy path keeps the segments of a connection in order.
+    this.#resetAfter = follows;
+    this.#owner.after(RETRANSMIT_MICROS, abort);
   }
 
   #accept({ kind, data }: Segment): void {
@@ -184,12 +255,17 @@ export class Endpoint implements Connection {
     else if (this.handler === undefined && this.#direction !== 'open') this.reset();
     else {
       this.answeredWrites = this.writes.length;
-      this.#notify((handler) => handler.onData(Buffer.from(data, 'latin1')));
+      this.#receivedBytes += data.length;
+      this.#notify((handler) => {
+        if (!handler.buffersInput) this.consume(data.length);
+        handler.onData(Buffer.from(data, 'latin1'));
+      });
     }
   }
 
   /** Sends data whole, in two segments, or up to the byte at which a fault breaks the connection. */
   #sendData(data: string): void {
+    this.#sentBytes += data.length;
     const below = this.#owner.random();
     const source = this.#source === undefined ? {} : { source: this.#source };
     const cut = 1 + below(data.length - 1);
@@ -198,6 +274,7 @@ export class Endpoint implements Connection {
       this.writes.push(head);
       this.#send('data', { data: head, lostBytes: data.length - cut, ...source });
       this.#direction = 'ended';
+      this.#unsent.take(Infinity);
       // A proxy on the way may turn a reset into an ordinary end.
       this.#send(below(2) === 0 ? 'rst' : 'fin');
       return this.#fail('ECONNRESET');
@@ -215,41 +292,39 @@ export class Endpoint implements Connection {
     });
   }
 
-  #notify(call: (handler: ConnectionHandler) => void): void {
+  #notify(call: (handler: EndpointHandler) => void): void {
     this.#owner.notify(() => this.handler && call(this.handler));
   }
 
   #send(kind: Segment['kind'], content?: Partial<Segment>): void {
     const segment = { ...this.#header(kind, this.#sent++), ...content };
-    if (this.#unacknowledged.push(segment) === 1) this.#retransmitLater(0);
+    if (this.#unacknowledged.push(segment) === 1) this.#retransmitLater();
     this.#owner.send(this.peer, segment);
   }
 
   #sendReset(): void {
-    this.#owner.send(this.peer, this.#header('rst', -1));
+    this.#owner.send(this.peer, { ...this.#header('rst', -1), follows: this.#isResetByProgram ? this.#sent : 0 });
   }
 
   #header(kind: Segment['kind'], sequence: number): Segment {
-    const { connection, port, isServer } = this.address;
-    return { kind, connection, port, isFromServer: isServer, sequence, data: '' };
+    const { connection, route, isServer } = this.address;
+    return { kind, connection, route, isFromServer: isServer, sequence, data: '' };
   }
 
-  #retransmitLater(attempt: number): void {
-    const { firstMicros, attempts } = this.#unacknowledged[0]?.sequence === 0 ? SYN_RETRIES : DATA_RETRIES;
-    this.#retransmission = this.#owner.after(Math.min(firstMicros * 2 ** attempt, MAX_RETRANSMIT_MICROS), () => {
-      if (attempt === attempts) return this.abort('ETIMEDOUT');
+  #retransmitLater(): void {
+    this.#timers.retry(this.#unacknowledged[0]?.sequence === 0, () => {
       for (const segment of this.#unacknowledged) this.#owner.send(this.peer, segment);
-      this.#retransmitLater(attempt + 1);
+      return 'silent';
     });
   }
 
-  #probeAfter(micros: number, unanswered: number): void {
-    this.#keepAlive = this.#owner.after(micros, () => {
-      const answer = this.received === 0 ? 'alive' : this.#owner.probe(this);
-      if (answer === 'alive') this.#probeAfter(this.#keepAliveMicros, 0);
-      else if (answer === 'reset') this.abort('ECONNRESET');
-      else if (unanswered === MAX_PROBES) this.abort('ETIMEDOUT');
-      else this.#probeAfter(PROBE_INTERVAL_MICROS, unanswered + 1);
+  /** Asks for the window from time to time, since a cut loses its announcement and the peer may be gone. */
+  #probeWindow(): void {
+    if (this.#timers.isRetrying) return;
+    this.#timers.retry(false, () => {
+      const answer = this.#owner.probe(this);
+      if (answer === 'alive') this.#owner.reachablePeerOf(this)?.acknowledge();
+      return answer;
     });
   }
 }

@@ -1,49 +1,61 @@
-import { adviseOnStore, OTHER_STORES } from '../../definition/nodes/known-packages.ts';
-import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
+import { isIP } from 'node:net';
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Node } from '../../simulation/node.ts';
-import type { Segment } from '../../simulation/operating-system.ts';
+import type { Packet, Route, Segment, SocketAddress } from '../../simulation/operating-system.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Timer } from '../../simulation/timer.ts';
-import { addressOf, findHost, isLoopback, LOOPBACK_ADDRESS } from './addresses.ts';
-import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.ts';
+import { addressOf, ANY_IPV4, findHost, isIpv6, isLoopback, isWildcard, LOOPBACK_ADDRESS } from './addresses.ts';
+import { Endpoint, type EndpointAddress, type EndpointHandler, type EndpointOwner } from './endpoint.ts';
+import { PortHistory } from './port-history.ts';
+import { type Binding, covers, PortTable } from './port-table.ts';
+import type { ProbeAnswer } from './timers.ts';
+import { Udp } from './udp.ts';
 
-const FIRST_EPHEMERAL_PORT = 32_768;
+const DNS_PORT = 53;
 const HTTP_PORT = 80;
 const HTTPS_PORT = 443;
 const LOOKUP_MICROS = 100;
 const TCP_TIMER = purposeOf('TCP timer');
 const SPLIT = purposeOf('split of a segment');
 
-export type Acceptor = (endpoint: Endpoint) => ConnectionHandler;
+interface Program {
+  /** Runs an action as one of its events. */
+  schedule(action: () => void): void;
+  noteLimit(name: string): void;
+}
+
+interface Listener extends Binding {
+  /** Sets the handler of the endpoint. */
+  readonly accept: (endpoint: Endpoint) => void;
+  /** How many more connections may wait for the program. */
+  room: number;
+}
 
 /**
- * The TCP stack of a host, over the kernel's datagrams. It lasts for the whole run, like an operating system: it
+ * The TCP/IP stack of a host, over the kernel's messages. It lasts for the whole run, like an operating system: it
  * completes handshakes while the program is paused, and closes or refuses connections when the program is dead.
  *
- * Acknowledgements and keep-alive probes are not messages. They take effect at once, unless their link is cut.
+ * Acknowledgements, window updates and probes are not messages. They take effect at once, unless their link is cut.
  */
 export class TcpStack implements EndpointOwner {
-  /** The number of segments that this host has sent. */
+  /** The number of packets that this host has sent. */
   sent = 0;
+  readonly address: string;
+  readonly listeners: PortTable<Listener>;
+  readonly history: PortHistory;
+  readonly udp: Udp;
   readonly #simulation: Simulation;
   readonly #node: Node;
   readonly #stacks: ReadonlyMap<string, TcpStack>;
   /** Closed endpoints stay, so that a late duplicate never opens its connection again. */
   readonly #endpoints = new Map<string, Endpoint>();
-  readonly #listeners = new Map<number, Acceptor>();
   readonly #unflushed = new Set<Endpoint>();
-  readonly #everListened = new Set<number>();
-  /** The first host that was refused on each port. */
-  readonly #refused = new Map<number, string>();
   readonly #aliases: ReadonlyMap<string, string>;
   /** The names that this host has failed to resolve. */
   readonly unresolved: Set<string> = new Set();
-  /** The ports on which a supervised program has listened only for its own host. */
-  readonly loopbackPorts: Set<number> = new Set();
-  #program: ((action: () => void) => void) | undefined = undefined;
-  #nextPort = FIRST_EPHEMERAL_PORT;
+  #program: Program | undefined = undefined;
+  #connects = 0;
   #isPowered = true;
   #isBatching = false;
   #hasAccepted = false;
@@ -62,6 +74,17 @@ export class TcpStack implements EndpointOwner {
     this.#simulation = simulation;
     this.#node = node;
     this.#stacks = stacks;
+    this.address = addressOf(node);
+    this.listeners = new PortTable(this.address);
+    this.history = new PortHistory(node.name);
+    this.udp = new Udp(this.address, (datagram) => {
+      const host = this.#resolve(datagram.to.address);
+      if (host !== undefined) this.send(host.name, datagram);
+    });
+  }
+
+  get nowMicros(): number {
+    return this.#simulation.kernel.nowMicros;
   }
 
   /** Whether any boot has accepted a connection, other than those of hooks. */
@@ -76,38 +99,22 @@ export class TcpStack implements EndpointOwner {
       .map((endpoint) => [endpoint, this.#peerOf(endpoint)]);
   }
 
+  /** Whether other hosts can connect to some port. */
   get isListening(): boolean {
-    return this.#listeners.size > 0;
+    return [...this.listeners.sockets].some((listener) => covers(listener, this.address));
   }
 
-  /** A sentence for each port that a host has connected to, but on which no boot has listened. */
-  describeWrongPorts(): readonly string[] {
-    const { name } = this.#node;
-    const ports = [...this.#everListened].join(', ');
-    const hint = ports === '' ? `${name} never listens.` : `${name} listens on port ${ports}.`;
-    return [...this.#refused]
-      .filter(([port]) => !this.#everListened.has(port))
-      .map(([port, peer]) => {
-        if (this.loopbackPorts.has(port))
-          return `Connections to ${name}:${port} are refused: it listens on 127.0.0.1. Make it listen on 0.0.0.0.`;
-        const store = OTHER_STORES.find((each) => each.port === port);
-        const advice = store && `That is the port of ${store.name}. ${adviseOnStore(store)}`;
-        return peer === name
-          ? `${name} connects to localhost:${port}, where nothing listens. ${advice ?? "Give it the other node's host name in env."}`
-          : `Connections to ${name}:${port} are refused: ${hint}${advice === undefined ? '' : ` ${advice}`}`;
-      });
-  }
-
-  /** Attaches a new boot of the program. `schedule` runs an action as one of its events. */
-  boot(schedule: (action: () => void) => void): void {
-    this.#program = schedule;
+  /** Attaches a new boot of the program. */
+  boot(program: Program): void {
+    this.#program = program;
     this.#isPowered = true;
   }
 
   /** Closes the sockets of a killed program. Data that it has written is still delivered. */
   kill(): void {
     this.#program = undefined;
-    this.#listeners.clear();
+    this.listeners.sockets.clear();
+    this.udp.closeAll();
     for (const endpoint of this.#endpoints.values()) endpoint.close();
   }
 
@@ -130,26 +137,51 @@ export class TcpStack implements EndpointOwner {
     return isLoopback(name) ? LOOPBACK_ADDRESS : host && addressOf(host);
   }
 
-  allocatePort(): number {
-    return this.#nextPort++;
+  /** Whether a name or address is that of a host that fakes an outside service. */
+  isFake(host: string): boolean {
+    const name = this.#aliases.size > 0 && findHost(this.#simulation.nodes, this.#node, host)?.name;
+    return [...this.#aliases.values()].some((fake) => fake === name);
   }
 
-  listen(port: number, accept: Acceptor): () => void {
-    if (this.#listeners.has(port)) {
-      const details = { code: 'EADDRINUSE', syscall: 'listen', port };
-      throw Object.assign(new Error(`listen EADDRINUSE: address already in use :::${port}`), details);
-    }
-    this.#listeners.set(port, accept);
-    this.#everListened.add(port);
-    return () => void (this.#listeners.get(port) === accept && this.#listeners.delete(port));
+  /** The error of a socket with this binding that cannot reach a destination, if any. */
+  checkRoute(from: SocketAddress, { address, port }: SocketAddress): 'EINVAL' | 'ENETUNREACH' | undefined {
+    if (isLoopback(address) || address === this.address) return undefined;
+    if (isIpv6(address)) return (this.#program?.noteLimit('ipv6'), 'ENETUNREACH');
+    // A resolver would wait for a name server outside the test.
+    if (port === DNS_PORT && this.#resolve(address) === undefined) return 'ENETUNREACH';
+    return isLoopback(from.address) && !isWildcard(from.address) ? 'EINVAL' : undefined;
   }
 
-  connect(host: string, wanted: number, handler: ConnectionHandler): Endpoint {
+  /** Replaces wildcards by the addresses that Linux chooses. */
+  route(from: SocketAddress, to: SocketAddress): Route {
+    const own = !isLoopback(to.address) ? this.address : isIpv6(to.address) ? '::1' : LOOPBACK_ADDRESS;
+    const fill = ({ address, port }: SocketAddress): SocketAddress => ({
+      address: isWildcard(address) ? own : address,
+      port,
+    });
+    return { from: fill(from), to: fill(to) };
+  }
+
+  /** Returns a function that stops listening. */
+  listen(binding: Binding, accept: Listener['accept'], backlog: number = Infinity): () => void {
+    const code = this.listeners.check(binding);
+    if (code !== undefined) throw Object.assign(new Error(`cannot listen on port ${binding.port}: ${code}`), { code });
+    const listener = { ...binding, accept, room: backlog + 1 };
+    this.listeners.sockets.add(listener);
+    this.history.addListener(binding);
+    return () => void this.listeners.sockets.delete(listener);
+  }
+
+  connect(host: string, wanted: number, handler: EndpointHandler, bound?: SocketAddress): Endpoint {
     const peer = this.#resolve(host)?.name;
     // TLS is left out, so a fake's one server gets both kinds of requests.
-    const port = wanted === HTTPS_PORT && [...this.#aliases.values()].includes(peer ?? '') ? HTTP_PORT : wanted;
-    const connection = `${this.#node.name}:${this.allocatePort()}`;
-    const endpoint = this.#add({ connection, peer: peer ?? host, port, isServer: false });
+    const port = wanted === HTTPS_PORT && this.isFake(peer ?? '') ? HTTP_PORT : wanted;
+    const route = this.route(
+      { address: bound?.address ?? ANY_IPV4, port: bound?.port || this.listeners.allocate() },
+      { address: isIP(host) ? host : (this.lookup(host) ?? host), port },
+    );
+    const connection = `${this.#node.name}:${++this.#connects}`;
+    const endpoint = this.#add({ connection, peer: peer ?? host, route, isServer: false });
     endpoint.handler = handler;
     if (peer === undefined) this.after(LOOKUP_MICROS, () => endpoint.abort('ENOTFOUND'));
     else endpoint.open();
@@ -171,21 +203,21 @@ export class TcpStack implements EndpointOwner {
     this.#unflushed.clear();
   }
 
-  receive(from: string, segment: Segment): void {
+  receive(from: string, packet: Packet): void {
     if (!this.#isPowered) return;
-    const { connection, port, isFromServer } = segment;
-    const endpoint = this.#endpoints.get(keyOf(connection, !isFromServer));
-    const wasAborted = endpoint?.isAborted === true;
-    if (endpoint !== undefined) endpoint.receive(segment);
-    else this.#answerSyn({ connection, peer: from, port, isServer: true }, segment);
-    const receiver = this.#endpoints.get(keyOf(connection, !isFromServer));
-    if (receiver !== undefined && !wasAborted && !this.#isCut(this.#node.name, from))
-      this.#peerOf(receiver)?.acknowledge(receiver.received);
+    if (!('connection' in packet)) return this.udp.receive(packet);
+    const { connection, route, isFromServer } = packet;
+    const known = this.#endpoints.get(keyOf(connection, !isFromServer));
+    const endpoint = known ?? this.#add({ connection, peer: from, route, isServer: true });
+    const wasAborted = endpoint.isAborted;
+    if (known === undefined) this.#answerSyn(endpoint, packet);
+    else endpoint.receive(packet);
+    if (!wasAborted) endpoint.acknowledge();
   }
 
-  send(to: string, segment: Segment): void {
+  send(to: string, packet: Packet): void {
     this.sent++;
-    this.#simulation.kernel.network.send(this.#node, this.#simulation.nodeNamed(to), segment);
+    this.#simulation.kernel.network.send(this.#node, this.#simulation.nodeNamed(to), packet);
   }
 
   hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean {
@@ -205,7 +237,7 @@ export class TcpStack implements EndpointOwner {
   }
 
   notify(action: () => void): void {
-    this.#program?.(action);
+    this.#program?.schedule(action);
   }
 
   flushLater(endpoint: Endpoint): void {
@@ -213,7 +245,11 @@ export class TcpStack implements EndpointOwner {
     else this.#flush(endpoint);
   }
 
-  probe(endpoint: Endpoint): 'alive' | 'reset' | 'silent' {
+  reachablePeerOf(endpoint: Endpoint): Endpoint | undefined {
+    return this.#isCut(this.#node.name, endpoint.peer) ? undefined : this.#peerOf(endpoint);
+  }
+
+  probe(endpoint: Endpoint): ProbeAnswer {
     const { peer } = endpoint;
     const { name } = this.#node;
     const stack = this.#stacks.get(peer);
@@ -227,16 +263,18 @@ export class TcpStack implements EndpointOwner {
     else endpoint.flush();
   }
 
-  #answerSyn(address: EndpointAddress, segment: Segment): void {
-    const endpoint = this.#add(address);
-    const accept = this.#listeners.get(address.port);
-    if (accept === undefined && !this.#refused.has(address.port)) this.#refused.set(address.port, address.peer);
-    if (accept === undefined || segment.kind !== 'syn') return endpoint.reset();
-    this.#hasAccepted ||= address.peer !== this.#simulation.kernel.network.spared;
+  #answerSyn(endpoint: Endpoint, segment: Segment): void {
+    const listeners = this.listeners.find(endpoint.local);
+    const listener = listeners[endpoint.remotePort % listeners.length];
+    if (listener === undefined) this.history.addRefusal(endpoint.peer, endpoint.local);
+    if (listener === undefined || segment.kind !== 'syn') return endpoint.reset();
+    this.#hasAccepted ||= endpoint.peer !== this.#simulation.kernel.network.spared;
+    if (--listener.room < 0) this.#program?.noteLimit('backlog');
     endpoint.receive(segment);
     endpoint.open();
     this.notify(() => {
-      if (this.#listeners.get(address.port) === accept) endpoint.handler = accept(endpoint);
+      listener.room++;
+      if (this.listeners.sockets.has(listener)) listener.accept(endpoint);
       else endpoint.reset();
     });
   }

@@ -77,19 +77,20 @@ export class Cluster {
     return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
   }
 
-  /** The ports on which a host has listened only for itself. */
-  loopbackPortsOf(name: string): readonly number[] {
-    return [...this.#stacks.get(name)!.loopbackPorts];
+  /** The addresses and ports on which a host has listened only for itself. */
+  hiddenListenersOf(name: string): readonly string[] {
+    const { history, address } = this.#stacks.get(name)!;
+    return history.hiddenFrom(address);
   }
 
-  /** The number of segments that some hosts have sent; by default, all. */
+  /** The number of packets that some hosts have sent; by default, all. */
   traffic(hosts: readonly string[] = [...this.#stacks.keys()]): number {
     return hosts.reduce((sum, name) => sum + this.#stacks.get(name)!.sent, 0);
   }
 
   /** Sentences about connections to ports on which nothing has listened so far. */
   describeWrongPorts(): readonly string[] {
-    return [...this.#stacks.values()].flatMap((stack) => stack.describeWrongPorts());
+    return [...this.#stacks.values()].flatMap((stack) => stack.history.describeRefusals());
   }
 
   /** A sentence for each limit of the simulation that some host has reached so far. */
@@ -174,7 +175,7 @@ export class Cluster {
       graceMicros,
       terminate: (onEnded) => chassis.processes.terminate(onEnded),
       sessions: () => (node.isRunning ? this.#stores.get(node)?.sessions : undefined),
-      receive: (from, segment) => tcp.receive(from, segment),
+      receive: (from, packet) => tcp.receive(from, packet),
       kill: () => {
         tcp.kill();
         this.#machines.get(node)?.stop('crash');

@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import type { Decoder } from '../../definition/nodes/node-implementation.ts';
 import { clipped } from '../../history/text/plain-text.ts';
+import type { Datagram } from '../../simulation/operating-system.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 
 const MAX_CHARACTERS = 300;
@@ -15,7 +16,7 @@ interface Stream {
 }
 
 /**
- * Replaces the bytes in the TCP segments of a trace by readable text. Segments without data get kinds of their own.
+ * Replaces the bytes in the segments and datagrams of a trace by readable text. Segments without data get kinds of their own.
  *
  * @param decoderOf the decoder for connections to a host
  * @param directory the folder to which source locations are made relative
@@ -26,7 +27,8 @@ export function describeTraffic(
   directory: string,
 ): readonly TracedMessage[] {
   const streams = new Map<string, Stream>();
-  return joinSplitWrites(messages).map(({ segment, ...message }) => {
+  return joinSplitWrites(messages).map(({ segment, datagram, ...message }) => {
+    if (datagram !== undefined) return { ...message, ...describeDatagram(datagram, directory) };
     if (segment === undefined) return message;
     if (segment.kind === 'rst') return { ...message, kind: 'reset' };
     // Pools share their connections, so opening and closing one is background traffic.
@@ -47,6 +49,13 @@ export function describeTraffic(
       ...(source !== undefined && { source: lineOf(source, directory) }),
     };
   });
+}
+
+function describeDatagram({ kind, from, to, data, source }: Datagram, directory: string): Partial<TracedMessage> {
+  if (kind === 'unreachable') return { text: `UDP port ${from.port} is closed` };
+  const content = /^[ -~\t\r\n]+$/.test(data) ? data.trim().replaceAll(/\s+/g, ' ') : `(${data.length} bytes)`;
+  const text = clipped(`UDP to port ${to.port}: ${content}`, MAX_CHARACTERS);
+  return { text, ...(source !== undefined && { source: lineOf(source, directory) }) };
 }
 
 /** Shows writes that were split as one message, which arrives with the later of its two segments. */

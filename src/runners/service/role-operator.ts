@@ -196,10 +196,10 @@ export class RoleOperator implements Operator {
 
   #whyNotListening(name: string): string | undefined {
     if (this.#cluster.listeners().includes(name)) return undefined;
-    const [port] = this.#cluster.loopbackPortsOf(name);
-    return port === undefined
+    const [hidden] = this.#cluster.hiddenListenersOf(name);
+    return hidden === undefined
       ? 'it listens on no TCP port; for a program that never does, set "ready"'
-      : `it listens on 127.0.0.1:${port}, which other hosts cannot reach; make it listen on 0.0.0.0`;
+      : `it listens on ${hidden}, which other hosts cannot reach; make it listen on 0.0.0.0`;
   }
 
   *#askForLeader(): Task<void> {

@@ -1,171 +1,276 @@
-// The far ends of connections to other hosts. See sockets.h.
+// The states and buffers of TCP connections. See sockets.h.
 #include "connections.h"
 
-#include "calls.h"
+#include "clocks.h"
 #include "failure.h"
 #include "isolation.h"
 #include "listeners.h"
+#include "readiness.h"
 #include "socket-options.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
-#include <sys/ioctl.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 // The id of our own listener, through which the program's sockets get a far end.
 enum { GATEWAY = 0 };
 
+#define TIME_WAIT (60 * SECOND)
+
 static Socket *connections;
-static int gateway, poller;
+static int gateway, poller, local_ends;
 
-// A socket must not be writable during its handshake, so its buffer is filled until then.
-static char filler[1 << 16];
-
-void open_network(void) {
+void open_connections(void) {
   gateway = open_unix_socket();
   poller = epoll_create1(EPOLL_CLOEXEC);
   if (name_socket(gateway, GATEWAY) < 0 || listen(gateway, 1) < 0) fail("cannot listen: %s", strerror(errno));
 }
 
-void report_keep_alive(const Socket *socket) {
-  int seconds = option_of(socket, SOL_SOCKET, SO_KEEPALIVE) ? option_of(socket, IPPROTO_TCP, TCP_KEEPIDLE) : 0;
-  if (socket->far_end) emit((Message){.type = KEEP_ALIVE, .id = socket->id, .values = {seconds}}, NULL);
+static void report(MessageType type, const Socket *socket, int value) {
+  if (!is_local(socket->peer) || socket->id < 0)
+    emit((Message){.type = type, .id = socket->id, .values = {value}}, NULL);
 }
 
 static void add_connection(Socket *socket, int far_end) {
   ASSERT(!socket->far_end);
-  if (epoll_ctl(poller, EPOLL_CTL_ADD, far_end, &(struct epoll_event){EPOLLRDHUP | EPOLLET, {.ptr = socket}}) < 0)
+  if (epoll_ctl(poller, EPOLL_CTL_ADD, far_end, &(struct epoll_event){EPOLLHUP | EPOLLET, {.ptr = socket}}) < 0)
     fail("cannot open a connection: %s", strerror(errno));
   socket->far_end = far_end;
   socket->next = connections;
-  report_keep_alive(connections = socket);
+  connections = socket;
 }
 
-static Socket **find_connection(int id) {
-  Socket **link = &connections;
-  while (*link && (*link)->id != id) link = &(*link)->next;
-  return link;
+static void free_buffer(Socket *socket) {
+  free(socket->arrived.bytes);
+  socket->arrived = (Buffer){0};
+  socket->consumed = 0;
 }
 
 static void remove_connection(Socket *socket) {
-  ASSERT(*find_connection(socket->id) == socket);
-  *find_connection(socket->id) = socket->next;
-  close(socket->far_end);
-  free(socket->arrived.bytes);
-  socket->far_end = 0;
+  ASSERT(socket->far_end);
+  Socket **link = &connections;
+  while (*link != socket) link = &(*link)->next;
+  *link = socket->next;
+  if (socket->partner) local_ends--;
+  if (socket->state == CONNECTED) socket->state = CLOSED;
+  show_closed(socket);
 }
 
-void connect_to_network(Socket *socket, int copy) {
+size_t unread_bytes(const Socket *socket) { return socket->arrived.length - socket->consumed; }
+
+// The bytes in the send buffer. Within a host, they are those beyond the size of the partner's receive buffer.
+size_t queued_bytes(const Socket *socket) {
+  if (!socket->partner) return socket->unacknowledged;
+  size_t unread = unread_bytes(socket->partner), size = receive_buffer_size(socket->partner);
+  return unread > size ? unread - size : 0;
+}
+
+// Linux wakes a writer when a third of the buffer is free.
+bool is_writable(const Socket *socket) {
+  if (socket->state != CONNECTED) return socket->state != CONNECTING;
+  return socket->has_ended || 3 * queued_bytes(socket) <= 2 * send_buffer_size(socket);
+}
+
+// Called after each call that may have changed the buffers.
+void update_readiness(Socket *socket, int copy) {
+  show_readable(socket, copy, unread_bytes(socket) >= low_water_mark(socket));
+  if (socket->partner && is_writable(socket->partner)) show_writable(socket->partner);
+  if (is_writable(socket)) return show_writable(socket);
+  if (socket->state == CONNECTED && !is_shown_full(socket)) report(FULL, socket, 0);
+  show_full(socket, copy);
+}
+
+static void receive_bytes(Socket *socket, const char *bytes, size_t length) {
+  memcpy(extend(&socket->arrived, length), bytes, length);
+  if (unread_bytes(socket) >= low_water_mark(socket)) show_arrival(socket);
+}
+
+static void receive_end(Socket *socket) {
+  socket->has_peer_ended = true;
+  if (socket->far_end) shutdown(socket->far_end, SHUT_WR);
+}
+
+static void receive_error(Socket *socket, int error) {
+  if (!socket->far_end) return;
+  // What is still in the send buffer of a partner is lost, and so is the end after it.
+  size_t lost = socket->partner ? queued_bytes(socket->partner) : 0;
+  socket->arrived.length -= lost;
+  if (lost) socket->has_peer_ended = false;
+  if (!socket->has_peer_ended || error != ECONNRESET) socket->error = error;
+  else if (!socket->has_ended) socket->error = EPIPE;
+  if (socket->state == CONNECTING) socket->state = REFUSED;
+  // The far end stays for another attempt, since no poll waits for the error.
+  if (socket->state == REFUSED && socket->connect == BLOCKING_CONNECT) show_writable(socket);
+  else remove_connection(socket);
+}
+
+// Returns false if the socket has lost its far end, which it can get only once.
+bool open_far_end(Socket *socket, int copy) {
+  if (socket->far_end) return true;
+  if (connect_to_name(copy, GATEWAY) < 0) return false;
+  add_connection(socket, accept4(gateway, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC));
+  prepare_readiness(socket, copy);
+  return true;
+}
+
+// Returns the server's socket, or NULL if nothing listens.
+static Socket *accept_connection(Endpoint from, Endpoint to) {
+  int far_end = open_unix_socket();
+  Socket *socket = reach_listener(far_end, from, to);
+  if (socket) add_connection(socket, far_end);
+  else close(far_end);
+  return socket;
+}
+
+void start_connection(Socket *socket, int copy) {
   ASSERT(socket->state == UNUSED);
   socket->state = CONNECTING;
-  emit((Message){.type = CONNECT, .id = socket->id, .values = {socket->peer.address, socket->peer.port}}, NULL);
-  connect_to_name(copy, GATEWAY);
-  add_connection(socket, accept4(gateway, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC));
-  setsockopt(copy, SOL_SOCKET, SO_SNDBUF, &(int){0}, sizeof(int));
-  while (send(copy, filler, sizeof filler, MSG_DONTWAIT) > 0) continue;
-}
-
-static void deliver(Socket *socket) {
-  ASSERT(socket->far_end);
-  ASSERT(socket->delivered <= socket->arrived.length);
-  Buffer *data = &socket->arrived;
-  ssize_t count = write(socket->far_end, data->bytes + socket->delivered, data->length - socket->delivered);
-  // After any other error, the program has stopped reading.
-  if (count < 0 ? errno == EAGAIN : (socket->delivered += count) < data->length) return;
-  socket->delivered = data->length = 0;
-  if (socket->has_peer_ended) shutdown(socket->far_end, SHUT_WR);
-}
-
-void feed_connections(void) {
-  for (Socket *socket = connections; socket; socket = socket->next)
-    if (socket->arrived.length) deliver(socket);
-}
-
-static void accept_from_network(int id, Endpoint from, uint16_t port) {
-  int far_end = open_unix_socket();
-  Socket *socket = reach_listener(far_end, from, (Endpoint){own_address(), port});
-  if (!socket) {
-    close(far_end);
-    return emit((Message){.type = RESET, .id = id}, NULL);
+  if (!is_local(socket->peer)) {
+    emit((Message){CONNECT, socket->id, {ipv4_of(socket->peer), socket->peer.port, socket->local.port}, 0}, NULL);
+    report_options(socket);
+    return show_full(socket, copy);
   }
-  socket->id = id;
-  add_connection(socket, far_end);
+  count_poll();
+  socket->partner = accept_connection(socket->local, socket->peer);
+  if (!socket->partner) return receive_error(socket, ECONNREFUSED);
+  socket->partner->partner = socket;
+  socket->state = CONNECTED;
+  local_ends += 2;
+  // This wakes an edge-triggered wait that began before the connect.
+  show_full(socket, copy);
+  show_writable(socket);
 }
 
-void receive_from_network(Message message, const char *bytes) {
-  const int32_t *values = message.values;
-  if (message.type == ACCEPT) return accept_from_network(message.id, (Endpoint){values[0], values[1]}, values[2]);
-  ASSERT(message.type == OPEN || message.type == DATA || message.type == END || message.type == ERROR);
-  Socket *socket = *find_connection(message.id);
-  if (!socket) return;
-  switch (message.type) {
-  case OPEN:
-    socket->state = CONNECTED;
-    socket->local.port = values[0];
-    while (read(socket->far_end, filler, sizeof filler) > 0) continue;
-    return;
-  case DATA:
-    memcpy(extend(&socket->arrived, message.length), bytes, message.length);
-    return deliver(socket);
-  case END:
-    socket->has_peer_ended = true;
-    return deliver(socket);
-  case ERROR:
-    if (socket->state == CONNECTING) socket->state = REFUSED;
-    // After the peer's end, Linux reports a reset only to a writer, as EPIPE. So does a Unix socket.
-    if (!socket->has_peer_ended || socket->arrived.length) socket->error = values[0];
-    return remove_connection(socket);
+void send_bytes(Socket *socket, const char *bytes, size_t length) {
+  ASSERT(socket->state == CONNECTED);
+  Socket *partner = socket->partner;
+  if (!partner) {
+    socket->unacknowledged += length;
+    emit((Message){.type = DATA, .id = socket->id, .length = length}, bytes);
+  } else if (partner->state == CONNECTED && !(partner->has_ended && partner->has_stopped_reading)) {
+    receive_bytes(partner, bytes, length);
+    if (queued_bytes(socket) && option_of(socket, IPPROTO_TCP, TCP_USER_TIMEOUT)) report_limit("local-user-timeout");
+  } else {
+    partner->time_wait_end = 0;
+    receive_error(socket, ECONNRESET);
   }
 }
 
-// Reports the connections that the program has closed or shut down. The kernel's order of these events would not
-// repeat, since the threads of a process that exits end at the same time.
-void report_closed_sockets(void) {
-  remove_closed_listeners();
-  for (struct epoll_event event; epoll_wait(poller, &event, 1, 0) > 0;)
-    ((Socket *)event.data.ptr)->events |= event.events;
-  for (Socket *socket = connections, *next; socket; socket = next) {
-    next = socket->next;
-    uint32_t events = socket->events;
-    if (!events) continue;
-    socket->events = 0;
-    bool is_closed = events & EPOLLHUP;
-    // An error means that the program has left data unread.
-    bool is_abrupt = (events & EPOLLERR) || option_of(socket, SOL_SOCKET, SO_LINGER);
-    emit((Message){.type = !is_closed ? END : is_abrupt ? RESET : CLOSE, .id = socket->id}, NULL);
-    if (is_closed) remove_connection(socket);
+static void end_writing(Socket *socket) {
+  if (!socket->has_ended) socket->has_ended_first = !socket->has_peer_ended;
+  socket->has_ended = true;
+  if (socket->partner) receive_end(socket->partner);
+}
+
+void reset_connection(Socket *socket) {
+  report(RESET, socket, 0);
+  if (socket->partner) receive_error(socket->partner, ECONNRESET);
+  remove_connection(socket);
+  free_buffer(socket);
+}
+
+// The far end hangs up when the program closes the socket, but also when both directions have ended. In that case, only
+// an error tells of the close: tokens were unread.
+static bool is_over(const Socket *socket) {
+  bool may_be_open = socket->has_ended && (socket->has_peer_ended || socket->has_stopped_reading);
+  return socket->far_end && socket->events & (may_be_open && unread_bytes(socket) ? EPOLLERR : EPOLLHUP);
+}
+
+static void close_connection(Socket *socket) {
+  struct linger linger = linger_of(socket);
+  bool has_finished = socket->has_ended && socket->has_peer_ended;
+  if (unread_bytes(socket) || socket->is_unaccepted || (linger.l_onoff && !linger.l_linger && !has_finished))
+    return reset_connection(socket);
+  if (linger.l_onoff && queued_bytes(socket)) report_limit("linger");
+  end_writing(socket);
+  if (socket->state == CONNECTED && socket->has_ended_first) socket->time_wait_end = monotonic_time() + TIME_WAIT;
+  report(CLOSE, socket, 0);
+  remove_connection(socket);
+}
+
+void consume_bytes(Socket *socket, size_t length) {
+  ASSERT(length <= unread_bytes(socket));
+  report(READ, socket, length);
+  socket->consumed += length;
+  size_t unread = unread_bytes(socket);
+  if (!unread) {
+    free_buffer(socket);
+    if (is_over(socket)) close_connection(socket);
+  } else if (socket->consumed > unread) {
+    memcpy(socket->arrived.bytes, socket->arrived.bytes + socket->consumed, unread);
+    socket->arrived.length = unread;
+    socket->consumed = 0;
   }
+}
+
+void shut_down(Socket *socket, int copy, int how) {
+  if (socket->state == CONNECTING) {
+    report(CLOSE, socket, 0);
+    return receive_error(socket, ECONNRESET);
+  }
+  ASSERT(socket->state == CONNECTED);
+  shutdown(copy, how);
+  if (how != SHUT_WR) socket->has_stopped_reading = true;
+  if (how == SHUT_RD) return;
+  end_writing(socket);
+  report(END, socket, 0);
+  show_writable(socket);
 }
 
 // Returns the pending error of a socket, and clears it.
 int take_error(Socket *socket, int copy) {
-  int error = 0;
-  getsockopt(copy, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
-  if (socket->error) error = socket->error;
+  int error = socket->error;
+  if (error) getsockopt(copy, SOL_SOCKET, SO_ERROR, &(int){0}, &(socklen_t){sizeof(int)});
   socket->error = 0;
   return error;
 }
 
-// Makes a read or write fail with the error of its socket, after the data that came before. The socket may be NULL.
-bool answer_socket_error(Thread *thread, Socket *socket, int copy) {
-  int unread;
-  if (!socket || !socket->error || ioctl(copy, FIONREAD, &unread) < 0 || unread > 0) return false;
-  answer(thread, -take_error(socket, copy));
-  return true;
+static void accept_from_network(int id, Endpoint from, uint16_t port) {
+  Socket *socket = accept_connection(from, ipv4_endpoint(own_address(), port));
+  if (!socket) return emit((Message){.type = RESET, .id = id}, NULL);
+  socket->id = id;
+  report_options(socket);
 }
 
-// Whether a write would go to another host. The socket may be NULL. An empty write fails after a shutdown.
-bool leads_to_network(const Socket *socket, int copy) {
-  return socket && socket->far_end && send(copy, "", 0, MSG_DONTWAIT) == 0;
+void receive_for_connection(Message message, const char *bytes) {
+  const int32_t *values = message.values;
+  if (message.type == ACCEPT) return accept_from_network(message.id, ipv4_endpoint(values[0], values[1]), values[2]);
+  Socket *socket = connections;
+  while (socket && socket->id != message.id) socket = socket->next;
+  if (!socket) return;
+  switch (message.type) {
+  case OPEN:
+    socket->state = CONNECTED;
+    return show_writable(socket);
+  case ACKNOWLEDGE:
+    ASSERT((size_t)values[0] <= socket->unacknowledged);
+    socket->unacknowledged -= values[0];
+    return is_writable(socket) ? show_writable(socket) : report(FULL, socket, 0);
+  case DATA:
+    return receive_bytes(socket, bytes, message.length);
+  case END:
+    return receive_end(socket);
+  default:
+    ASSERT(message.type == ERROR);
+    return receive_error(socket, values[0]);
+  }
 }
 
-void send_to_network(const Socket *socket, const Buffer *data) {
-  ASSERT(socket->far_end);
-  emit((Message){.type = DATA, .id = socket->id, .length = data->length}, data->bytes);
+// Ends the connections that the program has closed. The kernel's order of these events would not repeat, since the
+// threads of a process that exits end at the same time.
+void notice_closes(void) {
+  bool has_events = false;
+  for (struct epoll_event event; epoll_wait(poller, &event, 1, 0) > 0; has_events = true)
+    ((Socket *)event.data.ptr)->events |= event.events;
+  // A socket keeps its link when it leaves the list.
+  for (Socket *socket = connections; has_events && socket; socket = socket->next)
+    if (is_over(socket)) close_connection(socket);
+}
+
+// A partner must learn of a close at once, but another host only at the end of the step.
+void notice_local_closes(void) {
+  if (local_ends) notice_closes();
 }

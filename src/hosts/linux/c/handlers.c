@@ -19,6 +19,7 @@
 #include "socket-options.h"
 #include "sockets.h"
 #include "status.h"
+#include "tcp-transfer.h"
 #include "timers.h"
 
 #include <fcntl.h>
@@ -27,6 +28,7 @@
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -46,7 +48,7 @@ static void add_lists(const Call *const *lists) {
 // A later list overrides an earlier one.
 void register_handlers(void) {
   add_lists((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls, process_calls,
-                             rdrand_calls, signal_calls, signalfd_calls, timer_calls, NULL});
+                             rdrand_calls, signal_calls, signalfd_calls, tcp_transfer_calls, timer_calls, NULL});
   if (is_isolated())
     add_lists((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
   else add_lists((const Call *[]){no_network_calls, virtual_id_calls, NULL});
@@ -67,6 +69,13 @@ int install_filter(void) {
       SKIP(BPF_JEQ, AUDIT_ARCH_X86_64, 1, 0),
       RETURN(SECCOMP_RET_TRACE),
       LOAD(nr),
+      // Of ioctl, only the counts of buffered bytes.
+      SKIP(BPF_JEQ, SYS_ioctl, 0, 5),
+      LOAD_ARGUMENT(ioctl, request),
+      SKIP(BPF_JEQ, FIONREAD, 1, 0),
+      SKIP(BPF_JEQ, TIOCOUTQ, 0, 1),
+      RETURN(SECCOMP_RET_TRACE),
+      RETURN(SECCOMP_RET_ALLOW),
       // Of epoll_wait, only calls that may wait. An event loop that never waits stops when it reads the clock.
       SKIP(BPF_JEQ, SYS_epoll_wait, 1, 0),
       SKIP(BPF_JEQ, SYS_epoll_pwait, 0, 2),

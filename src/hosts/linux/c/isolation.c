@@ -3,22 +3,18 @@
 // hostile code.
 #include "isolation.h"
 
-#include "connections.h"
 #include "failure.h"
+#include "network.h"
 #include "shared.h"
 #include "status.h"
 #include "tracee.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <net/if.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mount.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -111,6 +107,7 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
   replace("/sys", "sys");
   replace("/etc/hosts", "hosts");
   replace("/etc/hostname", "hostname");
+  replace("/etc/resolv.conf", "resolv.conf");
   replace("/etc/nsswitch.conf", "nsswitch.conf");
   for (; *visible; visible++) reveal(tmp_fd, *visible);
 
@@ -123,18 +120,6 @@ static void mount_files(int disk_mebibytes, const char *folder, char **visible) 
   close(folder_fd);
 }
 
-// No traffic passes through this interface, but programs look up their address.
-static void add_address(void) {
-  int fd = socket(AF_INET, SOCK_DGRAM, 0);
-  struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP}, own = {.ifr_name = "lo:1"};
-  memcpy(&own.ifr_addr, &(struct sockaddr_in){.sin_family = AF_INET, .sin_port = 0, .sin_addr = {htonl(host_address)}},
-         sizeof own.ifr_addr);
-  if (access("/proc/sys/net/ipv6", F_OK) == 0) write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1");
-  require(ioctl(fd, SIOCSIFFLAGS, &loopback), "start the loopback interface", "");
-  require(ioctl(fd, SIOCSIFADDR, &own), "set the host's address", "");
-  close(fd);
-}
-
 // `folder` is that of the test, in which the host sees only its own changes. `visible` has names in the real /tmp.
 void isolate(uint32_t address, int disk_mebibytes, const char *name, const char *folder, char **visible) {
   ASSERT(!has_namespaces);
@@ -145,6 +130,7 @@ void isolate(uint32_t address, int disk_mebibytes, const char *name, const char 
   enter_namespaces();
   mount_files(disk_mebibytes, folder, visible);
   require(sethostname(name, strlen(name)), "set the host name ", name);
-  add_address();
+  // A new namespace may inherit the setting of the machine.
+  if (access("/proc/sys/net/ipv6", F_OK) == 0) write_file("/proc/sys/net/ipv6/conf/lo/disable_ipv6", "0");
   open_network();
 }

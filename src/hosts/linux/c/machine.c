@@ -132,8 +132,6 @@ const Call machine_calls[] = {
     {SYS_openat2, on_optional},
     {SYS_preadv2, on_optional},
     {SYS_pwritev2, on_optional},
-    {SYS_sendmmsg, on_optional},
-    {SYS_recvmmsg, on_optional},
     {SYS_copy_file_range, on_optional},
     {SYS_vmsplice, on_optional},
     {SYS_tee, on_optional},

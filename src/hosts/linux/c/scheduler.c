@@ -54,10 +54,10 @@ static Outcome outcome_of(Thread *thread) {
 static Thread *choose_thread(uint64_t *random, bool polls, Outcome *outcome, int64_t *wake) {
   report_exits();
   remove_ended_threads();
+  notice_local_closes();
   *wake = fire_timers();
   if (polls) {
     feed_input();
-    feed_connections();
     update_signalfds();
   }
   Thread *chosen = NULL;

@@ -3,7 +3,6 @@
 
 #include "buffer.h"
 #include "clocks.h"
-#include "connections.h"
 #include "deadline.h"
 #include "disk.h"
 #include "failure.h"
@@ -11,6 +10,8 @@
 #include "launch.h"
 #include "machine.h"
 #include "messages.h"
+#include "network.h"
+#include "ports.h"
 #include "processes.h"
 #include "scheduler.h"
 #include "signals.h"
@@ -101,6 +102,7 @@ static void handle(Message message, char *bytes) {
   case SYNC:
     return sync_disk();
   case LOSE_POWER:
+    forget_ports();
     return lose_power(seed);
   case STEP:
     return step(bytes, message.length);

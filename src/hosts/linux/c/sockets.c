@@ -5,235 +5,275 @@
 #include "clocks.h"
 #include "connections.h"
 #include "descriptors.h"
-#include "failure.h"
 #include "isolation.h"
+#include "kernel-sockets.h"
 #include "listeners.h"
 #include "messages.h"
-#include "paths.h"
 #include "poll.h"
+#include "ports.h"
+#include "readiness.h"
 #include "scheduler.h"
-#include "shared.h"
+#include "socket-options.h"
 #include "status.h"
 #include "tracee.h"
-#include "vdso.h"
+#include "transfer.h"
+#include "udp.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <linux/netlink.h>
-#include <poll.h>
 #include <stdlib.h>
-#include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <sys/syscall.h>
-#include <sys/un.h>
 #include <unistd.h>
 
-enum { FIRST_PORT = 49152, PORT_COUNT = 16384, TYPE_MASK = 0xf, DNS_PORT = 53 };
+enum { TYPE_MASK = 0xf };
 
-static uint16_t allocate_port(void) {
-  static unsigned count;
-  return FIRST_PORT + count++ % PORT_COUNT;
-}
-
-static bool is_local(uint32_t address) {
-  return address == INADDR_ANY || address == own_address() || address >> 24 == IN_LOOPBACKNET;
-}
-
-static Socket **slot_of(const Thread *thread, int fd) {
-  struct stat status;
-  close(inspect(thread, fd, &status));
+static Socket **slot_of(int copy) {
+  struct stat status = {0};
+  fstat(copy, &status);
   return &file_of(&status)->socket;
 }
 
-// The TCP socket in the call's first argument, or NULL.
-Socket *socket_of(const Thread *thread) { return *slot_of(thread, fd_argument(thread)); }
+// Returns NULL for any other kind of file.
+Socket *tcp_socket_of(int copy) { return *slot_of(copy); }
 
-static bool peek_endpoint(const Thread *thread, Address address, Endpoint *endpoint) {
-  struct sockaddr_in name;
-  if (!peek(thread, address, &name, sizeof name) || name.sin_family != AF_INET) return false;
-  *endpoint = (Endpoint){ntohl(name.sin_addr.s_addr), ntohs(name.sin_port)};
-  return true;
+// Lends a handler our copy of the call's first argument, and its TCP socket or NULL.
+void with_socket(Thread *thread, void (*handle)(Thread *, int copy, Socket *)) {
+  int copy = copy_descriptor(thread->process, fd_argument(thread));
+  if (copy < 0) return;
+  notice_local_closes();
+  handle(thread, copy, tcp_socket_of(copy));
+  close(copy);
 }
 
-static struct sockaddr_in name_of(Endpoint endpoint) {
-  return (struct sockaddr_in){
-      .sin_family = AF_INET, .sin_port = htons(endpoint.port), .sin_addr = {htonl(endpoint.address)}};
+PROTOTYPE(socket, int domain, int type, int protocol);
+
+static void open_tcp(Thread *thread) {
+  static int last_id;
+  struct socket_args args = socket_args(thread);
+  if (!has_family(args.domain)) return;
+  int64_t fd = execute(thread, SYS_socket, (Register[ARGUMENTS]){AF_UNIX, args.type});
+  if (fd < 0) return;
+  int copy = copy_descriptor(thread->process, fd);
+  Socket *socket = *slot_of(copy) = calloc(1, sizeof *socket);
+  close(copy);
+  socket->id = ++last_id;
+  socket->family = args.domain;
+  socket->bound = socket->local = wildcard_of(args.domain);
+}
+
+// Programs list their interfaces with netlink. The kernel refuses them raw sockets.
+static void on_socket(Thread *thread) {
+  struct socket_args args = socket_args(thread);
+  int family = args.domain, type = args.type & TYPE_MASK, protocol = args.protocol;
+  if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE)) return;
+  if (family != AF_INET && family != AF_INET6) return answer(thread, -EAFNOSUPPORT);
+  if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) return open_tcp(thread);
+  if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) return open_udp(thread);
+  if (type == SOCK_RAW || protocol == IPPROTO_ICMP || protocol == IPPROTO_ICMPV6) report_limit("raw-socket");
+  else answer(thread, -EPROTONOSUPPORT);
+}
+
+// This and the following functions return 0 or a negative error number.
+static int check_name(const Socket *socket, const SocketName *name) {
+  if (name->length < (socket->family == AF_INET ? sizeof name->v4 : offsetof(struct sockaddr_in6, sin6_scope_id)))
+    return -EINVAL;
+  return name->any.sa_family == socket->family ? 0 : -EAFNOSUPPORT;
+}
+
+static int bind_endpoint(Socket *socket, int copy, Endpoint wanted) {
+  if (is_ipv4(wanted) && option_of(socket, IPPROTO_IPV6, IPV6_V6ONLY)) return -EINVAL;
+  if (!is_local(wanted) && !option_of(socket, IPPROTO_IP, IP_FREEBIND)) return -EADDRNOTAVAIL;
+  if (socket->local.port) return -EINVAL;
+  notice_closes();
+  socket->local = wanted;
+  if (!take_port(socket, false)) return socket->local = socket->bound, -EADDRINUSE;
+  socket->bound = socket->local;
+  return name_socket(copy, socket->id) < 0 ? -errno : 0;
+}
+
+static int bind_tcp(Socket *socket, int copy, SocketName *name) {
+  if (name->any.sa_family == AF_UNSPEC && is_wildcard(endpoint_of(name))) name->any.sa_family = AF_INET;
+  int error = check_name(socket, name);
+  return error ? error : bind_endpoint(socket, copy, endpoint_of(name));
+}
+
+// Also for connect.
+PROTOTYPE(bind, int sockfd, Address addr, socklen_t addrlen);
+
+static void handle_bind(Thread *thread, int copy, Socket *socket) {
+  SocketName name;
+  if (peek_name(thread, bind_args(thread).addr, bind_args(thread).addrlen, &name) < 0) return;
+  if (socket) answer(thread, bind_tcp(socket, copy, &name));
+  else if (is_udp(copy)) answer(thread, bind_udp(copy, &name));
+  else bind_in_kernel(thread, copy, &name);
+}
+
+PROTOTYPE(listen, int sockfd, int backlog);
+
+static void handle_listen(Thread *thread, int copy, Socket *socket) {
+  if (!socket) return;
+  int error = socket->local.port ? 0 : bind_endpoint(socket, copy, socket->local);
+  answer(thread, error ? error : start_listening(socket, copy, listen_args(thread).backlog));
 }
 
 PROTOTYPE(accept, int sockfd, Address addr, Address addrlen);
 
 // Also for getsockname and getpeername, which have the arguments of accept.
-static void poke_endpoint(const Thread *thread, Endpoint endpoint) {
+static int poke_endpoint(const Thread *thread, Endpoint endpoint, int family) {
   struct accept_args args = accept_args(thread);
-  struct sockaddr_in name = name_of(endpoint);
-  socklen_t room, length = sizeof name;
-  if (!args.addr || !peek(thread, args.addrlen, &room, sizeof room)) return;
-  poke(thread, args.addr, &name, room < length ? room : length);
-  poke(thread, args.addrlen, &length, sizeof length);
-}
-
-PROTOTYPE(socket, int domain, int type, int protocol);
-
-// UDP and netlink sockets are real, since programs list their interfaces with them. The machine has no IPv6.
-static void on_socket(Thread *thread) {
-  struct socket_args args = socket_args(thread);
-  static int last_id;
-  int family = args.domain, type = args.type & TYPE_MASK, protocol = args.protocol;
-  if (family == AF_UNIX || (family == AF_NETLINK && protocol == NETLINK_ROUTE) ||
-      (family == AF_INET && type == SOCK_DGRAM))
-    return;
-  if (family != AF_INET) return answer(thread, -EAFNOSUPPORT);
-  if (type != SOCK_STREAM || (protocol != 0 && protocol != IPPROTO_TCP)) return answer(thread, -EPROTONOSUPPORT);
-  int64_t fd = execute(thread, SYS_socket, (Register[ARGUMENTS]){AF_UNIX, args.type});
-  if (fd < 0) return;
-  Socket *socket = *slot_of(thread, fd) = calloc(1, sizeof *socket);
-  socket->id = ++last_id;
-}
-
-PROTOTYPE(bind, int sockfd, Address addr, socklen_t addrlen);
-
-static void on_bind(Thread *thread) {
-  Socket *socket = socket_of(thread);
-  Endpoint wanted;
-  if (!peek_endpoint(thread, bind_args(thread).addr, &wanted)) return;
-  if (!is_local(wanted.address)) return answer(thread, -EADDRNOTAVAIL);
-  if (!wanted.port) wanted.port = allocate_port();
-  if (!socket) {
-    // The kernel would choose a random port.
-    struct sockaddr_in name = name_of(wanted);
-    execute_with(thread, POSITION(bind, addr), share(&name, sizeof name));
-    return;
-  }
-  if (socket->local.port) return answer(thread, -EINVAL);
-  socket->local = wanted;
-  if (is_in_use(socket)) socket->local = (Endpoint){0};
-  answer(thread, socket->local.port ? 0 : -EADDRINUSE);
-}
-
-static void on_listen(Thread *thread) {
-  Socket *socket = socket_of(thread);
-  if (!socket) return;
-  if (!socket->local.port) socket->local.port = allocate_port();
-  int copy = copy_descriptor(thread->process, fd_argument(thread));
-  answer(thread, start_listening(socket, copy));
-  close(copy);
+  SocketName name = name_of_endpoint(endpoint, family);
+  int room;
+  if (!args.addr || !peek(thread, args.addrlen, &room, sizeof room)) return -EFAULT;
+  if (room < 0) return -EINVAL;
+  poke(thread, args.addrlen, &name.length, sizeof name.length);
+  return poke(thread, args.addr, &name, smaller(room, name.length)) ? 0 : -EFAULT;
 }
 
 static bool finish_accept(Thread *thread, Outcome outcome) {
-  Socket *listener = socket_of(thread);
-  if (outcome == TIMED_OUT) answer(thread, -EAGAIN);
-  if (outcome != READY || !listener) return true;
+  Socket *listener = thread->wait.socket;
+  if (outcome != READY) return give_up(thread, outcome, false), true;
+  if (!listener) return true;
+  if (listener->state != LISTENING) return answer(thread, -EINVAL), true;
+  // Another thread may have closed the descriptor, and opened another file in its place.
+  int current = copy_descriptor(thread->process, fd_argument(thread));
+  bool is_replaced = tcp_socket_of(current) != listener;
+  close(current);
+  if (is_replaced) return answer(thread, -EBADF), true;
   int64_t fd = execute_with(thread, POSITION(accept, addr), 0);
   if (fd < 0) return true;
-  Socket *socket = *slot_of(thread, fd) = listener->next_to_accept;
+  int copy = copy_descriptor(thread->process, fd);
+  Socket *socket = *slot_of(copy) = listener->next_to_accept;
   listener->next_to_accept = socket->next_to_accept;
-  poke_endpoint(thread, socket->peer);
-  return true;
-}
-
-static void on_accept(Thread *thread) {
-  int copy = copy_descriptor(thread->process, fd_argument(thread));
-  Wait wait = {.is_ready = has_ready_file, .finish = finish_accept, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
-  watch_file(&wait, copy, POLLIN);
-  wait_for(thread, wait);
-}
-
-// Fails a call that addresses a Unix socket of the real machine. Returns whether it did.
-static bool refuse_real_socket(Thread *thread, Address address, size_t length) {
-  struct {
-    struct sockaddr_un name;
-    char end;
-  } target = {0};
-  char path[PAGE];
-  struct statvfs mount;
-  peek(thread, address, &target, length < sizeof target.name ? length : sizeof target.name);
-  if (target.name.sun_family != AF_UNIX || !target.name.sun_path[0]) return false;
-  resolve_path(thread, AT_FDCWD, target.name.sun_path, path);
-  if (statvfs(path, &mount) < 0 || !(mount.f_flag & ST_RDONLY)) return false;
-  return answer(thread, -ECONNREFUSED), true;
-}
-
-// Fails a write to a socket that would leave the simulation. Returns whether it did.
-bool refuse_write(Thread *thread, int copy, Address destination, size_t length) {
-  int family = 0;
-  getsockopt(copy, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof family});
-  if (family != AF_INET) return destination && refuse_real_socket(thread, destination, length);
-  report_limit("udp");
-  return answer(thread, -ENETUNREACH), true;
-}
-
-// Programs connect a UDP socket without sending, to learn their own address. A resolver reports its failure itself.
-static void connect_udp(Thread *thread, Endpoint peer) {
-  if (peer.port == DNS_PORT) return answer(thread, -ENETUNREACH);
-  int copy = copy_descriptor(thread->process, fd_argument(thread));
-  // The kernel would choose a random port. This fails if the socket has one.
-  struct sockaddr_in name = name_of((Endpoint){INADDR_ANY, allocate_port()});
-  bind(copy, (struct sockaddr *)&name, sizeof name);
-  name = name_of((Endpoint){is_local(peer.address) ? peer.address : own_address(), peer.port});
-  answer(thread, connect(copy, (struct sockaddr *)&name, sizeof name) < 0 ? -errno : 0);
+  socket->is_unaccepted = false;
+  prepare_readiness(socket, copy);
+  apply_timeouts(socket, copy);
   close(copy);
-}
-
-static bool finish_connect(Thread *thread, Outcome outcome) {
-  ASSERT(thread->wait.file_count == 1);
-  struct stat status;
-  int copy = thread->wait.files[0].fd;
-  fstat(copy, &status);
-  if (outcome == READY) answer(thread, -take_error(file_of(&status)->socket, copy));
-  else answer(thread, outcome == TIMED_OUT ? -EINPROGRESS : -EINTR);
+  poke_endpoint(thread, socket->peer, socket->family);
   return true;
 }
 
-PROTOTYPE(connect, int sockfd, Address addr, socklen_t addrlen);
+static void handle_accept(Thread *thread, int copy, Socket *socket) {
+  if (!kernel_option(copy, SOL_SOCKET, SO_ACCEPTCONN)) return;
+  Wait wait = {.is_ready = has_ready_file,
+               .finish = finish_accept,
+               .deadline = socket_deadline(copy, SO_RCVTIMEO),
+               .socket = socket};
+  wait_on_socket(thread, wait, copy, POLLIN);
+}
 
-// Returns the result of a connect that does not block.
-static int start_connect(const Thread *thread, Socket *socket, int copy) {
-  if (socket->state == CONNECTING) return -EALREADY;
-  if (socket->state == REFUSED) return socket->error ? -take_error(socket, copy) : -ECONNABORTED;
-  if (socket->state != UNUSED) return -EISCONN;
-  if (!peek_endpoint(thread, connect_args(thread).addr, &socket->peer)) return -EAFNOSUPPORT;
-  if (socket->peer.address == INADDR_ANY) socket->peer.address = INADDR_LOOPBACK;
-  socket->local.address = socket->peer.address >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : own_address();
-  if (!socket->local.port) socket->local.port = allocate_port();
-  if (!is_local(socket->peer.address)) return connect_to_network(socket, copy), -EINPROGRESS;
-  count_poll();
-  if (!reach_listener(copy, socket->local, socket->peer)) return -ECONNREFUSED;
-  socket->state = CONNECTED;
+static int start_connect(Socket *socket, int copy, const SocketName *name) {
+  int error = check_name(socket, name);
+  if (error) return error;
+  Endpoint peer = endpoint_of(name);
+  struct in6_addr loopback = is_ipv4(peer) ? ipv4_endpoint(INADDR_LOOPBACK, 0).address : in6addr_loopback;
+  if (is_wildcard(peer)) peer.address = loopback;
+  if (!is_ipv4(peer) && !is_local(peer)) return report_limit("ipv6"), -ENETUNREACH;
+  if (is_ipv4(peer) && option_of(socket, IPPROTO_IPV6, IPV6_V6ONLY)) return -ENETUNREACH;
+  if (is_wildcard(socket->bound))
+    socket->local.address = is_loopback(peer) ? loopback : ipv4_endpoint(own_address(), 0).address;
+  else if (is_ipv4(socket->bound) != is_ipv4(peer)) return is_ipv4(peer) ? -ENETUNREACH : -EAFNOSUPPORT;
+  else if (is_loopback(socket->bound) && !is_local(peer)) return -EINVAL;
+  socket->peer = peer;
+  if (socket->local.port ? is_duplicate_connection(socket) : !take_port(socket, true)) return -EADDRNOTAVAIL;
+  if (!open_far_end(socket, copy)) return report_limit("socket-reuse"), -ECONNABORTED;
+  start_connection(socket, copy);
   return 0;
 }
 
-static void on_connect(Thread *thread) {
-  struct connect_args args = connect_args(thread);
-  Socket *socket = socket_of(thread);
-  Endpoint peer;
-  if (!socket && peek_endpoint(thread, args.addr, &peer)) return connect_udp(thread, peer);
-  if (!socket) return (void)refuse_real_socket(thread, args.addr, args.addrlen);
-  int copy = copy_descriptor(thread->process, args.sockfd);
-  answer(thread, start_connect(thread, socket, copy));
-  Wait wait = {.is_ready = has_ready_file, .finish = finish_connect, .deadline = socket_deadline(copy, SO_SNDTIMEO)};
-  if (socket->state != CONNECTING || time_left(wait.deadline) == 0) return (void)close(copy);
-  watch_file(&wait, copy, POLLOUT);
-  wait_for(thread, wait);
+static int conclude_connect(Socket *socket, int copy) {
+  socket->connect = NO_CONNECT;
+  if (socket->state != REFUSED) return 0;
+  socket->state = UNUSED;
+  return socket->error ? -take_error(socket, copy) : -ECONNABORTED;
 }
 
-static void on_get_name(Thread *thread) {
-  const Socket *socket = socket_of(thread);
-  if (!socket) return;
-  if (thread->call == SYS_getpeername && socket->state != CONNECTED) return answer(thread, -ENOTCONN);
-  poke_endpoint(thread, thread->call == SYS_getpeername ? socket->peer : socket->local);
-  answer(thread, 0);
+static bool finish_connect(Thread *thread, Outcome outcome) {
+  Socket *socket = thread->wait.socket;
+  socket->connect = BACKGROUND_CONNECT;
+  if (outcome == READY) answer(thread, conclude_connect(socket, thread->wait.files[0].fd));
+  else if (outcome == TIMED_OUT) answer(thread, -EINPROGRESS);
+  else give_up(thread, outcome, false);
+  return true;
 }
+
+static void connect_tcp(Thread *thread, int copy, Socket *socket, const SocketName *name) {
+  Wait wait = {.is_ready = has_ready_file,
+               .finish = finish_connect,
+               .deadline = socket_deadline(copy, SO_SNDTIMEO),
+               .socket = socket};
+  bool may_wait = time_left(wait.deadline) != 0;
+  if (name->length >= sizeof(sa_family_t) && name->any.sa_family == AF_UNSPEC) {
+    if (socket->state != UNUSED) report_limit("socket-reuse");
+    return answer(thread, socket->state == UNUSED ? 0 : -EOPNOTSUPP);
+  }
+  if (socket->connect == NO_CONNECT) {
+    if (socket->state != UNUSED) return answer(thread, -EISCONN);
+    socket->connect = may_wait ? BLOCKING_CONNECT : BACKGROUND_CONNECT;
+    int error = start_connect(socket, copy, name);
+    if (error) socket->connect = NO_CONNECT;
+    if (error || !may_wait) return answer(thread, error ? error : -EINPROGRESS);
+  }
+  if (socket->state != CONNECTING) return answer(thread, conclude_connect(socket, copy));
+  if (may_wait) return wait_on_socket(thread, wait, copy, POLLOUT);
+  count_poll();
+  answer(thread, -EALREADY);
+}
+
+static void handle_connect(Thread *thread, int copy, Socket *socket) {
+  SocketName name;
+  if (peek_name(thread, bind_args(thread).addr, bind_args(thread).addrlen, &name) < 0) return;
+  if (socket) connect_tcp(thread, copy, socket, &name);
+  else if (is_udp(copy)) answer(thread, connect_udp(copy, &name));
+  else connect_in_kernel(thread, copy, &name);
+}
+
+// After a shutdown in both directions, we have closed the connection, but Linux still waits for the peer's end.
+static bool is_established(const Socket *socket) {
+  if (socket->has_ended && socket->has_peer_ended) return false;
+  return socket->state == CONNECTED || socket->time_wait_end;
+}
+
+static void handle_get_name(Thread *thread, int copy, Socket *socket) {
+  (void)copy;
+  if (!socket) return;
+  if (thread->call == SYS_getsockname) answer(thread, poke_endpoint(thread, socket->local, socket->family));
+  else answer(thread, is_established(socket) ? poke_endpoint(thread, socket->peer, socket->family) : -ENOTCONN);
+}
+
+PROTOTYPE(shutdown, int sockfd, unsigned how);
+
+static void handle_shutdown(Thread *thread, int copy, Socket *socket) {
+  unsigned how = shutdown_args(thread).how;
+  if (!socket || how > SHUT_RDWR) return;
+  answer(thread, 0);
+  if (is_established(socket) || socket->state == CONNECTING) {
+    if (socket->far_end) shut_down(socket, copy, how);
+  } else if (socket->state != LISTENING) {
+    answer(thread, -ENOTCONN);
+  } else if (how != SHUT_WR) {
+    socket->state = CLOSED;
+    shutdown(copy, SHUT_RDWR);
+    for (Socket *waiting = socket->next_to_accept; waiting; waiting = waiting->next_to_accept)
+      if (waiting->far_end) reset_connection(waiting);
+  }
+}
+
+static void on_bind(Thread *thread) { with_socket(thread, handle_bind); }
+
+static void on_listen(Thread *thread) { with_socket(thread, handle_listen); }
+
+static void on_accept(Thread *thread) { with_socket(thread, handle_accept); }
+
+static void on_connect(Thread *thread) { with_socket(thread, handle_connect); }
+
+static void on_get_name(Thread *thread) { with_socket(thread, handle_get_name); }
+
+static void on_shutdown(Thread *thread) { with_socket(thread, handle_shutdown); }
 
 const Call socket_calls[] = {
-    {SYS_socket, on_socket},
-    {SYS_bind, on_bind},
-    {SYS_listen, on_listen},
-    {SYS_accept, on_accept},
-    {SYS_accept4, on_accept},
-    {SYS_connect, on_connect},
-    {SYS_getsockname, on_get_name},
-    {SYS_getpeername, on_get_name},
-    {0},
+    {SYS_socket, on_socket},        {SYS_bind, on_bind},
+    {SYS_listen, on_listen},        {SYS_accept, on_accept},
+    {SYS_accept4, on_accept},       {SYS_connect, on_connect},
+    {SYS_getsockname, on_get_name}, {SYS_getpeername, on_get_name},
+    {SYS_shutdown, on_shutdown},    {0},
 };

@@ -1,54 +1,56 @@
-// TCP. Each TCP socket is really a Unix stream socket, so that reads, polling and inheritance remain the kernel's.
-// Within a host, two of them are connected directly. For a connection to another host, the supervisor holds the far
-// end, and capcheck's simulated TCP decides what arrives there, and when.
+// The kernel's TCP depends on real timers, so the supervisor has the state and the data of each TCP socket, and answers
+// all calls on it. The program's descriptor is a Unix socket, which serves for polling and inheritance; see
+// readiness.c. Within a host, data moves at once. Between hosts, capcheck's simulated TCP decides what arrives, and
+// when.
+//
+// All other sockets are the kernel's; see kernel-sockets.c and udp.c.
 #pragma once
 
 #include "buffer.h"
 #include "calls.h"
+#include "endpoints.h"
 #include "thread.h"
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-enum { MAX_OPTIONS = 24 };
-
-// In host byte order.
-typedef struct {
-  uint32_t address;
-  uint16_t port;
-} Endpoint;
-
-typedef struct {
-  int count;
-  struct {
-    int level, name, value;
-  } entries[MAX_OPTIONS];
-} Options;
-
 typedef struct Socket {
-  // In the list of listeners, or that of open connections to other hosts.
+  // In the list of listeners, or that of sockets with a far end.
   struct Socket *next;
   // For a listener, the first connection that has not been accepted; for such a connection, the one after it.
   struct Socket *next_to_accept;
-  enum { UNUSED, LISTENING, CONNECTING, CONNECTED, REFUSED } state;
-  Endpoint local, peer;
-  Options options;
+  struct Socket *next_on_port;
+  // The other end of a connection within the host.
+  struct Socket *partner;
+  enum { UNUSED, LISTENING, CONNECTING, CONNECTED, REFUSED, CLOSED } state;
   // Negative for a connection that another host has opened.
   int id;
-  // Our descriptor, or 0.
-  int far_end;
-  // Its events of epoll that have not been reported yet.
-  uint32_t events;
+  int family;
+  unsigned backlog;
+  // `local` is `bound`, with the wildcards filled in by a connection.
+  Endpoint bound, local, peer;
+  struct Option *options;
   // The error that the next call reports.
   int error;
-  // Data that has arrived but does not fit into the socket yet.
+  // Set from a connect until the connect that reports its result.
+  enum { NO_CONNECT, BLOCKING_CONNECT, BACKGROUND_CONNECT } connect;
+  bool is_unaccepted, has_ended, has_ended_first, has_peer_ended, has_stopped_reading;
+  int64_t time_wait_end;
+
+  // The receive buffer, of which the program has read the first `consumed` bytes.
   Buffer arrived;
-  size_t delivered;
-  bool has_peer_ended;
+  size_t consumed;
+  // The bytes in the send buffer of a connection to another host.
+  size_t unacknowledged;
+
+  // Our end of the Unix socket, or 0; its events of epoll so far; and the numbers of bytes from and to it.
+  int far_end;
+  uint32_t events;
+  int tokens, filler;
 } Socket;
 
 extern const Call socket_calls[];
 
-Socket *socket_of(const Thread *);
-bool refuse_write(Thread *, int copy, Address destination, size_t length);
+Socket *tcp_socket_of(int copy);
+void with_socket(Thread *, void (*handle)(Thread *, int copy, Socket *));

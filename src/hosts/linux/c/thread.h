@@ -54,6 +54,9 @@ typedef struct {
   struct pollfd *files;
   size_t file_count, written;
   Buffer data;
+  // A TCP socket, and how much of its data a read with MSG_PEEK has seen.
+  struct Socket *socket;
+  size_t peeked;
   // The position in a futex's queue; 0 once woken.
   uint64_t turn;
   Process *child;

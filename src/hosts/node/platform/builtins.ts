@@ -5,7 +5,8 @@ import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
 import { createFs } from './fs/module.ts';
 import { createHttp, createHttps } from './http.ts';
-import { createNet, createTls } from './net.ts';
+import { createDgram } from './net/dgram.ts';
+import { createTls } from './net/tls.ts';
 import { copyModule, refusals } from './patch.ts';
 import { createProcessObject } from './process-object.ts';
 import { createPerfHooks } from './time.ts';
@@ -55,13 +56,14 @@ function createConsole(process: ProcessContext, { Console }: typeof console): ob
 const FACTORIES: Readonly<Record<string, Factory>> = {
   console: createConsole,
   crypto: createCrypto,
+  dgram: createDgram,
   dns: createDns,
   'dns/promises': promisesOf('dns'),
   fs: createFs,
   'fs/promises': promisesOf('fs'),
   http: createHttp,
   https: createHttps,
-  net: createNet,
+  net: (_, real: object) => copyModule(real, {}),
   os: createOs,
   perf_hooks: createPerfHooks,
   process: createProcessObject,
@@ -76,7 +78,6 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   cluster: refusing('cluster', ['fork'], `Start one worker directly and give its node a count, or ${USE_COMMAND}`, {
     on: () => undefined,
   }),
-  dgram: refusing('dgram', ['createSocket', 'Socket'], 'Only TCP is simulated: turn off UDP clients such as StatsD'),
   http2: refusing('http2', ['connect', 'createServer', 'createSecureServer'], `Use HTTP/1.1, or ${USE_COMMAND}`),
   inspector: refusing('inspector', ['open', 'Session'], 'Debug with capcheck replay --inspect'),
   sqlite: refusing('sqlite', ['DatabaseSync'], `It writes to the real disk: use postgres(), or ${USE_COMMAND}`),

@@ -1,29 +1,71 @@
-import type * as Dns from 'node:dns';
+import dns from 'node:dns';
+import { isIP } from 'node:net';
+import realProcess from 'node:process';
 import { promisify } from 'node:util';
+import { LOOPBACK_ADDRESS } from '../../tcp/addresses.ts';
 import type { ProcessContext } from '../process/context.ts';
-import { copyModule, refusals, withCallback, withPromise } from './patch.ts';
-import { lookupError } from './socket.ts';
+import { copyModule, type Patch, patchMethod, refusals, withCallback, withPromise } from './patch.ts';
 
 const ADVICE = 'Hosts have only names and IPv4 addresses: use dns.lookup';
+const FAILED_LOOKUP_MICROS = 100;
+
+type LookupOptions = dns.LookupOptions | number | null | undefined;
+type Found = dns.LookupAddress | dns.LookupAddress[];
+type LookupCallback = (error: unknown, ...result: unknown[]) => void;
+
+function notFound(hostname: string, syscall: string): never {
+  throw Object.assign(new Error(`${syscall} ENOTFOUND ${hostname}`), { code: 'ENOTFOUND', syscall, hostname });
+}
+
+function findAddress({ machine }: ProcessContext, name: string, options: LookupOptions): Found {
+  const {
+    family,
+    all,
+    hints = 0,
+  }: dns.LookupOptions = typeof options === 'number' ? { family: options } : (options ?? {});
+  let address = isIP(name) ? name : (machine.tcp.lookup(name) ?? notFound(name, 'getaddrinfo'));
+  if (address !== name && (family === 6 || family === 'IPv6')) {
+    if (address === LOOPBACK_ADDRESS) address = '::1';
+    else if (hints & dns.V4MAPPED) address = `::ffff:${address}`;
+    else {
+      machine.noteLimit('ipv6');
+      notFound(name, 'getaddrinfo');
+    }
+  }
+  const found = { address, family: isIP(address) };
+  return all === true ? [found] : found;
+}
+
+function answer(callback: LookupCallback, found: Found): void {
+  if (Array.isArray(found)) callback(null, found);
+  else callback(null, found.address, found.family);
+}
+
+/** For the lookups of `net` and `dgram`. They succeed within the current event, which saves one for each connection. */
+export const LOOKUP_PATCH: Patch = patchMethod(dns, 'lookup', (process, _real, args) => {
+  const callback = args.pop() as LookupCallback;
+  try {
+    realProcess.nextTick(answer, callback, findAddress(process, args[0] as string, args[1] as LookupOptions));
+  } catch (error) {
+    process.after(FAILED_LOOKUP_MICROS, () => callback(error));
+  }
+});
 
 /** The module `dns` of a process. It knows the hosts of the test and nothing else. */
-export function createDns(process: ProcessContext, real: typeof Dns): object {
-  const addressOf = (name: string, syscall?: string): string => {
-    const address = process.machine.tcp.lookup(name);
-    if (address === undefined) throw lookupError(name, syscall);
-    return address;
-  };
-  const find = (name: string, options?: { readonly all?: boolean } | null): object => {
-    const found = { address: addressOf(name), family: 4 };
-    return options?.all === true ? [found] : found;
-  };
+export function createDns(process: ProcessContext, real: typeof dns): object {
+  const addressOf = (name: string, syscall: string): string =>
+    process.machine.tcp.lookup(name) ?? notFound(name, syscall);
+  const find = (name: string, options: LookupOptions): Found => findAddress(process, name, options);
   const lookup = (...args: unknown[]): void => {
-    const callback = args.pop() as (error: unknown, ...result: unknown[]) => void;
-    withCallback(process, find)(...args, (error: unknown, found: { address: string } | undefined) =>
-      found === undefined || Array.isArray(found) ? callback(error, found) : callback(null, found.address, 4),
+    const callback = args.pop() as LookupCallback;
+    withCallback(process, find)(...args, (error: unknown, found: Found) =>
+      error ? callback(error) : answer(callback, found),
     );
   };
-  const resolve4 = (name: string): string[] => [addressOf(name, 'queryA')];
+  const resolve4 = (name: string, options?: dns.ResolveOptions): unknown[] => {
+    const address = addressOf(name, 'queryA');
+    return [options?.ttl ? { address, ttl: 0 } : address];
+  };
   const resolve6 = (name: string): never => {
     addressOf(name, 'queryAaaa');
     throw Object.assign(new Error(`queryAaaa ENODATA ${name}`), {
@@ -39,7 +81,7 @@ export function createDns(process: ProcessContext, real: typeof Dns): object {
       ...refusals(process, 'dns', queries, ADVICE),
       resolve4: wrap(process, resolve4),
       resolve6: wrap(process, resolve6),
-      setServers: () => undefined,
+      setServers: () => process.machine.noteLimit('name-servers'),
     };
     class Resolver {
       /** Queries are answered too soon to be cancelled. */

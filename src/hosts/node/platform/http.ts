@@ -1,7 +1,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import type { ProcessContext } from '../process/context.ts';
-import { connect, connectSecurely, markSecure } from './net.ts';
+import { acceptSecurely, connectSecurely } from './net/tls.ts';
 import { copyModule, defineLazily, type Patch, patchMethod } from './patch.ts';
 
 /** The fields of an agent that `http.request` uses. */
@@ -23,9 +23,9 @@ export function createHttp(process: ProcessContext): object {
   return module;
 }
 
-export function createHttps(): object {
-  function createServer(...args: Parameters<typeof http.createServer>): http.Server {
-    return http.createServer(...args).prependListener('connection', markSecure);
+export function createHttps(process: ProcessContext): object {
+  function createServer(...args: Parameters<typeof http.createServer>): object {
+    return acceptSecurely(process, http.createServer(...args));
   }
   return withOwnAgent(https, { createServer, Server: createServer });
 }
@@ -36,8 +36,9 @@ function hasDate(headers: unknown): boolean {
 }
 
 export const HTTP_PATCHES: readonly Patch[] = [
-  patchMethod(http.Agent.prototype, 'createConnection', (_process, _real, [options]) => connect(options)),
-  patchMethod(https.Agent.prototype, 'createConnection', (_process, _real, [options]) => connectSecurely(options)),
+  patchMethod(https.Agent.prototype, 'createConnection', (process, _real, [options]) =>
+    connectSecurely(process, [options]),
+  ),
   patchMethod(http.Agent.prototype, 'addRequest', function (process, real, args) {
     const name = this === http.globalAgent ? 'http' : this === https.globalAgent ? 'https' : undefined;
     if (name === undefined) return real.apply(this, args);

@@ -6,9 +6,10 @@ import type { ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
 import { randomFraction } from './crypto.ts';
 import { diagnosticsChannelPatches } from './diagnostics-channel.ts';
+import { LOOKUP_PATCH } from './dns.ts';
 import { overlayGlobals } from './globals.ts';
 import { HTTP_PATCHES } from './http.ts';
-import { NET_PATCHES } from './net.ts';
+import { NET_PATCHES } from './net/sockets.ts';
 import { invalidCallback, type Patch, patchMethod } from './patch.ts';
 import { realResourceHook } from './real-resources.ts';
 import { threadPoolPatches } from './thread-pool.ts';
@@ -73,6 +74,7 @@ export function installPlatform(): () => void {
     ...SCHEDULING_PATCHES,
     ...TIME_PATCHES,
     ...NET_PATCHES,
+    LOOKUP_PATCH,
     ...HTTP_PATCHES,
     ...threadPoolPatches(),
     ...diagnosticsChannelPatches(),

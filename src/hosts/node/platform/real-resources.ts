@@ -54,7 +54,7 @@ function runNow(immediate: RealImmediate): void {
   callback?.(...(immediate._argv ?? []));
 }
 
-/** Whether this is the interval with which an HTTP server enforces `headersTimeout` and `requestTimeout`, in real time. */
+/** Whether this is the interval of an HTTP server that `RequestTimeouts` replaces. */
 function isConnectionCheck(resource: object): boolean {
   return (resource as { _onTimeout?: () => void })._onTimeout?.name.endsWith('checkConnections') === true;
 }

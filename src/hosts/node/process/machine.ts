@@ -15,6 +15,7 @@ import { mix } from '../../../simulation/hash.ts';
 import type { Host } from '../../../simulation/host.ts';
 import type { Kernel } from '../../../simulation/kernel.ts';
 import type { Node } from '../../../simulation/node.ts';
+import { ANY_IPV6 } from '../../tcp/addresses.ts';
 import type { TcpStack } from '../../tcp/stack.ts';
 import type { Cancellable, Hardware } from './context.ts';
 import { drain } from './drain.ts';
@@ -68,7 +69,7 @@ export class BootedMachine implements Hardware {
     this.isInterrupted = chassis.isInterrupted;
     this.processes = chassis.processes;
     this.#chassis = chassis;
-    this.tcp.boot((action) => this.#notify(action));
+    this.tcp.boot({ schedule: (action) => this.#notify(action), noteLimit: (name) => this.noteLimit(name) });
   }
 
   /** Runs an action as the rest of the kernel's current event. */
@@ -113,7 +114,7 @@ export class BootedMachine implements Hardware {
   }
 
   listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void {
-    return this.tcp.listen(port, accept);
+    return this.tcp.listen({ address: ANY_IPV6, port }, (endpoint) => (endpoint.handler = accept(endpoint)));
   }
 
   connect(host: string, port: number, handler: ConnectionHandler): Connection {

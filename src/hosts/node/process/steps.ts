@@ -31,7 +31,7 @@ export function step(count: number): false {
   return false;
 }
 
-/** Counts a write by its size. Buffers are unbounded, so an endless writer must be stopped before memory runs out. */
+/** Counts a write by its size. An endless writer must be stopped before memory runs out. */
 export function stepForWrite(bytes: number): void {
   step(JOB_STEPS + (bytes >> 3));
 }

@@ -243,6 +243,7 @@ function rowOf({
   const notes = [
     ...(kind === 'retransmission' ? ['retransmitted'] : []),
     ...(arrival === undefined ? ['lost'] : []),
+    ...(kind === 'datagram' && arrivals.filter(({ isLost }) => !isLost).length > 1 ? ['duplicated'] : []),
     ...(transitMicros > LATE_MICROS ? [`received after ${durationText(transitMicros)}`] : []),
   ];
   const note = notes.length === 0 ? undefined : notes.join(', ');

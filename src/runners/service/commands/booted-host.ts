@@ -31,7 +31,10 @@ export class BootedHost implements StepListener {
   constructor(machine: BootedMachine, session: Session) {
     this.#machine = machine;
     this.#session = session;
-    this.#sockets = new SocketBridge(machine, (message) => this.#deliver(message));
+    this.#sockets = new SocketBridge(machine, {
+      deliver: (message) => this.#deliver(message),
+      leave: (message) => session.send(message),
+    });
     this.#tickOffsetMicros = (machine.randomBits() >>> 0) % TICK_MICROS;
     session.send({ type: 'seed', values: [machine.randomBits()] });
     machine.onStop((reason) => this.#stop(reason));

@@ -29,8 +29,15 @@ export function machineFiles(name: string, addresses: ReadonlyMap<string, string
   const load = ['', ...PROCESSORS].map((id) => `cpu${id} 0 0 0 100 0 0 0 0 0 0`);
   return {
     hostname: lines(name),
-    hosts: lines('127.0.0.1 localhost', ...[...addresses].map(([host, address]) => `${address} ${host}`)),
+    hosts: lines(
+      '127.0.0.1 localhost',
+      '::1 ip6-localhost',
+      ...[...addresses].map(([host, address]) => `${address} ${host}`),
+    ),
     'nsswitch.conf': lines(...['passwd', 'group', 'hosts', 'protocols', 'services'].map((kind) => `${kind}: files`)),
+    // Queries to an address outside the test fail at once.
+    'resolv.conf': lines('nameserver 192.0.2.53'),
+    'proc/net/if_inet6': lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`),
     'proc/cpuinfo': describeProcessors(),
     'proc/meminfo': lines(...memory, ...unused),
     'proc/mounts': lines('root / rootfs ro 0 0', 'disk /run tmpfs rw 0 0', 'disk /tmp tmpfs rw 0 0'),

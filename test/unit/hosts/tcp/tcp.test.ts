@@ -124,8 +124,8 @@ describe('simulated TCP', () => {
     expect(output).toEqual({ app: ['connect at 0', 'ECONNRESET at 1'], echo: ['got x', 'ECONNRESET'] });
   });
 
-  it('reports a writer that waits for back-pressure as an endless loop, before memory runs out', async () => {
-    const run = echo(`socket.on('connect', () => { while (socket.write(Buffer.alloc(60000))); })`);
+  it('reports a writer that ignores back-pressure as an endless loop, before memory runs out', async () => {
+    const run = echo(`socket.on('connect', () => { for (;;) socket.write(Buffer.alloc(60000)); })`);
     await expect(run).rejects.toThrow(/^app: endless loop.*\n +at .*app\.cjs:/);
   });
 
@@ -140,7 +140,7 @@ describe('simulated TCP', () => {
           console.log(await once(socket, 'connect').then(() => socket.remoteAddress, (error) => error.code));
         }`,
     });
-    expect(output['app']).toEqual(['EADDRINUSE', '127.0.0.1', '10.0.0.1', 'ENOTFOUND', 'ENOTFOUND']);
+    expect(output['app']).toEqual(['EADDRINUSE', '127.0.0.1', '10.0.0.1', 'ENOTFOUND', 'ENETUNREACH']);
   });
 
   it('answers the queries of a Resolver, with IPv4 addresses only', async () => {

@@ -21,7 +21,14 @@ test.each([
 
 function segment(fields: Partial<NonNullable<TracedMessage['segment']>>): TracedMessage {
   const [from, to] = fields.isFromServer === true ? ['db', 'api'] : ['api', 'db'];
-  const defaults = { kind: 'data', connection: 'api:1', port: 80, isFromServer: false, sequence: 1, data: '' } as const;
+  const defaults = {
+    kind: 'data',
+    connection: 'api:1',
+    route: { from: { address: '10.0.0.2', port: 32768 }, to: { address: '10.0.0.1', port: 80 } },
+    isFromServer: false,
+    sequence: 1,
+    data: '',
+  } as const;
   const message = { sentMicros: 0, from, to, kind: 'tcp', operation: -1, copies: 1, arrivals: [] };
   return { ...message, segment: { ...defaults, ...fields } };
 }

@@ -1,0 +1,90 @@
+// Node's own `net` and `dgram` run in the simulation. Only their handles, which wrap libuv, are replaced. This file has
+// the conventions between the two sides.
+import { AsyncResource } from 'node:async_hooks';
+import { SocketAddress as ParsedAddress } from 'node:net';
+import realProcess from 'node:process';
+import { getSystemErrorMap } from 'node:util';
+import type { SocketAddress } from '../../../../simulation/operating-system.ts';
+import { isIpv6 } from '../../../tcp/addresses.ts';
+import type { ProcessContext } from '../../process/context.ts';
+
+const MAPPED = '::ffff:';
+const STATUSES = new Map([...getSystemErrorMap()].map(([status, [code]]) => [code, status]));
+
+/** The negative number of an error in libuv, or 0 for none. */
+export function statusOf(code: string | undefined): number {
+  return code === undefined ? 0 : STATUSES.get(code)!;
+}
+
+type StreamField = 'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync';
+type StreamBinding = Readonly<Record<StreamField, number>> & { readonly streamBaseState: Int32Array };
+let streams: StreamBinding | undefined;
+
+/** Sets a result of a read or write. `process.binding` is deprecated in the documentation only (DEP0111). */
+export function setStreamState(field: StreamField, value: number): void {
+  streams ??= (Reflect.get(realProcess, 'binding') as (name: string) => StreamBinding)('stream_wrap');
+  streams.streamBaseState[streams[field]] = value;
+}
+
+/** The value of a property whose key is a symbol that Node does not export. */
+export function hiddenField(owner: object, description: string): unknown {
+  const key = Object.getOwnPropertySymbols(owner).find((symbol) => symbol.description === description);
+  return key && Reflect.get(owner, key);
+}
+
+/** The form of an address that the stack compares: the shortest, and IPv4 for one that is mapped to IPv6. */
+export function canonical(address: string): string {
+  if (!isIpv6(address)) return address;
+  const shortest = new ParsedAddress({ address, family: 'ipv6' }).address;
+  return shortest.startsWith(MAPPED) && shortest.includes('.') ? shortest.slice(MAPPED.length) : shortest;
+}
+
+/** The common part of the handles for TCP and UDP. */
+export abstract class Handle {
+  protected readonly process: ProcessContext;
+  protected isIpv6 = false;
+  readonly #context = new AsyncResource('SimulatedSocket');
+  #hasRef = true;
+
+  constructor(process: ProcessContext) {
+    this.process = process;
+  }
+
+  getAsyncId(): number {
+    return this.#context.asyncId();
+  }
+
+  ref(): void {
+    this.#hasRef = true;
+    this.updateActivity();
+  }
+
+  unref(): void {
+    this.#hasRef = false;
+    this.updateActivity();
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef;
+  }
+
+  protected abstract keepsProcessAlive(): boolean;
+
+  protected updateActivity(): void {
+    if (this.keepsProcessAlive()) this.process.handles.add(this);
+    else this.process.handles.delete(this);
+  }
+
+  /** Calls into Node, from an event of the machine. */
+  protected enter(action: () => void): void {
+    this.process.enter(() => this.#context.runInAsyncScope(action));
+  }
+
+  /** Fills in an address as a socket of this family shows it. */
+  protected describe(name: SocketAddress | undefined, result: object): number {
+    if (name === undefined) return statusOf('ENOTCONN');
+    const address = this.isIpv6 && !isIpv6(name.address) ? MAPPED + name.address : name.address;
+    Object.assign(result, { address, family: this.isIpv6 ? 'IPv6' : 'IPv4', port: name.port });
+    return 0;
+  }
+}
