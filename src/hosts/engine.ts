@@ -62,6 +62,8 @@ export interface Step {
   readonly wakeMicros: number;
   /** Set if the process has ended: its exit code, or the name of the signal. */
   readonly exit?: number | string;
+  /** The names of the limits of the simulation that the process has reached. */
+  readonly limits?: readonly string[];
 }
 
 /** An engine cannot run a program, or cannot continue. The message says what to do; the caller adds the node. */

@@ -3,8 +3,13 @@
 #include <sys/time.h>
 #include <time.h>
 
-int gettimeofday(struct timeval *restrict now, void *restrict zone) {
-  (void)zone;
+/* The header declares that `now` is never NULL, which Linux allows. Under that name, the compiler would drop the check.
+ */
+int time_of_day(struct timeval *now, struct timezone *zone) __asm__("gettimeofday");
+
+int time_of_day(struct timeval *now, struct timezone *zone) {
+  if (zone) *zone = (struct timezone){0};
+  if (!now) return 0;
   struct timespec exact;
   clock_gettime(CLOCK_REALTIME, &exact);
   now->tv_sec = exact.tv_sec;

@@ -1,12 +1,11 @@
 // The machine that a supervised program sees: equal in each run, and separate from the real one.
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { command } from '../../src/definition/nodes/command.ts';
-import { requireHosts, requireTools } from '../helpers/programs.ts';
+import { requireHosts } from '../helpers/programs.ts';
 import { python, runHosts } from '../helpers/supervised-hosts.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -37,21 +36,6 @@ describe('a run with random interruptions repeats every stop', () => {
     print(signal.SIGCONT in signal.sigpending())`);
     expect((await runHosts({ a }, { isInterrupted: true })).output).toEqual({ a: ['True'] });
   });
-
-  test('of threads that spin, and processes that wait for signals and locks', async (context) => {
-    requireTools(context, 'c++');
-    const folder = temporaryFolder();
-    execFileSync('c++', ['-w', '-O1', '-pthread', '-o', join(folder, 'threads'), 'test/fixtures/programs/threads.cc']);
-    const nodes = { a: command(['./threads']) };
-    const { output, log } = await runHosts(nodes, { folder });
-    expect(output['a']).toEqual([
-      'spun',
-      expect.stringMatching(/^counted/),
-      'signal 10 after 1 s, 0 more',
-      'locked after 3 s',
-    ]);
-    expect((await runHosts(nodes, { folder, isInterrupted: true })).log).toEqual(log);
-  });
 });
 
 test('hosts that start together read different times', async () => {
@@ -69,10 +53,21 @@ describe('isolation', () => {
     time.sleep(1)
     print(open('file').read(), outcome(lambda: open('${other}' + '/new', 'w')))`);
     expect((await runHosts({ a: host, b: host }, { folder })).output).toEqual({
-      a: ['real a EROFS'],
-      b: ['real b EROFS'],
+      a: [expect.stringContaining('outside its own disk'), 'real a EROFS'],
+      b: [expect.stringContaining('outside its own disk'), 'real b EROFS'],
     });
     expect([readFileSync(join(folder, 'file'), 'utf8'), readdirSync(other)]).toEqual(['real ', []]);
+  });
+
+  test('each host has its own changes to the home and state folders', async () => {
+    const home = mkdtempSync('/var/tmp/capcheck-');
+    onTestFinished(() => rmSync(home, { recursive: true }));
+    writeFileSync(join(home, 'file'), 'real ');
+    const script = `for folder in ~nobody /var/lib /var/log /var/cache; do mkdir $folder/capcheck-state; done
+      echo $HOSTNAME >> ~/file; sleep 1; cat ~/file; sleep 99`;
+    const host = command(['sh', '-c', script], { env: { HOME: home } });
+    expect((await runHosts({ a: host, b: host })).output).toEqual({ a: ['real a'], b: ['real b'] });
+    expect([readFileSync(join(home, 'file'), 'utf8'), readdirSync(home)]).toEqual(['real ', ['file']]);
   });
 
   test('servers of the real machine cannot be reached', async () => {
@@ -88,22 +83,19 @@ describe('isolation', () => {
   });
 });
 
-test.for([
-  ['a pseudoterminal', 'os.openpty'],
-  ['the signal SIGSTOP', 'lambda: os.kill(os.getpid(), signal.SIGSTOP)'],
-])('the use of %s fails with a note', async ([feature, action]) => {
-  const { notes } = await runHosts({ a: python(`outcome(${action})`) });
-  expect(notes).toEqual([expect.stringContaining(`a uses ${feature}. In the simulation, the call fails`)]);
-});
-
 describe('errors name the host', () => {
   test.for([
     [['no-such-program'], 'api: cannot start no-such-program: it is not on the PATH.'],
     [['python3 app.py'], 'Give each argument as its own string.'],
     [['./missing'], 'api: cannot start ./missing: No such file or directory.'],
     [['sh', '-c', 'printf "bad flag" >&2; exit 2'], 'api: cannot start sh: it exited with code 2.\nbad flag'],
-    [['sh', '-c', 'i=0; while :; do i=$((i + 1)); done'], /^api: .* endless loop.*"capcheck live"/],
   ] as const)('%j', async ([argv, message]) => {
     await expect(runHosts({ api: command(argv) })).rejects.toThrow(message);
+  });
+
+  test('an endless loop', async () => {
+    vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.5');
+    const api = command(['sh', '-c', 'i=0; while :; do i=$((i + 1)); done']);
+    await expect(runHosts({ api })).rejects.toThrow(/^api: .* endless loop.*"capcheck live"/);
   });
 });

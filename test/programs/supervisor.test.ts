@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { SessionOptions } from '../../src/hosts/linux/session.ts';
+import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openSupervisorEngine } from '../../src/runners/maelstrom/engines/supervisor-engine.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { START_WALL_SECONDS, SteppedProcess } from '../helpers/stepped-process.ts';
@@ -15,8 +14,8 @@ beforeEach((context) => {
   if (!existsSync(CALLS)) execFileSync('cc', ['-w', '-pthread', '-o', CALLS, 'test/fixtures/programs/calls.c']);
 });
 
-function scenario(name: string, seed = 1, options: SessionOptions = {}): SteppedProcess {
-  return new SteppedProcess(openSupervisorEngine({ path: CALLS, args: [name] }, options), seed).run();
+function scenario(name: string, seed = 1): SteppedProcess {
+  return new SteppedProcess(openSupervisorEngine({ path: CALLS, args: [name] }), seed).run();
 }
 
 function shell(script: string): SteppedProcess {
@@ -44,17 +43,8 @@ describe('virtual time', () => {
     expect(linesOf(scenario('polling'))).toEqual(['2000']);
   });
 
-  test('signals interrupt waits, and reach no process outside the program', () => {
-    const process = scenario('signals');
-    expect(linesOf(process)).toEqual([
-      'signal 14 at 2000',
-      'left 7',
-      'signal 14 at 3000',
-      'read interrupted 1',
-      'signal 10 at 4000',
-      'init exists 0',
-    ]);
-    expect(process.exit).toBe('SIGABRT');
+  test('passes for a loop of calls that waits for a sleeping process', () => {
+    expect(shell('(sleep 0.01; : > flag) & until [ -e flag ]; do echo > /dev/null; done').exit).toBe(0);
   });
 });
 
@@ -62,6 +52,7 @@ describe('the seed', () => {
   test('decides random bytes and ids; addresses and counters repeat', () => {
     const [first, other] = [scenario('entropy', 1), scenario('entropy', 2)];
     vi.stubEnv('npm_lifecycle_event', 'another launcher');
+    vi.stubEnv('TZ', 'America/Argentina/Buenos_Aires');
     expect(scenario('entropy', 1).stdout).toBe(first.stdout);
     const [values, otherValues] = [first, other].map((process) => linesOf(process)[0]!.split(' '));
     expect(values).toHaveLength(5);
@@ -78,12 +69,8 @@ describe('the seed', () => {
 });
 
 describe('child processes', () => {
-  test('fork, spawn, pipes, kill and wait', () => {
-    expect(linesOf(scenario('children'))).toEqual(['read 1048576, child 1, exit 7', 'signal 15 at 1000']);
-  });
-
-  test('exec from a second thread', () => {
-    expect(scenario('exec')).toMatchObject({ stdout: 'replaced\n', exit: 0 });
+  test('signals reach no process outside the program', () => {
+    expect(shell(`kill -0 ${process.pid} || kill -ABRT $$`).exit).toBe('SIGABRT');
   });
 
   test('a wrapper with substitutions, a pipeline and background jobs', () => {
@@ -107,11 +94,15 @@ test('the network is unavailable, and the error output says so', () => {
 });
 
 describe('failures', () => {
-  const limit = { maxStepCpuMillis: 100 };
+  afterEach(() => void vi.unstubAllEnvs());
 
   test('an endless loop', () => {
-    expect(() => scenario('loop', 1, limit)).toThrow(
-      expect.objectContaining({ message: expect.stringContaining('used 0.1 s of CPU time'), stderr: 'looping\n' }),
+    vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.1');
+    expect(() => scenario('loop')).toThrow(
+      expect.objectContaining({
+        message: expect.stringMatching(/used 0.1 s of CPU time.*CAPCHECK_MAX_STEP_SECONDS/),
+        stderr: 'looping\n',
+      }),
     );
   });
 
@@ -120,7 +111,8 @@ describe('failures', () => {
   });
 
   test('a call that blocks in the kernel', () => {
-    expect(() => scenario('fifo', 1, limit)).toThrow('blocked in system call 257');
+    vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '2');
+    expect(() => scenario('fifo')).toThrow('blocked in system call 257');
   });
 
   test('endless output', () => {

@@ -6,7 +6,7 @@ import type { Result, Suite } from './suite.ts';
 
 const DRIVER = resolve('scripts/soak/suites/cpython.py');
 const DESCRIBE = `import importlib.util, sys
-if not importlib.util.find_spec('test.test_os'): sys.exit('This Python lacks its tests; Debian has them in libpython3-testsuite.')
+if not importlib.util.find_spec('test.test_os'): sys.exit('This Python lacks its tests; Debian has them in libpython3.N-testsuite.')
 print(sys.executable, sys.version, sep='\\n')`;
 
 const MODULES = {

@@ -2,10 +2,63 @@ import { type Limit, unsupported } from './limit.ts';
 
 /** The supervisor reports these by name, with `report_limit`. */
 export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
+  threads: {
+    feature: 'threads',
+    difference: 'they switch only at system calls, so a race between two plain memory accesses stays hidden',
+  },
+  'shared-memory': {
+    feature: 'memory that several processes share',
+    difference: 'they switch only at system calls, so a race between two plain memory accesses stays hidden',
+  },
+  'unsynced-names': {
+    feature: 'names or truncations that were not synced at a power loss',
+    difference: 'they all survive, so a missing sync of a folder stays hidden',
+  },
+  'torn-writes': {
+    feature: 'writes to several sectors that were not synced at a power loss',
+    difference: 'a file loses whole writes from some point on, and none is torn or reordered',
+  },
+  'mapped-writes': {
+    feature: 'a writable mapping of a file before a power loss',
+    difference: 'writes through it survive, so a missing msync stays hidden',
+  },
+  'mapped-file-times': {
+    feature: 'the status of a file that has a writable mapping',
+    difference: 'the times of the file change at msync, and not at a write through the mapping',
+  },
+  'real-files': {
+    feature: 'files in a Maelstrom node',
+    difference: 'they have real times, and a crash loses none of their unsynced writes',
+  },
+  'read-only': {
+    feature: 'a path outside its own disk for writing',
+    difference: 'the call fails with EROFS; use $CAPCHECK_DATA, $HOME, /tmp or /var/lib',
+    fails: true,
+  },
+  'cross-device': {
+    feature: 'a rename or link between two mounts, or the rename of a real folder',
+    difference: 'the call fails with EXDEV, as in a container',
+    fails: true,
+  },
+  'cpu-timer': {
+    feature: 'a timer of CPU time',
+    difference: 'computing takes no time, so the timer does not measure it',
+  },
+  'cancel-on-set': {
+    feature: 'TFD_TIMER_CANCEL_ON_SET',
+    difference: 'a jump of the clock does not cancel the timer',
+  },
+  'memory-use': {
+    feature: 'the memory statistics of a process',
+    difference: 'each process appears to use 64 MiB',
+  },
+  'job-control': { feature: 'a signal that stops a process, such as SIGTSTP', difference: 'the process continues' },
+  splice: { feature: 'splice with a socket, a device or its output', difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves' },
+  'proc-tables': unsupported('the tables of sockets or locks in /proc'),
   pseudoterminal: unsupported('a pseudoterminal'),
   sigstop: unsupported('the signal SIGSTOP'),
-  'timer-create': unsupported('the system call timer_create'),
   'mq-open': unsupported('the system call mq_open'),
   ptrace: unsupported('the system call ptrace'),
-  sigqueue: unsupported('the function sigqueue'),
+  'linux-aio': unsupported('Linux AIO'),
+  'rare-call': unsupported('adjtimex, vmsplice, tee or a rare futex operation'),
 };

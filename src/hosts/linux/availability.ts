@@ -1,7 +1,8 @@
 import { realpathSync } from 'node:fs';
 import { InternalError } from '../../support/internal-error.ts';
 import { packageFile } from '../../support/package-files.ts';
-import { entriesOfTmp } from './entries-of-tmp.ts';
+import { maxStepMillis } from '../../support/step-limit.ts';
+import { temporaryEntries } from './real-paths.ts';
 import { type Isolation, Session } from './session.ts';
 
 const FOR_PTRACE = 'in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined';
@@ -16,13 +17,22 @@ export function whyNoSupervisor(): string | undefined {
 /** Like `whyNoSupervisor`, for isolated sessions. Those also need user namespaces. */
 export function whyNoHosts(): string | undefined {
   const folder = realpathSync(packageFile('src'));
-  const host = { name: 'probe', address: 0x0a000001, diskMebibytes: 1, folder, visibleInTmp: entriesOfTmp([folder]) };
+  const host = {
+    name: 'probe',
+    address: 0x0a000001,
+    diskMebibytes: 1,
+    folder,
+    visible: temporaryEntries([folder]),
+    stateFolders: [],
+  };
   return whyNoShell(FOR_NAMESPACES, host);
 }
 
 function whyNoShell(advice: string, isolation?: Isolation): string | undefined {
   if (process.platform !== 'linux' || process.arch !== 'x64')
     return `the supervisor needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
+  // An invalid limit must not look like a machine without a supervisor.
+  maxStepMillis();
   let session: Session | undefined;
   try {
     session = new Session();

@@ -8,6 +8,13 @@ import { SupervisorError } from './supervisor-error.ts';
 
 const endedError = (): Error => new SupervisorError('the supervisor ended unexpectedly; it may have been killed');
 
+let waitFlag: Int32Array = new Int32Array(1);
+
+/** Sets the first element to 1 while this thread waits for a session, so that another can tell that it is not stuck. */
+export function showWaitsIn(flag: Int32Array): void {
+  waitFlag = flag;
+}
+
 export class Channel {
   readonly #to: number;
   readonly #from: number;
@@ -33,6 +40,17 @@ export class Channel {
       done += count;
     }
     return bytes;
+  }
+
+  /** Sends a batch to a session, and returns the reply without its length. */
+  exchange(batch: Buffer): Buffer {
+    Atomics.store(waitFlag, 0, 1);
+    try {
+      this.write(batch);
+      return this.read(this.read(4).readUInt32LE());
+    } finally {
+      Atomics.store(waitFlag, 0, 0);
+    }
   }
 
   /** Returns when the other side has ended. */

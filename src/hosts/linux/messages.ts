@@ -2,7 +2,7 @@
 // the id, the values and the bytes. Addresses are IPv4 as numbers, and each string ends with NUL.
 const TYPES = [
   'configure', // values: CPU limit of a step in milliseconds, whether to interrupt, whether to report stops
-  'isolate', // values: address, size of the disk in MiB; strings: host name, test folder, visible names in /tmp
+  'isolate', // values: address, size of the disk in MiB, visible_count; strings: host name, test folder, paths (c/mounts.h)
   'seed', // values: the seed of random bytes, of the order of threads and of a power loss
   'spawn', // command; values: number of arguments; strings: arguments, working directory, environment
   'input', // bytes: for the standard input

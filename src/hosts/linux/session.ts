@@ -1,18 +1,17 @@
 import { copyFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { InternalError } from '../../support/internal-error.ts';
+import { maxStepMillis } from '../../support/step-limit.ts';
 import { buildPreload } from './build-supervisor.ts';
 import { type Channel, openChannel } from './channel.ts';
 import { decodeBatch, encodeBatch, encodeStrings, type Message, type Report } from './messages.ts';
 import { SupervisorError } from './supervisor-error.ts';
 
-/** The folder of an isolated host's own files, as in `c/isolation.h`. */
+/** The folder of an isolated host's own files, as in `c/mounts.h`. */
 export const HOST_FOLDER = '/run/capcheck';
 const PRELOAD = `${HOST_FOLDER}/preload.so`;
 
 export interface SessionOptions {
-  /** The CPU time after which a step counts as an endless loop. Default: 10,000. */
-  readonly maxStepCpuMillis?: number;
   /** Interrupts the running thread at random real times, which must change nothing. */
   readonly interrupt?: boolean;
   /** Reports each stop of a thread. */
@@ -27,8 +26,10 @@ export interface Isolation {
   readonly diskMebibytes: number;
   /** An absolute path without links. The host sees its real files, and keeps its changes to itself. */
   readonly folder: string;
-  /** The entries of the real /tmp that the host's own shows too. */
-  readonly visibleInTmp: readonly string[];
+  /** The entries of the real temporary folders that the host's own show too. */
+  readonly visible: readonly string[];
+  /** Further folders like `folder`. */
+  readonly stateFolders: readonly string[];
 }
 
 export interface Launch {
@@ -55,15 +56,15 @@ export class Session {
   #channel: Channel | undefined;
   #isIsolated = false;
 
-  constructor({ maxStepCpuMillis = 10_000, interrupt = false, reportStops = false }: SessionOptions = {}) {
+  constructor({ interrupt = false, reportStops = false }: SessionOptions = {}) {
     ({ pid: this.#pid, channel: this.#channel } = openChannel());
-    this.send({ type: 'configure', values: [maxStepCpuMillis, Number(interrupt), Number(reportStops)] });
+    this.send({ type: 'configure', values: [maxStepMillis(), Number(interrupt), Number(reportStops)] });
   }
 
   /** Call it before anything else. Returns the path at which this process finds the host's root folder. */
-  isolate({ name, address, diskMebibytes, folder, visibleInTmp }: Isolation): string {
-    const bytes = encodeStrings([name, folder, ...visibleInTmp]);
-    this.send({ type: 'isolate', values: [address, diskMebibytes], bytes });
+  isolate({ name, address, diskMebibytes, folder, visible, stateFolders }: Isolation): string {
+    const bytes = encodeStrings([name, folder, ...visible, ...stateFolders]);
+    this.send({ type: 'isolate', values: [address, diskMebibytes, visible.length], bytes });
     this.flush();
     this.#isIsolated = true;
     const root = `/proc/${this.#pid}/root`;
@@ -104,8 +105,7 @@ export class Session {
   flush(onReport?: (report: Report) => void): void {
     const channel = this.#channel;
     if (channel === undefined) throw new Error('cannot use a session that has ended');
-    channel.write(encodeBatch(this.#unsent.splice(0)));
-    for (const report of decodeBatch(channel.read(channel.read(4).readUInt32LE()))) {
+    for (const report of decodeBatch(channel.exchange(encodeBatch(this.#unsent.splice(0))))) {
       if (report.type === 'failure') {
         this.close();
         throw new SupervisorError(report.bytes.toString());

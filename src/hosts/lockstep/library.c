@@ -89,7 +89,10 @@ int epoll_wait(int epoll, struct epoll_event *events, int size, int millis) {
 }
 
 int setitimer(__itimer_which_t which, const struct itimerval *restrict timer, struct itimerval *restrict old) {
-  (void)which, (void)old;
+  /* The servers set only single alarms. */
+  if (which != ITIMER_REAL || timerisset(&timer->it_interval)) return errno = EINVAL, -1;
+  int64_t left = alarm_at == NEVER ? 0 : alarm_at > table->monotonic ? alarm_at - table->monotonic : 1;
+  if (old) *old = (struct itimerval){.it_value = {left / 1000000, left % 1000000}};
   int64_t micros = timer->it_value.tv_sec * 1000000LL + timer->it_value.tv_usec;
   alarm_at = micros == 0 ? NEVER : table->monotonic + micros;
   return 0;

@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { describeLimit } from '../../definition/limits/limits.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Engine } from '../../hosts/engine.ts';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
@@ -52,6 +53,7 @@ export class Cluster {
   /** The latest process of each node. */
   readonly #programs = new Map<string, ProgramNode>();
   readonly #ready = new Map<string, Future<true>>();
+  readonly #limits = new Set<string>();
   #hasAnswered = false;
   #folder: string | undefined;
 
@@ -83,6 +85,8 @@ export class Cluster {
     this.#endWhenIdle(options.rate === 0 ? times.healMicros : Math.min(lastFaultMicros, times.healMicros));
     phases();
     this.#wire.report();
+    const notes = [...this.#limits].sort().map((limit) => describeLimit(limit, ['The program']));
+    if (notes.length > 0) this.#simulation.recorder.observe('nemesis', 'caveats', notes);
     if (this.#isTrial && !this.#hasAnswered) this.#refuseSilence();
   }
 
@@ -120,6 +124,7 @@ export class Cluster {
         if (this.#isTrial) this.#endTrialIfPassed();
       },
       onReady: () => ready.resolve(true),
+      onLimit: (limit) => this.#limits.add(limit),
       onMisbehavior: (misbehavior) => {
         if (this.#isTrial)
           throw new ModuleError(`${name} ${misbehavior.problem}${stderrText(name, misbehavior.stderr)}`);

@@ -47,6 +47,7 @@ export interface NodeEnvironment {
   send(host: Host<Message>, envelope: Envelope): void;
   /** Called when a process has answered all of `setup`. */
   onReady(): void;
+  onLimit(name: string): void;
   onMisbehavior(misbehavior: Misbehavior): void;
 }
 
@@ -169,6 +170,7 @@ export class ProgramNode implements Program {
     this.#countEvent();
     const step = this.#callEngine(() => this.#process!.step({ monotonicMicros, wallMicros }, input));
     this.#stderr.write(step.stderr);
+    for (const name of step.limits ?? []) this.#environment.onLimit(name);
     if (step.stdout !== '') this.#read(step.stdout);
     if (this.#isStopped) return;
     if (step.exit === undefined) this.#scheduleWake(step, monotonicMicros);

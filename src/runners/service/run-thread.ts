@@ -21,7 +21,7 @@ const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
 export class RunThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
-  readonly #counters = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  readonly #counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   #isAlive = true;
 
   constructor(origin: TestOrigin) {
@@ -75,6 +75,9 @@ export class RunThread {
   #abandon(): never {
     this.#isAlive = false;
     void this.#worker.terminate();
-    throw new Error('the run makes no progress: it is in an endless loop, is blocked, or has run out of memory.');
+    throw new Error(
+      'the run makes no progress: it is in an endless loop, is blocked, or has run out of memory. ' +
+        'If it only needs more time, raise CAPCHECK_MAX_STEP_SECONDS.',
+    );
   }
 }

@@ -1,14 +1,16 @@
 // Entry point of the thread that runs a test. See `RunThread`.
 import { workerData } from 'node:worker_threads';
 import { ServiceError } from '../../definition/tests/service-error.ts';
+import { showWaitsIn } from '../../hosts/linux/channel.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { EventLog } from '../../simulation/digest.ts';
 import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { prepareTest } from './prepared-test.ts';
-import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import { PROGRESS, REPLIES, type RunReply, type RunRequest, SUPERVISED, type ThreadData } from './thread-protocol.ts';
 
 const { origin, port, counters } = workerData as ThreadData;
+showWaitsIn(counters.subarray(SUPERVISED));
 const [prepared] = await Promise.allSettled([prepareTest(origin)]);
 // For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
 installPlatform();

@@ -10,7 +10,7 @@ import type { Survey } from './timing.ts';
 export interface ThreadData {
   readonly origin: TestOrigin;
   readonly port: MessagePort;
-  /** Two counters in shared memory, at `REPLIES` and `PROGRESS`. */
+  /** Three numbers in shared memory, at `REPLIES`, `PROGRESS` and `SUPERVISED`. */
   readonly counters: Int32Array;
 }
 
@@ -18,6 +18,8 @@ export interface ThreadData {
 export const REPLIES = 0;
 /** Index of a number that changes whenever the thread makes progress. */
 export const PROGRESS = 1;
+/** Index of a flag that is set while the thread waits for the supervisor, which has its own watchdog. */
+export const SUPERVISED = 2;
 
 /** Asks for a run or, without a plan, for the survey. */
 export interface RunRequest {

@@ -2,6 +2,7 @@
 #include "buffer.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -21,6 +22,14 @@ bool write_exactly(int fd, const void *from, size_t length) {
     else if (errno != EINTR) return false;
   }
   return true;
+}
+
+// Reads the start of a file as a string, which is empty after an error.
+void read_text(const char *path, char *text, size_t size) {
+  int file = open(path, O_RDONLY);
+  ssize_t length = read(file, text, size - 1);
+  text[length < 0 ? 0 : length] = '\0';
+  close(file);
 }
 
 // Adds `length` bytes to a buffer, and returns their start.

@@ -18,6 +18,11 @@ void answer(Thread *thread, int64_t result) {
   thread->has_new_registers = true;
 }
 
+// Completes a call that returns 0, and has its result in the program's memory.
+void answer_with(Thread *thread, Address address, const void *result, size_t length) {
+  answer(thread, poke(thread, address, result, length) ? 0 : -EFAULT);
+}
+
 // Runs a call in place of the thread's own, which gets its result. At most once for each stop.
 int64_t execute(Thread *thread, int call, const Register args[ARGUMENTS]) {
   struct user_regs_struct original = thread->registers, *registers = &thread->registers;

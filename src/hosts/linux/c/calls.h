@@ -28,6 +28,7 @@ typedef struct {
 } Call;
 
 void answer(Thread *, int64_t result);
+void answer_with(Thread *, Address, const void *result, size_t length);
 int64_t execute(Thread *, int call, const Register args[ARGUMENTS]);
 int64_t execute_unchanged(Thread *);
 int64_t execute_with(Thread *, size_t position, Register value);

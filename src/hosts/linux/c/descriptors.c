@@ -7,6 +7,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -19,6 +22,15 @@ int inspect(const Thread *thread, int fd, struct stat *status) {
   int copy = copy_descriptor(thread->process, fd);
   if (copy < 0 || fstat(copy, status) < 0) *status = (struct stat){0};
   return copy;
+}
+
+// The number after a label in /proc/PID/fdinfo, or -1.
+int descriptor_field(const Process *process, int fd, const char *label) {
+  char path[64], text[512];
+  sprintf(path, "/proc/%d/fdinfo/%d", process->pid, fd);
+  read_text(path, text, sizeof text);
+  const char *line = strstr(text, label);
+  return line ? atoi(line + strlen(label)) : -1;
 }
 
 // Sets the value of an eventfd.

@@ -10,3 +10,4 @@ int copy_descriptor(const Process *, int fd);
 int inspect(const Thread *, int fd, struct stat *);
 Deadline socket_deadline(int copy, int option);
 void reset_counter(const Process *, int fd, uint64_t value);
+int descriptor_field(const Process *, int fd, const char *label);

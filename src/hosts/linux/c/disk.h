@@ -1,15 +1,26 @@
 #pragma once
 
-#include "calls.h"
-#include "thread.h"
+#include "buffer.h"
+#include "deadline.h"
+#include "status.h"
 
-#include <stddef.h>
 #include <stdint.h>
-#include <sys/stat.h>
 
-extern const Call disk_calls[];
+#define DISK_TIME (500 * MICROSECOND)
 
-void record_write(int copy, const struct stat *, int64_t offset, size_t length);
-void execute_removal(Thread *);
+// The reach of a sync in one file: the pages of a range, as they were when the sync began.
+typedef struct {
+  File *file;
+  int64_t from, to, file_size;
+  uint64_t last_change;
+} Sync;
+
+void record_write(File *, int copy, int64_t file_size, int64_t offset, int64_t length);
+void record_truncation(File *, int64_t size);
+void record_metadata(File *);
+void record_mapping(void);
+Sync begin_sync(File *, int64_t from, int64_t to);
+void begin_volume_sync(Volume, Buffer *syncs);
+void complete_sync(const Sync *);
 void sync_disk(void);
 void lose_power(uint64_t seed);

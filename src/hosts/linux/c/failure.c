@@ -28,6 +28,12 @@ void fail(const char *format, ...) {
   end_session();
 }
 
+// Returns the result of one of the supervisor's own calls, unless that has failed.
+int require(int result, const char *action, const char *object) {
+  if (result < 0) fail("cannot %s%s: %s", action, object, strerror(errno));
+  return result;
+}
+
 // Reports a bug of capcheck. The session's state cannot be trusted, so its earlier messages are dropped, and the kernel
 // is left to kill its processes.
 void fail_internally(const char *format, ...) {

@@ -5,23 +5,22 @@
 #include "buffer.h"
 #include "clocks.h"
 #include "descriptors.h"
-#include "disk.h"
 #include "failure.h"
-#include "isolation.h"
 #include "machine.h"
 #include "messages.h"
 #include "network.h"
 #include "poll.h"
+#include "regular-files.h"
 #include "scheduler.h"
 #include "signalfd.h"
 #include "status.h"
 #include "streams.h"
 #include "thread.h"
-#include "timers.h"
 #include "tracee.h"
 #include "transfer.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -34,7 +33,18 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-PROTOTYPE(pwrite, int fd, Address buf, size_t count, off_t offset);
+static bool has_offset(const Thread *thread) {
+  int call = thread->call;
+  if (call == SYS_preadv2 || call == SYS_pwritev2) return pwritev2_args(thread).offset != CURRENT_POSITION;
+  return call == SYS_pread64 || call == SYS_pwrite64 || call == SYS_preadv || call == SYS_pwritev;
+}
+
+// For a pipe or a device. The kernel completes any other call at once, often with an error.
+static bool may_block(const Thread *thread, int copy, const struct msghdr *header, int wrong_mode) {
+  int flags = fcntl(copy, F_GETFL);
+  if (flags & O_NONBLOCK || header->msg_flags & MSG_DONTWAIT) return count_poll(), false;
+  return (flags & O_ACCMODE) != wrong_mode && !has_offset(thread) && length_of(header) > 0;
+}
 
 // Replaces the contents of a buffer with the data of a write. Returns its length or a negative error number.
 static int64_t gather(const Thread *thread, const struct msghdr *header, Buffer *buffer) {
@@ -52,15 +62,18 @@ static bool is_random_device(const struct stat *status) {
 
 // This and start_write() return whether a wait has taken over the copy.
 static bool start_read(Thread *thread, int copy, const struct stat *status) {
-  if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return false;
-  if (S_ISSOCK(status->st_mode)) return read_socket(thread, copy, file_of(status)->socket), false;
+  if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return before_file_read(status), false;
+  if (S_ISSOCK(status->st_mode) && !has_offset(thread)) return read_socket(thread, copy, file_of(status)->socket), false;
   struct msghdr header = as_message(thread);
   if (!header.msg_iov) return false;
-  if (is_random_device(status))
-    return answer_random(thread, (Address)header.msg_iov->iov_base, header.msg_iov->iov_len), false;
-  Wait wait = {.is_ready = has_ready_file, .deadline = socket_deadline(copy, SO_RCVTIMEO)};
-  if (is_signalfd(thread->process, fd_argument(thread))) wait.finish = finish_signalfd_read;
-  else if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
+  if (is_random_device(status)) return answer_random(thread, header.msg_iov, header.msg_iovlen), false;
+  Wait wait = {.is_ready = has_ready_file, .deadline = NO_DEADLINE};
+  if (is_signalfd(thread->process, fd_argument(thread))) {
+    wait.finish = finish_signalfd_read;
+    wait.deadline = socket_deadline(copy, SO_RCVTIMEO);
+  } else if (!may_block(thread, copy, &header, O_WRONLY)) {
+    return false;
+  }
   watch_file(&wait, copy, POLLIN);
   wait_for(thread, wait);
   return true;
@@ -84,10 +97,9 @@ static bool finish_write(Thread *thread, Outcome outcome) {
 static bool start_write(Thread *thread, int copy, const struct stat *status) {
   static Buffer data;
   struct msghdr header = as_message(thread);
-  bool has_offset = thread->call == SYS_pwrite64 || thread->call == SYS_pwritev;
-  if (S_ISREG(status->st_mode) && is_isolated())
-    record_write(copy, status, has_offset ? pwrite_args(thread).offset : lseek(copy, 0, SEEK_CUR), length_of(&header));
-  if (S_ISREG(status->st_mode) || has_offset) return false;
+  if (S_ISREG(status->st_mode))
+    before_file_write(copy, has_offset(thread) ? pwritev2_args(thread).offset : CURRENT_POSITION, length_of(&header), vector_flags(thread));
+  if (S_ISREG(status->st_mode) || has_offset(thread)) return false;
 
   const File *file = file_of(status);
   if (S_ISSOCK(status->st_mode)) return write_socket(thread, copy, file->socket), false;
@@ -97,33 +109,35 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
     emit((Message){.type = OUTPUT, .id = stream, .length = data.length}, data.bytes);
     return false;
   }
-  Wait wait = {.is_ready = has_ready_file, .finish = finish_write, .deadline = socket_deadline(copy, SO_SNDTIMEO)};
-  if (header.msg_flags & MSG_DONTWAIT || time_left(wait.deadline) == 0) return count_poll(), false;
+  if (!may_block(thread, copy, &header, O_RDONLY)) return false;
+  Wait wait = {.is_ready = has_ready_file, .finish = finish_write, .deadline = NO_DEADLINE};
   if (length_of(&header) > PIPE_BUF) gather(thread, &header, &wait.data);
   watch_file(&wait, copy, POLLOUT);
   wait_for(thread, wait);
   return true;
 }
 
-static void record_sendfile(const Thread *thread, int copy, const struct stat *status) {
+static void record_sendfile(const Thread *thread, int copy) {
   struct sendfile_args args = sendfile_args(thread);
-  struct stat source_status;
-  int source = inspect(thread, args.in_fd, &source_status);
-  int64_t offset = lseek(source, 0, SEEK_CUR);
-  close(source);
-  peek(thread, args.offset, &offset, sizeof offset);
-  if (offset < 0 || offset >= source_status.st_size) return;
-  size_t left = source_status.st_size - offset;
-  record_write(copy, status, lseek(copy, 0, SEEK_CUR), args.count < left ? args.count : left);
+  before_file_write(copy, CURRENT_POSITION, before_file_copy(thread, args.in_fd, args.offset, args.count), 0);
 }
 
 // Programs copy the data themselves after EINVAL, except for servers that send a file over a socket.
 static bool start_sendfile(Thread *thread, int copy, const struct stat *status) {
-  if (S_ISREG(status->st_mode) && is_isolated()) record_sendfile(thread, copy, status);
+  if (S_ISREG(status->st_mode)) record_sendfile(thread, copy);
   if (S_ISREG(status->st_mode)) execute_unchanged(thread);
   else if (S_ISSOCK(status->st_mode)) write_socket(thread, copy, file_of(status)->socket);
   else answer(thread, -EINVAL);
   return false;
+}
+
+// For any other file, the kernel reports ENOTSOCK.
+static bool start_receive(Thread *thread, int copy, const struct stat *status) {
+  return S_ISSOCK(status->st_mode) && start_read(thread, copy, status);
+}
+
+static bool start_send(Thread *thread, int copy, const struct stat *status) {
+  return S_ISSOCK(status->st_mode) && start_write(thread, copy, status);
 }
 
 static void with_file(Thread *thread, bool (*start)(Thread *, int copy, const struct stat *)) {
@@ -136,38 +150,42 @@ static void on_read(Thread *thread) { with_file(thread, start_read); }
 
 static void on_write(Thread *thread) { with_file(thread, start_write); }
 
+static void on_receive(Thread *thread) { with_file(thread, start_receive); }
+
+static void on_send(Thread *thread) { with_file(thread, start_send); }
+
 static void on_sendfile(Thread *thread) { with_file(thread, start_sendfile); }
 
-static void on_splice(Thread *thread) { answer(thread, -EINVAL); }
-
 static void on_close(Thread *thread) {
-  close_timer(thread->process, fd_argument(thread));
   if (is_signalfd(thread->process, fd_argument(thread))) thread->process->signalfd.mask = 0;
 }
 
 // A signal would cut the listing short, and the watchdog sends none during execute().
 static void on_list_folder(Thread *thread) { execute_unchanged(thread); }
 
-// No data needs to reach the real disk. An isolated session has the handler of disk.c instead.
+// No data needs to reach the real disk. An isolated session has the handler of syncs.c instead.
 static void on_sync(Thread *thread) { answer(thread, 0); }
 
 const Call file_calls[] = {
     {SYS_read, on_read},
     {SYS_readv, on_read},
-    {SYS_recvfrom, on_read},
-    {SYS_recvmsg, on_read},
-    {SYS_recvmmsg, on_read},
-    {SYS_accept, on_read},
-    {SYS_accept4, on_read},
+    {SYS_pread64, on_read},
+    {SYS_preadv, on_read},
+    {SYS_preadv2, on_read},
+    {SYS_recvfrom, on_receive},
+    {SYS_recvmsg, on_receive},
+    {SYS_recvmmsg, on_receive},
+    {SYS_accept, on_receive},
+    {SYS_accept4, on_receive},
     {SYS_write, on_write},
     {SYS_writev, on_write},
     {SYS_pwrite64, on_write},
     {SYS_pwritev, on_write},
-    {SYS_sendto, on_write},
-    {SYS_sendmsg, on_write},
-    {SYS_sendmmsg, on_write},
+    {SYS_pwritev2, on_write},
+    {SYS_sendto, on_send},
+    {SYS_sendmsg, on_send},
+    {SYS_sendmmsg, on_send},
     {SYS_sendfile, on_sendfile},
-    {SYS_splice, on_splice},
     {SYS_close, on_close},
     {SYS_getdents, on_list_folder},
     {SYS_getdents64, on_list_folder},

@@ -3,23 +3,33 @@
 
 #include "arguments.h"
 #include "clocks.h"
-#include "disk.h"
+#include "cpu-time.h"
 #include "failure.h"
+#include "file-changes.h"
+#include "file-times.h"
 #include "files.h"
 #include "futex.h"
 #include "isolation.h"
+#include "kill.h"
 #include "locks.h"
 #include "machine.h"
-#include "paths.h"
+#include "mappings.h"
+#include "open.h"
 #include "poll.h"
+#include "posix-timers.h"
+#include "proc.h"
 #include "processes.h"
 #include "rdrand.h"
+#include "regular-files.h"
 #include "signalfd.h"
 #include "signals.h"
 #include "socket-options.h"
 #include "sockets.h"
+#include "splice.h"
 #include "status.h"
+#include "syncs.h"
 #include "tcp-transfer.h"
+#include "timerfd.h"
 #include "timers.h"
 
 #include <fcntl.h>
@@ -47,10 +57,12 @@ static void add_lists(const Call *const *lists) {
 
 // A later list overrides an earlier one.
 void register_handlers(void) {
-  add_lists((const Call *[]){clock_calls, file_calls, futex_calls, lock_calls, machine_calls, poll_calls, process_calls,
-                             rdrand_calls, signal_calls, signalfd_calls, tcp_transfer_calls, timer_calls, NULL});
+  add_lists((const Call *[]){clock_calls, cpu_time_calls, file_calls, futex_calls, kill_calls, lock_calls,
+                             machine_calls, poll_calls, posix_timer_calls, process_calls, rdrand_calls,
+                             regular_file_calls, signal_calls, signalfd_calls, splice_calls, tcp_transfer_calls, timer_calls, timerfd_calls, NULL});
   if (is_isolated())
-    add_lists((const Call *[]){disk_calls, option_calls, path_calls, socket_calls, status_calls, NULL});
+    add_lists((const Call *[]){file_change_calls, file_time_calls, mapping_calls, open_calls, option_calls, proc_calls,
+                               socket_calls, status_calls, sync_calls, NULL});
   else add_lists((const Call *[]){no_network_calls, virtual_id_calls, NULL});
 }
 
@@ -80,11 +92,13 @@ int install_filter(void) {
       SKIP(BPF_JEQ, SYS_epoll_wait, 1, 0),
       SKIP(BPF_JEQ, SYS_epoll_pwait, 0, 2),
       LOAD_ARGUMENT(epoll_pwait, timeout),
-      SKIP(BPF_JEQ, 0, 8, 7),
-      // Of mmap, only mappings of code.
-      SKIP(BPF_JEQ, SYS_mmap, 0, 2),
+      SKIP(BPF_JEQ, 0, 10, 9),
+      // Of mmap, only mappings of code, and shared ones.
+      SKIP(BPF_JEQ, SYS_mmap, 0, 4),
       LOAD_ARGUMENT(mmap, prot),
-      SKIP(BPF_JSET, PROT_EXEC, 4, 5),
+      SKIP(BPF_JSET, PROT_EXEC, 6, 0),
+      LOAD_ARGUMENT(mmap, flags),
+      SKIP(BPF_JSET, MAP_SHARED, 4, 5),
       // Of fcntl, only waits for a lock.
       SKIP(BPF_JEQ, SYS_fcntl, 0, 5),
       LOAD_ARGUMENT(fcntl, cmd),

@@ -32,7 +32,7 @@ typedef struct {
 
 static int injector, markers, refusals;
 
-static int require(int result) {
+static int checked(int result) {
   if (result < 0) fail("cannot set up the network interface: %s", strerror(errno));
   return result;
 }
@@ -40,13 +40,13 @@ static int require(int result) {
 static SocketName name_of(uint32_t address) { return name_of_endpoint(ipv4_endpoint(address, 0), AF_INET); }
 
 void open_interface(void) {
-  injector = require(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW));
-  markers = require(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, MARKER_PROTOCOL));
-  refusals = require(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP));
-  require(ioctl(injector, SIOCSIFFLAGS, &(struct ifreq){.ifr_name = "lo", .ifr_flags = IFF_UP}));
-  require(ioctl(injector, SIOCSIFADDR, &(struct ifreq){.ifr_name = "lo:1", .ifr_addr = name_of(own_address()).any}));
+  injector = checked(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_RAW));
+  markers = checked(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, MARKER_PROTOCOL));
+  refusals = checked(socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_ICMP));
+  checked(ioctl(injector, SIOCSIFFLAGS, &(struct ifreq){.ifr_name = "lo", .ifr_flags = IFF_UP}));
+  checked(ioctl(injector, SIOCSIFADDR, &(struct ifreq){.ifr_name = "lo:1", .ifr_addr = name_of(own_address()).any}));
   // Programs learn their own address from the route to any other.
-  require(ioctl(injector, SIOCADDRT,
+  checked(ioctl(injector, SIOCADDRT,
                 &(struct rtentry){.rt_dst = name_of(INADDR_ANY).any, .rt_flags = RTF_UP, .rt_dev = "lo:1"}));
 }
 

@@ -34,7 +34,7 @@ enum { MAX_DESCRIPTORS = 1 << 16, STACK_BYTES = 8 << 20 };
 // Why a process has ended before it executed its program. In memory that is shared with it until then.
 static char *launch_error;
 
-static void require(long result, const char *action, const char *object) {
+static void exit_on_error(long result, const char *action, const char *object) {
   if (result >= 0) return;
   snprintf(launch_error, PAGE, "cannot %s%s: %s", action, object, strerror(errno));
   _exit(127);
@@ -59,13 +59,13 @@ static _Noreturn void become_program(const char *folder, char **argv, char **env
   set_limit(RLIMIT_STACK, STACK_BYTES);
   // Until the session has set PTRACE_O_EXITKILL.
   prctl(PR_SET_PDEATHSIG, SIGKILL);
-  require(chdir(folder), "enter ", folder);
-  require(personality(ADDR_NO_RANDOMIZE), "turn off address randomization", "");
-  require(ptrace(PTRACE_TRACEME, 0, 0, 0), "use ptrace", "");
+  exit_on_error(chdir(folder), "enter ", folder);
+  exit_on_error(personality(ADDR_NO_RANDOMIZE), "turn off address randomization", "");
+  exit_on_error(ptrace(PTRACE_TRACEME, 0, 0, 0), "use ptrace", "");
   raise(SIGSTOP);
-  require(prctl(PR_SET_TSC, PR_TSC_SIGSEGV), "trap the time stamp counter", "");
-  require(install_filter(), "use seccomp", "");
-  require(execve(argv[0], argv, environment), "start ", argv[0]);
+  exit_on_error(prctl(PR_SET_TSC, PR_TSC_SIGSEGV), "trap the time stamp counter", "");
+  exit_on_error(install_filter(), "use seccomp", "");
+  exit_on_error(execve(argv[0], argv, environment), "start ", argv[0]);
   abort();
 }
 

@@ -14,16 +14,19 @@
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/types.h>
+#include <unistd.h>
 
 #ifndef SYS_futex_waitv
 #define SYS_futex_waitv 449
+#endif
+#ifndef SYS_futex_wait
+#define SYS_futex_wait 455
 #endif
 #ifndef SYS_openat2
 #define SYS_openat2 437
 #endif
 
-// With one processor, runtimes would start no worker threads.
-enum { PROCESSOR_MASK = 0x3, MAX_RANDOM_BYTES = 1 << 20 };
+enum { PROCESSOR_MASK = (1 << PROCESSORS) - 1, MAX_RANDOM_BYTES = 32 << 20 };
 
 static uint64_t entropy;
 
@@ -47,34 +50,48 @@ bool poke_random(const Thread *thread, Address address, size_t length) {
   return is_valid;
 }
 
-void answer_random(Thread *thread, Address address, size_t length) {
-  if (length > MAX_RANDOM_BYTES) length = MAX_RANDOM_BYTES;
-  answer(thread, poke_random(thread, address, length) ? (int64_t)length : -EFAULT);
+void answer_random(Thread *thread, const struct iovec *parts, size_t count) {
+  int64_t total = 0;
+  for (const struct iovec *part = parts; part < parts + count; part++) {
+    size_t room = MAX_RANDOM_BYTES - total, length = part->iov_len < room ? part->iov_len : room;
+    if (!poke_random(thread, (Address)part->iov_base, length)) return answer(thread, total ? total : -EFAULT);
+    total += length;
+  }
+  answer(thread, total);
 }
 
 PROTOTYPE(getrandom, Address buf, size_t buflen, unsigned flags);
 
 static void on_getrandom(Thread *thread) {
   struct getrandom_args args = getrandom_args(thread);
-  answer_random(thread, args.buf, args.buflen);
+  // The kernel knows which flags are valid.
+  if (args.flags && syscall(SYS_getrandom, NULL, 0, args.flags) < 0) return answer(thread, -errno);
+  answer_random(thread, &(struct iovec){(void *)args.buf, args.buflen}, 1);
 }
 
 PROTOTYPE(sched_getaffinity, pid_t pid, unsigned cpusetsize, Address mask);
 
-static void on_getaffinity(Thread *thread) {
+// Also for sched_setaffinity. The mask is only remembered, since all threads really share one processor.
+static void on_affinity(Thread *thread) {
   struct sched_getaffinity_args args = sched_getaffinity_args(thread);
-  uint64_t mask = PROCESSOR_MASK;
-  if (args.cpusetsize < sizeof mask) return answer(thread, -EINVAL);
-  answer(thread, poke(thread, args.mask, &mask, sizeof mask) ? (int64_t)sizeof mask : -EFAULT);
+  Thread *target = args.pid ? thread_with_id(args.pid) : thread;
+  if (!target) return answer(thread, -ESRCH);
+  uint64_t mask = PROCESSOR_MASK & ~target->excluded_processors;
+  if (thread->call == SYS_sched_getaffinity) {
+    if (args.cpusetsize == 0 || args.cpusetsize % sizeof mask) return answer(thread, -EINVAL);
+    return answer(thread, poke(thread, args.mask, &mask, sizeof mask) ? (int64_t)sizeof mask : -EFAULT);
+  }
+  if (!peek(thread, args.mask, &mask, 1)) return answer(thread, -EFAULT);
+  if (args.cpusetsize == 0 || !(mask & PROCESSOR_MASK)) return answer(thread, -EINVAL);
+  target->excluded_processors = ~mask;
+  answer(thread, 0);
 }
-
-static void on_setaffinity(Thread *thread) { answer(thread, 0); }
 
 PROTOTYPE(getcpu, Address cpu, Address node);
 
 static void on_getcpu(Thread *thread) {
   struct getcpu_args args = getcpu_args(thread);
-  poke(thread, args.cpu, &(unsigned){0}, sizeof(unsigned));
+  poke(thread, args.cpu, &(unsigned){__builtin_ctz(~thread->excluded_processors)}, sizeof(unsigned));
   poke(thread, args.node, &(unsigned){0}, sizeof(unsigned));
   answer(thread, 0);
 }
@@ -88,7 +105,7 @@ static void on_sysinfo(Thread *thread) {
   shown.uptime = monotonic_time() / SECOND;
   shown.totalram = shown.freeram = real.totalram;
   shown.mem_unit = real.mem_unit;
-  answer(thread, poke(thread, sysinfo_args(thread).info, &shown, sizeof shown) ? 0 : -EFAULT);
+  answer_with(thread, sysinfo_args(thread).info, &shown, sizeof shown);
 }
 
 PROTOTYPE(socket, int domain, int type, int protocol);
@@ -103,40 +120,34 @@ static void on_socket(Thread *thread) {
 static void on_connect(Thread *thread) { answer(thread, -ECONNREFUSED); }
 
 static void on_unsupported(Thread *thread) {
-  report_limit(thread->call == SYS_timer_create ? "timer-create"
-               : thread->call == SYS_mq_open    ? "mq-open"
-               : thread->call == SYS_ptrace     ? "ptrace"
-                                                : "sigqueue");
+  report_limit(thread->call == SYS_mq_open    ? "mq-open"
+               : thread->call == SYS_ptrace   ? "ptrace"
+               : thread->call == SYS_io_setup ? "linux-aio"
+                                              : "rare-call");
   answer(thread, -ENOSYS);
 }
 
-// Calls that not every Linux has, so that programs have a fallback.
+// Calls that runtimes try at their start. Older kernels and containers lack them too, so there is a fallback.
 static void on_optional(Thread *thread) { answer(thread, -ENOSYS); }
 
 const Call machine_calls[] = {
     {SYS_getrandom, on_getrandom},
-    {SYS_sched_getaffinity, on_getaffinity},
-    {SYS_sched_setaffinity, on_setaffinity},
+    {SYS_sched_getaffinity, on_affinity},
+    {SYS_sched_setaffinity, on_affinity},
     {SYS_getcpu, on_getcpu},
     {SYS_sysinfo, on_sysinfo},
-    {SYS_timer_create, on_unsupported},
     {SYS_mq_open, on_unsupported},
     {SYS_ptrace, on_unsupported},
-    {SYS_rt_sigqueueinfo, on_unsupported},
-    {SYS_rt_tgsigqueueinfo, on_unsupported},
     {SYS_rseq, on_optional},
     {SYS_io_uring_setup, on_optional},
-    {SYS_futex_waitv, on_optional},
-    {SYS_pidfd_open, on_optional},
-    {SYS_io_setup, on_optional},
+    {SYS_futex_wait, on_unsupported},
+    {SYS_futex_waitv, on_unsupported},
+    {SYS_io_setup, on_unsupported},
     {SYS_openat2, on_optional},
-    {SYS_preadv2, on_optional},
-    {SYS_pwritev2, on_optional},
-    {SYS_copy_file_range, on_optional},
-    {SYS_vmsplice, on_optional},
-    {SYS_tee, on_optional},
-    {SYS_adjtimex, on_optional},
-    {SYS_clock_adjtime, on_optional},
+    {SYS_vmsplice, on_unsupported},
+    {SYS_tee, on_unsupported},
+    {SYS_adjtimex, on_unsupported},
+    {SYS_clock_adjtime, on_unsupported},
     {SYS_perf_event_open, on_optional},
     {0},
 };

@@ -1,27 +1,21 @@
-// Opens files by name.
+// Finds the files that a program names.
 #include "paths.h"
 
-#include "arguments.h"
-#include "disk.h"
-#include "isolation.h"
-#include "messages.h"
+#include "descriptors.h"
 #include "tracee.h"
-#include "vdso.h"
 
-#include <ctype.h>
-#include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
+#include <unistd.h>
 
-// Prefixes of the real files that are equal in all runs.
-static const char *const CONSTANT[] = {
-    "self/fd/",     "self/exe",    "self/maps", "self/cmdline", "self/environ",         "self/comm",
-    "self/limits",  "self/root/",  "self/cwd/", "version",      "sys/kernel/osrelease", "sys/kernel/hostname",
-    "sys/net/core", "filesystems", "sys/vm/",   NULL,
-};
+// Returns the rest of a path, which is empty or begins with a slash; NULL if the path is outside the folder.
+const char *path_below(const char *path, const char *folder) {
+  size_t length = strlen(folder);
+  return strncmp(path, folder, length) == 0 && (path[length] == '/' || !path[length]) ? path + length : NULL;
+}
 
 // Returns false unless the program has a complete path at this address.
 bool peek_path(const Thread *thread, Address address, char path[PAGE]) {
@@ -33,60 +27,59 @@ bool peek_path(const Thread *thread, Address address, char path[PAGE]) {
 
 // Makes a path that the program has given together with a descriptor or AT_FDCWD valid in the supervisor.
 bool resolve_path(const Thread *thread, int dirfd, const char *path, char resolved[PAGE]) {
+  const char *rest;
+  pid_t pid = thread->process->pid;
+  if ((rest = path_below(path, "/proc/self"))) return snprintf(resolved, PAGE, "/proc/%d%s", pid, rest) < PAGE;
+  if ((rest = path_below(path, "/proc/thread-self")))
+    return snprintf(resolved, PAGE, "/proc/%d/task/%d%s", pid, thread->tid, rest) < PAGE;
+  if ((rest = path_below(path, "/dev/fd"))) return snprintf(resolved, PAGE, "/proc/%d/fd%s", pid, rest) < PAGE;
   if (path[0] == '/') return snprintf(resolved, PAGE, "%s", path) < PAGE;
-  if (dirfd == AT_FDCWD) return snprintf(resolved, PAGE, "/proc/%d/cwd/%s", thread->tid, path) < PAGE;
-  return snprintf(resolved, PAGE, "/proc/%d/fd/%d%s%s", thread->tid, dirfd, path[0] ? "/" : "", path) < PAGE;
+  const char *slash = path[0] ? "/" : "";
+  if (dirfd == AT_FDCWD) return snprintf(resolved, PAGE, "/proc/%d/cwd%s%s", thread->tid, slash, path) < PAGE;
+  return snprintf(resolved, PAGE, "/proc/%d/fd/%d%s%s", thread->tid, dirfd, slash, path) < PAGE;
 }
 
-static bool starts_with(const char *text, const char *prefix) { return strncmp(text, prefix, strlen(prefix)) == 0; }
-
-PROTOTYPE(open, Address pathname, int flags, mode_t mode);
-PROTOTYPE(openat, int dirfd, Address pathname, int flags, mode_t mode);
-
-static struct openat_args as_openat(const Thread *thread) {
-  if (thread->call == SYS_openat) return openat_args(thread);
-  struct open_args args = open_args(thread);
-  return (struct openat_args){.dirfd = AT_FDCWD, .pathname = args.pathname, .flags = args.flags, .mode = args.mode};
+bool read_link(const char *link, char target[PAGE]) {
+  ssize_t length = readlink(link, target, PAGE - 1);
+  target[length < 0 ? 0 : length] = '\0';
+  return length > 0;
 }
 
-// Most files in /proc show the load of the real machine. Programs get constant ones from machine-files.ts instead, or
-// none.
-static void open_in_proc(Thread *thread, const char *path) {
-  char replacement[PAGE] = HOST_FOLDER "/proc/";
-  // All processes and threads have the files of "self".
-  const char *rest = path + strlen("/proc/");
-  bool is_of_process = isdigit(rest[0]) || starts_with(rest, "self/") || starts_with(rest, "thread-self/");
-  if (is_of_process) rest = strchrnul(rest, '/');
-  if (starts_with(rest, "/task/")) rest = strchrnul(rest + strlen("/task/"), '/');
-  if (!rest[0] || strcmp(rest, "/fd") == 0 || strcmp(rest, "/task") == 0) return;
-  char *name = strchr(replacement, '\0');
-  snprintf(name, replacement + PAGE - name, "%s%.2000s", is_of_process ? "self" : "", rest);
-  for (const char *const *prefix = CONSTANT; *prefix; prefix++)
-    if (starts_with(name, *prefix)) return;
-  size_t position = thread->call == SYS_openat ? POSITION(openat, pathname) : POSITION(open, pathname);
-  execute_with(thread, position, share(replacement, strlen(replacement) + 1));
+// Valid until the next call.
+static const char *link_to(int fd) {
+  static char link[32];
+  sprintf(link, "/proc/self/fd/%d", fd);
+  return link;
 }
 
-static bool has_data(const Thread *thread, int dirfd, const char *path) {
-  char resolved[PAGE];
-  struct stat status;
-  return resolve_path(thread, dirfd, path, resolved) && stat(resolved, &status) == 0 && S_ISREG(status.st_mode) &&
-         status.st_size > 0;
+// These two take a descriptor of the supervisor.
+bool path_of(int fd, char path[PAGE]) { return read_link(link_to(fd), path); }
+
+int reopen(int fd, int flags) { return open(link_to(fd), flags | O_CLOEXEC); }
+
+// Returns a descriptor that is good for fstat, or -1.
+int open_place(const Thread *thread, Place place) {
+  char path[PAGE], resolved[PAGE];
+  if (!place.path) return copy_descriptor(thread->process, place.dirfd);
+  if (!peek_path(thread, place.path, path) || !resolve_path(thread, place.dirfd, path, resolved)) return -1;
+  return open(resolved, O_PATH | O_CLOEXEC | (place.follows_link || !path[0] ? 0 : O_NOFOLLOW));
 }
 
-static void on_open(Thread *thread) {
-  struct openat_args args = as_openat(thread);
-  char path[PAGE];
-  if (!peek_path(thread, args.pathname, path)) return;
-  if (starts_with(path, "/proc/")) {
-    open_in_proc(thread, path);
-  } else if (strcmp(path, "/dev/ptmx") == 0) {
-    // The kernel moves their data in the background.
-    report_limit("pseudoterminal");
-    answer(thread, -ENOENT);
-  } else if (args.flags & O_TRUNC && has_data(thread, args.dirfd, path)) {
-    execute_removal(thread);
-  }
+static File *examine_and_close(int fd) {
+  if (fd < 0) return NULL;
+  File *file = examine_file(fd, &(struct stat){0});
+  close(fd);
+  return file;
 }
 
-const Call path_calls[] = {{SYS_open, on_open}, {SYS_openat, on_open}, {0}};
+// These three return NULL if there is no such file.
+File *file_at(const Thread *thread, Place place) { return examine_and_close(open_place(thread, place)); }
+
+// Shortens the path.
+File *folder_of(char *path) { return examine_and_close(open(dirname(path), O_PATH)); }
+
+File *folder_at(const Thread *thread, Place place) {
+  char path[PAGE], resolved[PAGE];
+  bool is_valid = peek_path(thread, place.path, path) && resolve_path(thread, place.dirfd, path, resolved);
+  return is_valid ? folder_of(resolved) : NULL;
+}

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/user.h>
@@ -22,8 +23,9 @@ static bool matches(const unsigned char code[4], int opcode) {
   return code[0] == 0x0f && code[1] == opcode && code[2] >= 0xf0 && code[3] == STORE;
 }
 
-static void on_map_code(Thread *thread) {
+void on_map_code(Thread *thread) {
   struct mmap_args args = mmap_args(thread);
+  if (args.flags & MAP_SHARED) return;
   char link[64], path[PAGE] = "";
   sprintf(link, "/proc/%d/fd/%d", thread->tid, args.fd);
   if (readlink(link, path, sizeof path - 1) < 0 || !strstr(path, "/libstdc++")) return;

@@ -13,4 +13,5 @@ PROTOTYPE(mmap, Address addr, size_t length, int prot, int flags, int fd, off_t 
 
 extern const Call rdrand_calls[];
 
+void on_map_code(Thread *);
 bool emulate_rdrand(Thread *);

@@ -3,6 +3,7 @@
 
 #include "clocks.h"
 #include "connections.h"
+#include "cpu-time.h"
 #include "deadline.h"
 #include "failure.h"
 #include "handlers.h"
@@ -26,6 +27,12 @@ enum { POLL_ODDS = 8 };
 
 // A program that polls instead of waiting ends its step when it is this far ahead of the simulation.
 #define MAX_LEAD MILLISECOND
+
+// After many turns without becoming idle, each takes time. A loop of calls that waits for a sleeping thread thus ends.
+enum { FREE_TURNS = 20000, MAX_BUSY_TURNS = 10000000 };
+#define TURN_TIME (5 * MICROSECOND)
+
+static int busy_turns;
 
 void wait_for(Thread *thread, Wait wait) {
   ASSERT(!thread->is_waiting);
@@ -52,10 +59,11 @@ static Outcome outcome_of(Thread *thread) {
 
 // Returns a random thread that can run, with the outcome of its wait. If all wait, returns NULL and sets `wake`.
 static Thread *choose_thread(uint64_t *random, bool polls, Outcome *outcome, int64_t *wake) {
+  // A timer may kill a process.
+  *wake = fire_timers();
   report_exits();
   remove_ended_threads();
   notice_local_closes();
-  *wake = fire_timers();
   if (polls) {
     feed_input();
     update_signalfds();
@@ -72,7 +80,31 @@ static Thread *choose_thread(uint64_t *random, bool polls, Outcome *outcome, int
       *outcome = candidate;
     }
   }
+  Thread *receiver = chosen ? signal_receiver(chosen) : NULL;
+  if (receiver != chosen) return *outcome = outcome_of(receiver), receiver;
   return chosen || polls ? chosen : choose_thread(random, true, outcome, wake);
+}
+
+static void count_turn(void) {
+  if (++busy_turns > FREE_TURNS) set_monotonic_time(monotonic_time() + TURN_TIME);
+  if (busy_turns > MAX_BUSY_TURNS)
+    fail("the program made %d million system calls without waiting for input or a timer; check for an endless loop",
+         MAX_BUSY_TURNS / 1000000);
+}
+
+static void take_turn(Thread *thread, Outcome outcome) {
+  thread->is_yielding = false;
+  // Threads switch before a handler and not after it, so the kernel's call finds the state that the handler has seen.
+  if (thread->is_before_call) {
+    thread->is_before_call = false;
+    handler_of(thread->call)(thread);
+    if (thread->is_waiting || thread->is_yielding) return;
+  }
+  if (thread->is_waiting) {
+    if (thread->wait.finish && !thread->wait.finish(thread, outcome)) return;
+    end_wait(thread);
+  }
+  if (!thread->has_ended) resume(thread);
 }
 
 // Runs threads until all of them wait, and returns the time at which the first wakes without input.
@@ -89,21 +121,14 @@ int64_t run_until_idle(uint64_t seed, int64_t start) {
       thread = choose_thread(&random, next_random(&random) % POLL_ODDS == 0, &outcome, &wake);
       if (!thread) {
         reset_polls();
+        busy_turns = 0;
         return wake;
       }
     }
-    thread->is_yielding = false;
-    // Threads switch before a handler and not after it, so the kernel's call finds the state that the handler has seen.
-    if (thread->is_before_call) {
-      thread->is_before_call = false;
-      handler_of(thread->call)(thread);
-      if (thread->is_waiting || thread->is_yielding) continue;
-    }
-    if (thread->is_waiting) {
-      if (thread->wait.finish && !thread->wait.finish(thread, outcome)) continue;
-      end_wait(thread);
-    }
-    if (!thread->has_ended) resume(thread);
+    int64_t before = monotonic_time();
+    count_turn();
+    take_turn(thread, outcome);
+    add_cpu_time(thread, monotonic_time() - before);
   }
   return monotonic_time();
 }

@@ -6,15 +6,17 @@
 #include "deadline.h"
 #include "disk.h"
 #include "failure.h"
+#include "file-times.h"
 #include "isolation.h"
+#include "kill.h"
 #include "launch.h"
 #include "machine.h"
 #include "messages.h"
 #include "network.h"
 #include "ports.h"
+#include "proc-files.h"
 #include "processes.h"
 #include "scheduler.h"
-#include "signals.h"
 #include "stops.h"
 #include "streams.h"
 #include "thread.h"
@@ -65,6 +67,7 @@ static void step(const char *bytes, size_t length) {
   // Two hosts may run in the same microsecond, but real clocks do not agree to the nanosecond.
   if (is_isolated()) wall_offset += seed % MICROSECOND;
   set_wall_offset(wall_offset);
+  start_file_times();
 
   start_watchdog();
   int64_t wake = run_until_idle(seed, start);
@@ -82,7 +85,9 @@ static void handle(Message message, char *bytes) {
     return configure_watchdog(values[0] * MILLISECOND, values[1]);
   case ISOLATE: {
     char **strings = strings_of(bytes, message.length);
-    return isolate(values[0], values[1], strings[0], strings[1], strings + 2);
+    Mounts mounts = {
+        .disk_mebibytes = values[1], .test_folder = strings[1], .paths = strings + 2, .visible_count = values[2]};
+    return isolate(values[0], strings[0], &mounts);
   }
   case SEED:
     seed = (uint32_t)values[0];
@@ -103,6 +108,7 @@ static void handle(Message message, char *bytes) {
     return sync_disk();
   case LOSE_POWER:
     forget_ports();
+    renew_boot_id();
     return lose_power(seed);
   case STEP:
     return step(bytes, message.length);

@@ -6,6 +6,7 @@
 #include "descriptors.h"
 #include "failure.h"
 #include "signals.h"
+#include "timerfd.h"
 #include "tracee.h"
 #include "vdso.h"
 
@@ -30,6 +31,15 @@ void update_signalfds(void) {
     if (!process->has_ended && process->signalfd.mask) update(process);
 }
 
+static struct signalfd_siginfo record_of(const siginfo_t *info) {
+  struct signalfd_siginfo record = {.ssi_signo = info->si_signo, .ssi_code = info->si_code};
+  if (info->si_code == SI_TIMER) record.ssi_tid = info->si_timerid, record.ssi_overrun = info->si_overrun;
+  else record.ssi_pid = info->si_pid, record.ssi_uid = info->si_uid;
+  if (info->si_code < 0) record.ssi_int = info->si_int, record.ssi_ptr = (uintptr_t)info->si_ptr;
+  else record.ssi_status = info->si_status;
+  return record;
+}
+
 PROTOTYPE(read, int fd, Address buf, size_t count);
 
 // Reads one signal.
@@ -47,12 +57,8 @@ bool finish_signalfd_read(Thread *thread, Outcome outcome) {
   if (execute(thread, SYS_rt_sigtimedwait, (Register[ARGUMENTS]){mask, result, timeout, sizeof query.mask}) > 0) {
     siginfo_t info;
     peek(thread, result, &info, sizeof info);
-    clean_signal_info(&info);
-    struct signalfd_siginfo record = {.ssi_signo = info.si_signo,
-                                      .ssi_code = info.si_code,
-                                      .ssi_pid = info.si_pid,
-                                      .ssi_uid = info.si_uid,
-                                      .ssi_status = info.si_status};
+    accept_signal(thread, &info);
+    struct signalfd_siginfo record = record_of(&info);
     answer(thread, poke(thread, args.buf, &record, sizeof record) ? (int64_t)sizeof record : -EFAULT);
   }
   update(thread->process);
@@ -70,6 +76,7 @@ static void on_signalfd(Thread *thread) {
   if (fd >= 0) {
     answer(thread, fd);
   } else {
+    delete_closed_timers();
     // SFD_CLOEXEC and SFD_NONBLOCK equal the flags of eventfd.
     fd = execute(thread, SYS_eventfd2, (Register[ARGUMENTS]){0, thread->call == SYS_signalfd4 ? args.flags : 0});
     process->signalfd.is_readable = false;

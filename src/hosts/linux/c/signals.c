@@ -1,23 +1,22 @@
-// Signals among the program's processes. The kernel keeps a signal pending while its target is stopped, and delivers
+// The receipt of signals. The kernel keeps a signal pending while its target is stopped, and delivers
 // it when the scheduler next runs that thread; so only the interruption of waits needs simulating.
 #include "signals.h"
 
 #include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
-#include "failure.h"
 #include "messages.h"
+#include "posix-timers.h"
 #include "processes.h"
 #include "scheduler.h"
 #include "tracee.h"
+#include "vdso.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/types.h>
-#include <unistd.h>
 
 #define BIT(signal) (UINT64_C(1) << ((signal) - 1))
 
@@ -53,24 +52,8 @@ uint64_t pending_signals(const Process *process) {
   return pending;
 }
 
-static void expect_signal(Process *process, int signal) {
-  process->may_have_signals = true;
-  // SIGCONT discards a pending SIGSTOP of the watchdog.
-  for (int i = 0; signal == SIGCONT && i < thread_count; i++)
-    if (threads[i]->process == process) threads[i]->probe_steps = 0;
-}
-
-static void refuse_stop(Thread *thread) {
-  report_limit("sigstop");
-  answer(thread, -EPERM);
-}
-
-void send_signal(Process *process, int signal) {
-  ASSERT(!process->has_ended);
-  expect_signal(process, signal);
-  if (signal == SIGKILL) kill_process(process);
-  else kill(process->pid, signal);
-}
+// Whether a signal is pending for this thread or for its whole process.
+bool is_pending(const Thread *thread, int signal) { return signals_of(thread).pending & BIT(signal); }
 
 // Whether a signal ends the thread's wait. A blocking call that the kernel then runs returns immediately.
 bool is_interrupted(Thread *thread) {
@@ -81,8 +64,19 @@ bool is_interrupted(Thread *thread) {
   return (sets.pending & ~sets.blocked & ~sets.ignored) != 0;
 }
 
-// Removes real ids and times from the information about a signal.
-void clean_signal_info(siginfo_t *info) {
+// Linux gives a signal for a process to its main thread if it can, and Python relies on that. Here, the first thread to
+// run takes it. So this returns the main thread while that has a signal to take, and otherwise the given one.
+Thread *signal_receiver(Thread *thread) {
+  Process *process = thread->process;
+  Thread *first = process->may_have_process_signal ? thread_with_id(process->pid) : NULL;
+  if (!first || first->wait.ignores_signals) return thread;
+  process->may_have_process_signal = is_interrupted(first);
+  return process->may_have_process_signal ? first : thread;
+}
+
+// Called when a thread takes a signal. Removes real ids and times from the information about it.
+void accept_signal(const Thread *thread, siginfo_t *info) {
+  if (info->si_code == SI_TIMER) return accept_timer_signal(thread->process, info);
   if (info->si_signo != SIGCHLD && info->si_code != SI_USER && info->si_code != SI_TKILL) return;
   info->si_pid = virtual_pid_of(info->si_pid);
   if (info->si_signo == SIGCHLD) info->si_utime = info->si_stime = 0;
@@ -90,63 +84,26 @@ void clean_signal_info(siginfo_t *info) {
 
 // Returns 0 to drop the signal.
 int signal_to_deliver(Thread *thread, int signal) {
-  if (BIT(signal) & STOP_SIGNALS && BIT(signal) & signals_of(thread).ignored) return 0;
   siginfo_t info;
   ptrace(PTRACE_GETSIGINFO, thread->tid, 0, &info);
-  clean_signal_info(&info);
+  accept_signal(thread, &info);
+  if (BIT(signal) & STOP_SIGNALS && BIT(signal) & signals_of(thread).ignored) {
+    if (signal != SIGSTOP) report_limit("job-control");
+    return 0;
+  }
   ptrace(PTRACE_SETSIGINFO, thread->tid, 0, &info);
   return signal;
 }
 
-static bool is_target(const Process *process, const Process *sender, pid_t target) {
-  if (target > 0) return process->pid == real_id(target);
-  if (target == -1) return process != sender;
-  return getpgid(process->pid) == (target == 0 ? getpgid(sender->pid) : real_id(-target));
-}
-
-PROTOTYPE(kill, pid_t pid, int sig);
-
-// Processes outside the program do not exist for it.
-static void on_kill(Thread *thread) {
-  struct kill_args args = kill_args(thread);
-  if (args.sig < 0 || args.sig >= NSIG) return answer(thread, -EINVAL);
-  if (args.sig == SIGSTOP) return refuse_stop(thread);
-  answer(thread, -ESRCH);
-  for (Process *process = processes; process; process = process->next) {
-    if (process->is_reaped || !is_target(process, thread->process, args.pid)) continue;
-    answer(thread, 0);
-    if (!process->has_ended) send_signal(process, args.sig);
-  }
-}
-
-PROTOTYPE(tkill, pid_t tid, int sig);
-PROTOTYPE(tgkill, pid_t tgid, pid_t tid, int sig);
-
-static void on_thread_kill(Thread *thread) {
-  bool is_tgkill = thread->call == SYS_tgkill;
-  pid_t tid = real_id(is_tgkill ? tgkill_args(thread).tid : tkill_args(thread).tid);
-  int signal = is_tgkill ? tgkill_args(thread).sig : tkill_args(thread).sig;
-  if (signal == SIGSTOP) return refuse_stop(thread);
-  for (int i = 0; i < thread_count; i++) {
-    if (threads[i]->tid != tid || threads[i]->has_ended) continue;
-    Process *process = threads[i]->process;
-    expect_signal(process, signal);
-    // The sender makes the call, since the C library checks the origin of its internal signals.
-    if (signal != SIGKILL) {
-      execute(thread, SYS_tgkill, (Register[ARGUMENTS]){process->pid, tid, signal});
-    } else {
-      answer(thread, 0);
-      kill_process(process);
-    }
-    return;
-  }
-  answer(thread, -ESRCH);
+static bool is_readable_set(const Thread *thread, Address set) {
+  return peek(thread, set, &(uint64_t){0}, sizeof(uint64_t));
 }
 
 PROTOTYPE(rt_sigsuspend, Address mask);
 
 static void on_pause(Thread *thread) {
   Address mask = thread->call == SYS_rt_sigsuspend ? rt_sigsuspend_args(thread).mask : 0;
+  if (thread->call == SYS_rt_sigsuspend && !is_readable_set(thread, mask)) return answer(thread, -EFAULT);
   wait_for(thread, (Wait){.deadline = NO_DEADLINE, .signal_mask = mask});
 }
 
@@ -160,21 +117,28 @@ static bool has_awaited_signal(Thread *thread) {
 }
 
 static bool finish_sigtimedwait(Thread *thread, Outcome outcome) {
-  if (outcome != READY) answer(thread, outcome == TIMED_OUT ? -EAGAIN : -EINTR);
+  if (outcome != READY) return answer(thread, outcome == TIMED_OUT ? -EAGAIN : -EINTR), true;
+  siginfo_t info;
+  memset(&info, 0, sizeof info);
+  Address ours = share(&info, sizeof info), theirs = rt_sigtimedwait_args(thread).info;
+  if (execute_with(thread, POSITION(rt_sigtimedwait, info), ours) < 0 || !peek(thread, ours, &info, sizeof info))
+    return true;
+  accept_signal(thread, &info);
+  if (theirs && !poke(thread, theirs, &info, sizeof info)) answer(thread, -EFAULT);
   return true;
 }
 
 static void on_sigtimedwait(Thread *thread) {
   // The kernel may have sent one, such as SIGPIPE.
   thread->process->may_have_signals = true;
-  Deadline deadline = deadline_in(peek_time(thread, rt_sigtimedwait_args(thread).timeout, 1));
+  struct rt_sigtimedwait_args args = rt_sigtimedwait_args(thread);
+  int64_t timeout = is_readable_set(thread, args.set) ? peek_time(thread, args.timeout, 1) : -EFAULT;
+  if (timeout < 0) return answer(thread, timeout);
+  Deadline deadline = deadline_in(timeout);
   wait_for(thread, (Wait){.is_ready = has_awaited_signal, .finish = finish_sigtimedwait, .deadline = deadline});
 }
 
 const Call signal_calls[] = {
-    {SYS_kill, on_kill},
-    {SYS_tkill, on_thread_kill},
-    {SYS_tgkill, on_thread_kill},
     {SYS_pause, on_pause},
     {SYS_rt_sigsuspend, on_pause},
     {SYS_rt_sigtimedwait, on_sigtimedwait},

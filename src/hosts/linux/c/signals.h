@@ -12,5 +12,6 @@ extern const Call signal_calls[];
 bool is_interrupted(Thread *);
 int signal_to_deliver(Thread *, int signal);
 uint64_t pending_signals(const Process *);
-void send_signal(Process *, int signal);
-void clean_signal_info(siginfo_t *);
+bool is_pending(const Thread *, int signal);
+Thread *signal_receiver(Thread *);
+void accept_signal(const Thread *, siginfo_t *);

@@ -49,11 +49,10 @@ static uint64_t hash_memory(const Thread *thread) {
   ptrace(PTRACE_GETREGSET, thread->tid, NT_X86_XSTATE, &(struct iovec){vectors, sizeof vectors});
   uint64_t hash = hash_page(1, vectors);
   char path[64], mode[5];
-  sprintf(path, "/proc/%d/maps", thread->tid);
-  FILE *maps = fopen(path, "r");
+  FILE *maps = open_memory_map(thread);
   sprintf(path, "/proc/%d/pagemap", thread->tid);
   int pagemap = open(path, O_RDONLY);
-  if (!maps || pagemap < 0) fail("cannot read the memory map of a process: %s", strerror(errno));
+  if (pagemap < 0) fail("cannot read the page map of a process: %s", strerror(errno));
   for (Address from, to; fscanf(maps, "%lx-%lx %4s%*[^\n]", &from, &to, mode) == 3;)
     if (mode[1] == 'w') hash = hash_mapping(hash, thread, pagemap, from, to);
   fclose(maps);

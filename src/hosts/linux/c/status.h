@@ -2,24 +2,38 @@
 
 #include "calls.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/stat.h>
 #include <sys/types.h>
+#include <time.h>
+
+// The file systems that a host appears to have. Those that it can change really share one tmpfs.
+typedef enum { UNKNOWN_VOLUME, NO_VOLUME, MEMORY_VOLUME, TMP_VOLUME, DATA_VOLUME } Volume;
 
 // What the supervisor knows about an inode.
 typedef struct File {
   struct File *next;
   dev_t device;
   ino_t inode;
-  // The number that programs see, or 0 before the first stat.
+  // The number that programs see, or 0 until it is needed.
   uint64_t number;
-  // The wall time of the last fchmod.
-  int64_t changed;
+  Volume volume;
+  // Set by file-times.c.
+  bool has_times;
+  struct timespec accessed, modified, changed, born;
+  // Whether it was created without a name, and may get one.
+  bool is_linkable;
+  // The last process that has mapped it for writing, or 0.
+  pid_t mapper;
+  // The file that /proc/PID/maps shows with this device and inode. In an overlay, they differ from those of stat.
+  struct File *mapped;
   struct Socket *socket;
   struct DirtyFile *dirty;
 } File;
 
 extern const Call status_calls[];
 
-void open_status(void);
 File *file_of(const struct stat *);
+uint64_t number_of(File *);
+File *examine_file(int fd, struct stat *);

@@ -13,6 +13,7 @@
 #include "scheduler.h"
 #include "signals.h"
 #include "spin.h"
+#include "timers.h"
 #include "tracee.h"
 #include "vdso.h"
 
@@ -65,6 +66,8 @@ static void handle_exec(Thread *thread) {
   if (thread->registers.cs != CODE_SEGMENT_64) fail("the supervisor cannot run 32-bit programs; build for x86-64");
   thread->process->has_executed = true;
   thread->process->signalfd.mask = 0;
+  thread->process->has_shared_memory = false;
+  delete_timers(POSIX_TIMER, thread->process);
   prepare_image(thread);
 }
 

@@ -27,7 +27,14 @@ typedef struct Process {
   bool has_executed, has_ended, is_reaped;
   // Saves reading /proc for processes without pending signals.
   bool may_have_signals;
+  // Whether a signal was sent to the whole process, which its main thread may have yet to take.
+  bool may_have_process_signal;
+  bool has_shared_memory;
+  // Virtual times; see cpu-time.c.
+  int64_t start_time, cpu_time, children_cpu_time;
+  // The real CPU time that the watchdog has seen.
   int64_t charged_cpu;
+  int next_timer_id;
   // The mask is 0 if it has no signalfd.
   struct {
     int fd;
@@ -60,7 +67,6 @@ typedef struct {
   // The position in a futex's queue; 0 once woken.
   uint64_t turn;
   Process *child;
-  struct File *synced;
 } Wait;
 
 struct Thread {
@@ -73,6 +79,11 @@ struct Thread {
   int probe_steps;
   // How often in a row it was found to spin.
   int spins;
+  int64_t cpu_time;
+  // As bits, the processors that sched_setaffinity has excluded.
+  unsigned excluded_processors;
+  // When a call that is being retried gives up, or 0.
+  int64_t retry_until;
   // The call at which the thread is stopped, and whether its handler has yet to run.
   bool is_before_call;
   int call;

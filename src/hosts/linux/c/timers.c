@@ -1,156 +1,128 @@
-// Timer descriptors and alarms. A timer descriptor is really an eventfd, which reads and polls alike; the supervisor
-// adds the expirations to its counter.
+// What all timers have in common, and those of alarm and setitimer.
 #include "timers.h"
 
 #include "arguments.h"
-#include "buffer.h"
 #include "clocks.h"
-#include "deadline.h"
-#include "descriptors.h"
-#include "failure.h"
-#include "signals.h"
+#include "kill.h"
+#include "messages.h"
 
-#include <signal.h>
-#include <stdbool.h>
+#include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
-#include <sys/timerfd.h>
 #include <time.h>
-#include <unistd.h>
 
-// In place of a descriptor: the timer that raises SIGALRM.
-enum { ALARM = -1 };
+Timer *timers;
 
-typedef struct Timer {
-  struct Timer *next;
-  Process *process;
-  int fd;
-  bool uses_wall_clock;
-  Deadline deadline;
-  int64_t interval;
-} Timer;
-
-static Timer *timers;
-
-// Returns the link to a timer, or to the end of the list.
-static Timer **find_timer(const Process *process, int fd) {
+Timer *add_timer(Timer timer) {
   Timer **link = &timers;
-  while (*link && ((*link)->process != process || (*link)->fd != fd)) link = &(*link)->next;
-  return link;
-}
-
-static Timer *get_or_add_timer(Process *process, int fd) {
-  Timer **link = find_timer(process, fd);
-  if (!*link) {
-    *link = malloc(sizeof **link);
-    **link = (Timer){.process = process, .fd = fd, .deadline = NO_DEADLINE};
-  }
+  while (*link) link = &(*link)->next;
+  timer.deadline = NO_DEADLINE;
+  *link = malloc(sizeof timer);
+  **link = timer;
   return *link;
 }
 
-static void remove_timer(Timer **link) {
-  Timer *timer = *link;
-  *link = timer->next;
-  free(timer);
+// A NULL process matches any.
+Timer *find_timer(TimerKind kind, const Process *process, int id) {
+  for (Timer *timer = timers; timer; timer = timer->next)
+    if (!timer->is_deleted && timer->kind == kind && timer->id == id && (!process || timer->process == process))
+      return timer;
+  return NULL;
 }
 
-void cancel_timers(const Process *process) {
-  for (Timer **link = &timers; *link;) {
-    if ((*link)->process == process) remove_timer(link);
-    else link = &(*link)->next;
-  }
+void delete_timers(TimerKind kind, const Process *process) {
+  for (Timer *timer = timers; timer; timer = timer->next)
+    if (timer->kind == kind && timer->process == process) timer->is_deleted = true;
 }
 
-static void fire(Timer *timer) {
-  uint64_t expirations = 1;
-  if (timer->interval == 0 || timer->interval == NEVER) {
-    timer->deadline = NO_DEADLINE;
-  } else {
-    expirations += (monotonic_time() - due_time(timer->deadline)) / timer->interval;
-    timer->deadline.time += expirations * timer->interval;
-  }
-  if (timer->fd == ALARM) {
-    send_signal(timer->process, SIGALRM);
-  } else {
-    int copy = copy_descriptor(timer->process, timer->fd);
-    write_exactly(copy, &expirations, sizeof expirations);
-    close(copy);
-  }
+// The clock of a thread that has ended stands still.
+void stop_thread_timers(const Thread *thread) {
+  static const int64_t STOPPED = 0;
+  for (Timer *timer = timers; timer; timer = timer->next)
+    if (timer->cpu_time == &thread->cpu_time) timer->cpu_time = &STOPPED;
+}
+
+static int64_t time_of(const Timer *timer) { return timer->cpu_time ? *timer->cpu_time : monotonic_time(); }
+
+static void count_expirations(Timer *timer) {
+  int64_t delay = time_of(timer) - due_time(timer->deadline);
+  if (delay < 0) return;
+  bool repeats = timer->interval != 0 && timer->interval != NEVER;
+  int64_t count = repeats ? 1 + delay / timer->interval : 1;
+  timer->expirations += count;
+  timer->deadline.time = repeats ? timer->deadline.time + count * timer->interval : NEVER;
 }
 
 // Fires the timers that are due, and returns the time of the next.
 int64_t fire_timers(void) {
   int64_t next = NEVER;
-  for (Timer *timer = timers; timer; timer = timer->next) {
-    if (due_time(timer->deadline) <= monotonic_time()) fire(timer);
-    if (due_time(timer->deadline) < next) next = due_time(timer->deadline);
+  for (Timer **link = &timers, *timer; (timer = *link);) {
+    if (timer->is_deleted) {
+      *link = timer->next;
+      free(timer);
+      continue;
+    }
+    count_expirations(timer);
+    if (timer->expirations > 0) timer->notify(timer);
+    if (!timer->cpu_time) next = MIN(next, due_time(timer->deadline));
+    link = &timer->next;
   }
   return next;
 }
 
-static int64_t remaining(const Timer *timer) { return timer->deadline.time == NEVER ? 0 : time_left(timer->deadline); }
+static int64_t unit_of(const Timer *timer) { return timer->kind == INTERVAL_TIMER ? MICROSECOND : 1; }
 
-// A setting is an itimerspec or an itimerval: the interval, then the time of the next expiration.
-static void poke_setting(const Thread *thread, Address address, const Timer *timer, int64_t unit) {
-  if (!address) return;
-  poke_time(thread, address, timer->interval, unit);
-  poke_time(thread, address + sizeof(struct timespec), remaining(timer), unit);
+// It is 0 only for a timer that is off.
+static int64_t remaining(const Timer *timer) {
+  return timer->deadline.time == NEVER ? 0 : MAX(unit_of(timer), due_time(timer->deadline) - time_of(timer));
 }
 
-static void peek_setting(const Thread *thread, Address address, Timer *timer, int64_t unit, bool is_absolute) {
-  int64_t time = address ? peek_time(thread, address + sizeof(struct timespec), unit) : 0;
-  timer->interval = address ? peek_time(thread, address, unit) : 0;
-  timer->deadline = time == 0     ? NO_DEADLINE
-                    : is_absolute ? (Deadline){time, timer->uses_wall_clock}
-                                  : deadline_in(time);
+// A setting is an itimerspec or an itimerval: the interval, then the time of the next expiration. This and set_timer()
+// return the result of the call.
+int get_timer(const Thread *thread, const Timer *timer, Address setting) {
+  count_poll();
+  bool is_valid = poke_time(thread, setting, timer->interval, unit_of(timer)) &&
+                  poke_time(thread, setting + sizeof(struct timespec), remaining(timer), unit_of(timer));
+  return is_valid ? 0 : -EFAULT;
 }
 
-PROTOTYPE(timerfd_create, clockid_t clockid, int flags);
-
-static void on_timerfd_create(Thread *thread) {
-  struct timerfd_create_args args = timerfd_create_args(thread);
-  // TFD_CLOEXEC and TFD_NONBLOCK equal the flags of eventfd.
-  int64_t fd = execute(thread, SYS_eventfd2, (Register[ARGUMENTS]){0, args.flags});
-  if (fd >= 0) get_or_add_timer(thread->process, fd)->uses_wall_clock = is_wall_clock(args.clockid);
+int set_timer(const Thread *thread, Timer *timer, Address setting, Address old_setting, bool is_absolute) {
+  int64_t interval = setting ? peek_time(thread, setting, unit_of(timer)) : 0;
+  int64_t time = setting ? peek_time(thread, setting + sizeof(struct timespec), unit_of(timer)) : 0;
+  if (interval < 0 || time < 0) return interval < 0 ? interval : time;
+  int result = old_setting ? get_timer(thread, timer, old_setting) : 0;
+  if (timer->cpu_time && time > 0) report_limit("cpu-timer");
+  timer->interval = time > 0 || timer->kind == TIMER_DESCRIPTOR ? interval : 0;
+  timer->expirations = 0;
+  timer->deadline = time == 0 || time == NEVER ? NO_DEADLINE
+                    : is_absolute              ? (Deadline){time, timer->uses_wall_clock}
+                                               : (Deadline){time_of(timer) + time, false};
+  return result;
 }
 
-static Timer *timer_of_descriptor(const Thread *thread) {
-  Timer *timer = *find_timer(thread->process, fd_argument(thread));
-  if (!timer) fail("the program uses a duplicated or inherited timer descriptor, which is not simulated");
-  return timer;
+static void raise_alarm(Timer *timer) {
+  static const int SIGNALS[] = {[ITIMER_REAL] = SIGALRM, [ITIMER_VIRTUAL] = SIGVTALRM, [ITIMER_PROF] = SIGPROF};
+  timer->expirations = 0;
+  send_signal(timer->process, SIGNALS[timer->id]);
 }
 
-PROTOTYPE(timerfd_settime, int fd, int flags, Address new_value, Address old_value);
-
-static void on_timerfd_settime(Thread *thread) {
-  struct timerfd_settime_args args = timerfd_settime_args(thread);
-  Timer *timer = timer_of_descriptor(thread);
-  poke_setting(thread, args.old_value, timer, 1);
-  peek_setting(thread, args.new_value, timer, 1, args.flags & TFD_TIMER_ABSTIME);
-  // Setting a timer discards its unread expirations.
-  reset_counter(timer->process, timer->fd, 0);
-  answer(thread, 0);
-}
-
-PROTOTYPE(timerfd_gettime, int fd, Address curr_value);
-
-static void on_timerfd_gettime(Thread *thread) {
-  poke_setting(thread, timerfd_gettime_args(thread).curr_value, timer_of_descriptor(thread), 1);
-  answer(thread, 0);
-}
-
-void close_timer(const Process *process, int fd) {
-  Timer **link = find_timer(process, fd);
-  if (*link && fd != ALARM) remove_timer(link);
+static Timer *interval_timer(Process *process, int which) {
+  Timer *timer = find_timer(INTERVAL_TIMER, process, which);
+  if (timer) return timer;
+  const int64_t *cpu_time = which == ITIMER_REAL ? NULL : &process->cpu_time;
+  return add_timer(
+      (Timer){.kind = INTERVAL_TIMER, .process = process, .id = which, .cpu_time = cpu_time, .notify = raise_alarm});
 }
 
 PROTOTYPE(alarm, unsigned seconds);
 
 static void on_alarm(Thread *thread) {
-  Timer *timer = get_or_add_timer(thread->process, ALARM);
+  Timer *timer = interval_timer(thread->process, ITIMER_REAL);
   unsigned seconds = alarm_args(thread).seconds;
-  answer(thread, (remaining(timer) + SECOND - 1) / SECOND);
+  int64_t left = remaining(timer);
+  answer(thread, left == 0 ? 0 : MAX(1, (left + SECOND / 2) / SECOND));
   timer->interval = 0;
   timer->deadline = seconds ? deadline_in(seconds * SECOND) : NO_DEADLINE;
 }
@@ -158,23 +130,12 @@ static void on_alarm(Thread *thread) {
 PROTOTYPE(getitimer, int which, Address curr_value);
 PROTOTYPE(setitimer, int which, Address new_value, Address old_value);
 
-// The timers of CPU time never fire, since computing takes no virtual time.
 static void on_itimer(Thread *thread) {
   struct setitimer_args args = setitimer_args(thread);
-  Timer unused = {.deadline = NO_DEADLINE};
-  Timer *timer = args.which == ITIMER_REAL ? get_or_add_timer(thread->process, ALARM) : &unused;
-  bool is_set = thread->call == SYS_setitimer;
-  poke_setting(thread, is_set ? args.old_value : getitimer_args(thread).curr_value, timer, MICROSECOND);
-  if (is_set) peek_setting(thread, args.new_value, timer, MICROSECOND, false);
-  answer(thread, 0);
+  if (args.which < ITIMER_REAL || args.which > ITIMER_PROF) return answer(thread, -EINVAL);
+  Timer *timer = interval_timer(thread->process, args.which);
+  if (thread->call == SYS_getitimer) answer(thread, get_timer(thread, timer, getitimer_args(thread).curr_value));
+  else answer(thread, set_timer(thread, timer, args.new_value, args.old_value, false));
 }
 
-const Call timer_calls[] = {
-    {SYS_timerfd_create, on_timerfd_create},
-    {SYS_timerfd_settime, on_timerfd_settime},
-    {SYS_timerfd_gettime, on_timerfd_gettime},
-    {SYS_alarm, on_alarm},
-    {SYS_setitimer, on_itimer},
-    {SYS_getitimer, on_itimer},
-    {0},
-};
+const Call timer_calls[] = {{SYS_alarm, on_alarm}, {SYS_setitimer, on_itimer}, {SYS_getitimer, on_itimer}, {0}};

@@ -1,10 +1,13 @@
 // Controls the program's threads through ptrace, and follows their starts and ends.
 #include "tracee.h"
 
+#include "buffer.h"
 #include "calls.h"
+#include "clocks.h"
 #include "deadline.h"
 #include "failure.h"
 #include "futex.h"
+#include "messages.h"
 #include "processes.h"
 #include "scheduler.h"
 #include "timers.h"
@@ -12,7 +15,6 @@
 #include "watchdog.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,9 +44,17 @@ Thread *add_thread(Process *process, pid_t tid) {
   return threads[thread_count++] = thread;
 }
 
+// The live thread with a real or a virtual id, or NULL.
+Thread *thread_with_id(pid_t id) {
+  for (int i = 0; i < thread_count; i++)
+    if (!threads[i]->has_ended && (threads[i]->virtual_tid == id || threads[i]->tid == id)) return threads[i];
+  return NULL;
+}
+
 Process *add_process(Process *parent, pid_t pid) {
   Process *process = malloc(sizeof *process);
   *process = (Process){.next = processes, .parent = parent, .pid = pid, .virtual_pid = next_virtual_id(pid)};
+  process->start_time = monotonic_time();
   process->pidfd = syscall(SYS_pidfd_open, pid, 0);
   if (parent) process->command = parent->command, process->signalfd = parent->signalfd;
   processes = process;
@@ -59,6 +69,7 @@ static void end_thread(Thread *thread) {
   if (thread->has_ended) return;
   ASSERT(thread->process->live_threads > 0);
   end_wait(thread);
+  stop_thread_timers(thread);
   thread->has_ended = true;
   thread->process->live_threads--;
 }
@@ -83,7 +94,8 @@ static void record_end(pid_t tid, int status) {
     process->has_ended = true;
     process->status = status;
     close(process->pidfd);
-    cancel_timers(process);
+    delete_timers(INTERVAL_TIMER, process);
+    delete_timers(POSIX_TIMER, process);
     // The parent gets SIGCHLD, and a child may have asked for a signal with PR_SET_PDEATHSIG.
     for (Process *other = processes; other; other = other->next)
       if (other == process->parent || other->parent == process) other->may_have_signals = true;
@@ -107,6 +119,7 @@ static pid_t await_event(Thread *running, int *status) {
 // Threads die in parallel, so nothing else may run until the last one has.
 static void await_end(const Process *process) {
   for (int status; !process->has_ended;) await_event(NULL, &status);
+  settle_family(process);
   wake_joiners(process);
 }
 
@@ -138,7 +151,7 @@ static int await_stop(Thread *thread) {
     if (tid == thread->tid || status >> 16 == PTRACE_EVENT_EXEC) return status;
     early_stop = tid;
   }
-  if (thread->is_exiting) wake_joiners(thread->process);
+  if (thread->is_exiting && !thread->process->has_ended) wake_joiners(thread->process);
   else await_end(thread->process);
   return ENDED;
 }
@@ -175,11 +188,17 @@ bool poke(const Thread *thread, Address address, const void *from, size_t length
 
 // Reads the start of a file in /proc as a string.
 void read_proc(const Thread *thread, const char *name, char *text, size_t size) {
-  snprintf(text, size, "/proc/%d/%s", thread->tid, name);
-  int file = open(text, O_RDONLY);
-  ssize_t length = read(file, text, size - 1);
-  text[length < 0 ? 0 : length] = '\0';
-  close(file);
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/%s", thread->tid, name);
+  read_text(path, text, size);
+}
+
+FILE *open_memory_map(const Thread *thread) {
+  char path[64];
+  sprintf(path, "/proc/%d/maps", thread->tid);
+  FILE *maps = fopen(path, "r");
+  if (!maps) fail("cannot read the memory map of a process: %s", strerror(errno));
+  return maps;
 }
 
 static bool has_child_left_memory(Thread *parent) {
@@ -205,9 +224,10 @@ void adopt_child(Thread *parent, int event) {
   early_stop = tid;
   bool is_thread = syscall(SYS_tgkill, parent->process->pid, tid, 0) == 0;
   Process *process = is_thread ? parent->process : add_process(parent->process, tid);
-  add_thread(process, tid);
+  add_thread(process, tid)->excluded_processors = parent->excluded_processors;
   early_stop = 0;
-  if (is_thread) return;
+  if (is_thread) return report_limit("threads");
+  if (event != PTRACE_EVENT_VFORK && parent->process->has_shared_memory) report_limit("shared-memory");
   if (event != PTRACE_EVENT_VFORK) return return_from_fork(parent, process);
   wait_for(parent, (Wait){.is_ready = has_child_left_memory,
                           .finish = finish_vfork,

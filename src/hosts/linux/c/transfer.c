@@ -19,6 +19,11 @@ enum { ERESTARTSYS = 512 };
 PROTOTYPE(write, int fd, Address buf, size_t count);
 PROTOTYPE(writev, int fd, Address iov, unsigned iovcnt);
 
+// Those of preadv2 and pwritev2; 0 for any other call.
+int vector_flags(const Thread *thread) {
+  return thread->call == SYS_preadv2 || thread->call == SYS_pwritev2 ? pwritev2_args(thread).flags : 0;
+}
+
 static struct iovec parts[IOV_MAX];
 
 // Replaces a list of parts in the program with our copy of it.
@@ -57,9 +62,12 @@ struct msghdr as_message(const Thread *thread) {
   }
   case SYS_readv:
   case SYS_writev:
-  case SYS_pwritev: {
+  case SYS_preadv:
+  case SYS_pwritev:
+  case SYS_preadv2:
+  case SYS_pwritev2: {
     struct writev_args args = writev_args(thread);
-    return with_parts(thread, (struct msghdr){.msg_iov = (void *)args.iov, .msg_iovlen = args.iovcnt});
+    return with_parts(thread, (struct msghdr){.msg_iov = (void *)args.iov, .msg_iovlen = args.iovcnt, .msg_flags = vector_flags(thread) & RWF_NOWAIT ? MSG_DONTWAIT : 0});
   }
   case SYS_sendto:
   case SYS_recvfrom: {

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 // The calls that read have the same arguments.
+PROTOTYPE(pwritev2, int fd, Address iov, unsigned iovcnt, off_t offset, off_t offset_high, int flags);
 PROTOTYPE(sendto, int sockfd, Address buf, size_t len, int flags, Address dest_addr, Address addrlen);
 PROTOTYPE(sendmsg, int sockfd, Address msg, int flags);
 PROTOTYPE(recvmmsg, int sockfd, Address msgvec, unsigned vlen, int flags, Address timeout);
@@ -19,6 +20,7 @@ static inline size_t smaller(size_t a, size_t b) { return a < b ? a : b; }
 
 static inline size_t larger(size_t a, size_t b) { return a > b ? a : b; }
 
+int vector_flags(const Thread *);
 struct msghdr message_at(const Thread *, Address, int flags);
 struct msghdr as_message(const Thread *);
 size_t length_of(const struct msghdr *);

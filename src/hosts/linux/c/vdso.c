@@ -40,9 +40,9 @@ __asm__(".pushsection .rodata\n"
         "  xor %edx, %edx; mov $\\divisor, %ecx; div %rcx\n"
         ".endm\n"
 
-        "shared_clock_gettime: read_or_call 228\n"
-        // The bits are the clocks of is_wall_clock().
-        "  cmp $31, %edi; ja 1f; mov $0x921, %ecx; bt %edi, %ecx; jnc 1f; add WALL_OFFSET, %rax\n"
+        // The first bits are the clocks that every Linux has, except those of CPU time. The second are the wall clocks.
+        "shared_clock_gettime: mov $228, %eax; cmp $31, %edi; ja 9f; mov $0x8f3, %ecx; bt %edi, %ecx; jnc 9f\n"
+        "  read_or_call 228; mov $0x821, %ecx; bt %edi, %ecx; jnc 1f; add WALL_OFFSET, %rax\n"
         "1: divide 1000000000; mov %rax, (%rsi); mov %rdx, 8(%rsi); xor %eax, %eax; ret\n"
 
         "shared_gettimeofday: read_or_call 96; add WALL_OFFSET, %rax; divide 1000; divide 1000000\n"

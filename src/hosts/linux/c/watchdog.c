@@ -1,5 +1,6 @@
-// Ends a step that would never finish. Neither limit depends on the machine's load: one counts CPU time, and the other
-// counts only while the thread sleeps in the kernel.
+// The last resort against a step that never finishes. A loop of system calls ends by the count in scheduler.c, and one
+// that changes nothing by the proof in spin.c. Any other cannot be told from a long computation, so it gets a generous
+// limit of real CPU time, which ends the session with an error.
 //
 // It also interrupts a thread that computes for long, so that spin.c can examine it. This is the supervisor's only use
 // of real time, and must not influence the program. To test that, a session can interrupt threads all the time.
@@ -27,6 +28,8 @@
 // A single step costs several microseconds, so this keeps examinations to a fraction of the time before them.
 #define TIME_PER_PROBE_STEP (100 * MICROSECOND)
 enum { RANDOM_PROBE_STEPS = 4 };
+// No simulated call sleeps in the kernel, so a fraction of the limit is enough for one that does.
+enum { BLOCKED_DIVISOR = 10 };
 
 static volatile sig_atomic_t is_due, is_in_step, is_ticking;
 static int64_t limit, tick, used_cpu, own_cpu, unchecked_time;
@@ -106,15 +109,17 @@ static void check_limits(const Thread *running) {
 
   charge_all();
   if (used_cpu > limit)
-    fail("the program used %g s of CPU time without waiting for input or a timer; check for an endless loop. "
-         "A thread that spins until another one acts needs a sleep or a yield",
+    fail("the program used %g s of CPU time without waiting for input or a timer; check for an endless loop, "
+         "or raise CAPCHECK_MAX_STEP_SECONDS. A thread that spins until another one acts needs a sleep or a yield",
          (double)limit / SECOND);
 
   if (running && is_asleep(running)) stretch.blocked_time += CHECK_INTERVAL;
-  if (stretch.blocked_time > limit) {
+  if (stretch.blocked_time > limit / BLOCKED_DIVISOR) {
     char call[64];
     read_proc(running, "syscall", call, sizeof call);
-    fail("the program is blocked in system call %d, which the supervisor cannot simulate", atoi(call));
+    fail("the program is blocked in system call %d, which the supervisor cannot simulate. "
+         "If that call is only slow, raise CAPCHECK_MAX_STEP_SECONDS",
+         atoi(call));
   }
 }
 

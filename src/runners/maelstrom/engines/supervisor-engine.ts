@@ -9,7 +9,7 @@ import {
   type Step,
 } from '../../../hosts/engine.ts';
 import type { Report } from '../../../hosts/linux/messages.ts';
-import { type Launch, Session, type SessionOptions } from '../../../hosts/linux/session.ts';
+import { type Launch, Session } from '../../../hosts/linux/session.ts';
 import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';
 
 /**
@@ -17,7 +17,7 @@ import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';
  * order of its hash tables, so a replay from another shell must not see other values.
  */
 const VOLATILE_VARIABLES =
-  /^(_|PWD|OLDPWD|INIT_CWD|SHLVL|COLUMNS|LINES|COLOR|EDITOR|NODE|DISPLAY|WINDOWID|STY|(npm_|SSH_|TERM|TMUX|VSCODE_|XDG_SESSION_|DBUS_|GITHUB_|RUNNER_|VITEST|CAPCHECK_).*)$/;
+  /^(_|PWD|OLDPWD|INIT_CWD|SHLVL|COLUMNS|LINES|COLOR|EDITOR|NODE|DISPLAY|WINDOWID|STY|LANGUAGE|(LC_|npm_|SSH_|TERM|TMUX|VSCODE_|XDG_SESSION_|DBUS_|GITHUB_|RUNNER_|VITEST|CAPCHECK_).*)$/;
 
 function programEnvironment(folder: string): Launch['env'] {
   // Files that one run leaves behind would change the next. Java names one in /tmp after its process id.
@@ -27,7 +27,9 @@ function programEnvironment(folder: string): Launch['env'] {
     JAVA_TOOL_OPTIONS: `-XX:-UsePerfData ${process.env['JAVA_TOOL_OPTIONS'] ?? ''}`.trim(),
   };
   return Object.fromEntries(
-    Object.entries({ ...process.env, ...isolation }).filter(([name]) => !VOLATILE_VARIABLES.test(name)),
+    Object.entries({ ...process.env, ...isolation, LANG: 'C.UTF-8', TZ: 'UTC' }).filter(
+      ([name]) => !VOLATILE_VARIABLES.test(name),
+    ),
   );
 }
 
@@ -44,8 +46,10 @@ class SupervisedProcess implements ProgramProcess {
 
   step({ monotonicMicros, wallMicros }: ClockReadings, input: string): Step {
     const step: { stdout: string; stderr: string; exit?: number | string } = { stdout: '', stderr: '' };
+    const limits: string[] = [];
     const onReport = ({ type, values: [code, signal], bytes }: Report): void => {
       if (type === 'exit') step.exit = signal === 0 ? code : signalName(signal);
+      if (type === 'limit') limits.push(bytes.toString());
       if (type === 'limit' && limitNamed(bytes.toString()).fails)
         step.stderr += `capcheck: ${describeLimit(bytes.toString(), ['the program'])}\n`;
     };
@@ -55,7 +59,7 @@ class SupervisedProcess implements ProgramProcess {
         onOutput: (stream, text) => (step[stream] += text),
         onReport,
       });
-      return { ...step, wakeMicros };
+      return { ...step, wakeMicros, limits };
     } catch (error) {
       if (!(error instanceof SupervisorError)) throw error;
       throw new ProgramFailure(
@@ -71,12 +75,12 @@ class SupervisedProcess implements ProgramProcess {
 }
 
 /** Runs an executable and its child processes under the supervisor. Call `whyNoSupervisor` first. */
-export function openSupervisorEngine({ path, args }: ProgramSpec, options: SessionOptions = {}): Engine {
+export function openSupervisorEngine({ path, args }: ProgramSpec): Engine {
   return {
     name: 'supervisor',
     isExact: true,
     start({ seed, folder }) {
-      const session = new Session(options);
+      const session = new Session();
       session.send({ type: 'seed', values: [seed] });
       session.spawn(0, { argv: [path, ...args], cwd: folder(), env: programEnvironment(folder()) });
       return new SupervisedProcess(session);

@@ -121,7 +121,9 @@ export class BootedHost implements StepListener {
     if (reason === 'end-of-run') return this.#session.close();
     this.#session.send({ type: 'kill' });
     if (reason === 'power-loss') this.#session.send({ type: 'lose-power' });
-    // The TCP stack closes the connections by itself, so the reports are not needed.
-    withAdvice(this.#machine.host.name, () => this.#session.flush());
+    // The TCP stack closes the connections by itself, so their reports are not needed.
+    withAdvice(this.#machine.host.name, () =>
+      this.#session.flush((report) => report.type === 'limit' && this.onReport(report)),
+    );
   }
 }

@@ -1,7 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
-import { EPOCH_MICROS } from '../../../simulation/clock.ts';
-import { MICROS_PER_SECOND } from '../../../support/units.ts';
 
 /** As `c/machine.c` of the supervisor reports them. */
 const PROCESSORS = [0, 1];
@@ -16,17 +14,27 @@ function describeProcessors(): string {
   return PROCESSORS.map(describe).join('');
 }
 
+/** Some runtimes, such as Java, take the home folder from here and not from the variable. */
+function describeUsers(home: string): string {
+  const others = readFileSync('/etc/passwd', 'utf8').match(/^(?!nobody:).+/gm) ?? [];
+  return lines(...others, `nobody:x:65534:65534:nobody:${home}:/bin/sh`);
+}
+
 /**
  * The files that describe a host's machine, by their paths in the supervisor's host folder. Those of /proc and /sys show
- * an idle machine, and are all of these folders that programs see, apart from the list in `c/paths.c`.
+ * an idle machine, and are all of these folders that programs see, apart from those of `c/proc.c`.
  *
  * @param addresses the address of each host name
  */
-export function machineFiles(name: string, addresses: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
+export function machineFiles(
+  name: string,
+  addresses: ReadonlyMap<string, string>,
+  home = '/nonexistent',
+): Readonly<Record<string, string>> {
   const processors = lines(PROCESSORS.join('-'));
   const memory = ['MemTotal', 'MemFree', 'MemAvailable'].map((field) => `${field}: ${totalmem() / 1024} kB`);
   const unused = ['Buffers', 'Cached', 'SwapTotal', 'SwapFree'].map((field) => `${field}: 0 kB`);
-  const load = ['', ...PROCESSORS].map((id) => `cpu${id} 0 0 0 100 0 0 0 0 0 0`);
+  const mounts = lines('root / rootfs ro 0 0', 'disk /run tmpfs rw 0 0', 'disk /tmp tmpfs rw 0 0');
   return {
     hostname: lines(name),
     hosts: lines(
@@ -38,22 +46,16 @@ export function machineFiles(name: string, addresses: ReadonlyMap<string, string
     // Queries to an address outside the test fail at once.
     'resolv.conf': lines('nameserver 192.0.2.53'),
     'proc/net/if_inet6': lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`),
+    passwd: describeUsers(home),
     'proc/cpuinfo': describeProcessors(),
     'proc/meminfo': lines(...memory, ...unused),
-    'proc/mounts': lines('root / rootfs ro 0 0', 'disk /run tmpfs rw 0 0', 'disk /tmp tmpfs rw 0 0'),
+    'proc/mounts': mounts,
     'proc/loadavg': lines('0.00 0.00 0.00 1/1 1'),
-    'proc/uptime': lines('1000.00 1000.00'),
-    'proc/stat': lines(...load, `btime ${EPOCH_MICROS / MICROS_PER_SECOND}`),
-    // Each process has 64 MiB of memory, and has used no CPU time.
-    'proc/self/stat': lines(`2 (program) S 1 2 1${' 0'.repeat(11)} 20 0 1 0 0 67108864 16384${' 0'.repeat(28)}`),
+    // Those of the supervisor. Other processes show their real ones.
+    'proc/self/cmdline': 'init\0',
+    'proc/self/comm': lines('init'),
+    'proc/self/mounts': mounts,
     'proc/self/statm': lines('16384 16384 0 0 0 0 0'),
-    'proc/self/status': lines(
-      'Name:\tprogram',
-      'TracerPid:\t0',
-      'VmSize:\t65536 kB',
-      'VmRSS:\t65536 kB',
-      'Threads:\t1',
-    ),
     'sys/devices/system/cpu/online': processors,
     'sys/devices/system/cpu/possible': processors,
     'sys/devices/system/cpu/present': processors,

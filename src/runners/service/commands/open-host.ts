@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { aliasesOf, allHosts, type Test } from '../../../definition/tests/test.ts';
-import { entriesOfTmp } from '../../../hosts/linux/entries-of-tmp.ts';
+import { stateFolders, temporaryEntries } from '../../../hosts/linux/real-paths.ts';
 import { HOST_FOLDER, type Launch, Session, type SessionOptions } from '../../../hosts/linux/session.ts';
 import { SupervisorError } from '../../../hosts/linux/supervisor-error.ts';
 import { parseAddress } from '../../../hosts/tcp/addresses.ts';
@@ -14,6 +14,8 @@ export const USE_LIVE = 'To test without the simulation, use "capcheck live".';
 
 interface HostOptions extends SessionOptions {
   readonly diskMebibytes: number;
+  /** Whether the home folder and those of /var are writable. */
+  readonly hasStateFolders: boolean;
   /** All that the host may run. */
   readonly launches: readonly Launch[];
 }
@@ -28,10 +30,15 @@ export function openHost(test: Test, name: string, options: HostOptions): { sess
     address: parseAddress(addressOf(name)),
     diskMebibytes: options.diskMebibytes,
     folder: realpathSync(dirname(test.file)),
-    visibleInTmp: entriesOfTmp([dirname(test.file), ...mentioned]),
+    visible: temporaryEntries([dirname(test.file), ...mentioned]),
+    stateFolders: options.hasStateFolders ? stateFolders(options.launches.map(({ env }) => env)) : [],
   });
   const names = [...allHosts(test).map((host) => [host, host] as const), ...aliasesOf(test)];
-  const files = machineFiles(name, new Map(names.map(([alias, host]) => [alias, addressOf(host)])));
+  const files = machineFiles(
+    name,
+    new Map(names.map(([alias, host]) => [alias, addressOf(host)])),
+    options.launches[0]?.env['HOME'],
+  );
   writeFiles(join(root, HOST_FOLDER), files);
   return { session, root };
 }

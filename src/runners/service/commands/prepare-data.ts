@@ -50,7 +50,11 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
   };
   return withAdvice(who, () => {
     const diskMebibytes = hosts.length * Math.max(...sizes);
-    const { session, root } = openHost(test, hosts[0]!.name, { diskMebibytes, launches: [launch] });
+    const { session, root } = openHost(test, hosts[0]!.name, {
+      diskMebibytes,
+      hasStateFolders: false,
+      launches: [launch],
+    });
     try {
       for (const { data } of hosts) mkdirSync(join(root, data), { recursive: true });
       writeFileSync(join(root, ENVIRONMENT_FILE), JSON.stringify(process.env));

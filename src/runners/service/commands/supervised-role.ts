@@ -89,6 +89,7 @@ class SupervisedHosts implements PreparedNode {
   #open({ host: { name }, isLogged, isInterrupted }: BootedMachine): void {
     const { session, root } = openHost(this.#test, name, {
       diskMebibytes: this.#live.diskMebibytes ?? DISK_MEBIBYTES,
+      hasStateFolders: true,
       launches: [...this.#launchesOf(name, true, 1), ...this.#launchesOf(name, false, 2)],
       interrupt: isInterrupted,
       reportStops: isLogged,

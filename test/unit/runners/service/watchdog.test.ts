@@ -1,10 +1,11 @@
-import { expect, test, vi } from 'vitest';
-import { PROGRESS } from '../../../../src/runners/service/thread-protocol.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { PROGRESS, SUPERVISED } from '../../../../src/runners/service/thread-protocol.ts';
 import { waitForReply } from '../../../../src/runners/service/watchdog.ts';
 
 /** Watches a fake thread that replies after an hour. Returns the seconds after which it is given up, if it is. */
-function giveUpSeconds(cpuShare: number, secondsPerEvent: number): number | undefined {
-  const counters = new Int32Array(2);
+function giveUpSeconds(cpuShare: number, secondsPerEvent: number, isSupervised = false): number | undefined {
+  const counters = new Int32Array(3);
+  counters[SUPERVISED] = Number(isSupervised);
   let seconds = 0;
   const cpu = vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: 1e6 * cpuShare * seconds, system: 0 }));
   const wait = vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, millis = Infinity) => {
@@ -17,17 +18,25 @@ function giveUpSeconds(cpuShare: number, secondsPerEvent: number): number | unde
   return hasReplied ? undefined : seconds;
 }
 
-test('a loop without events is given up after a minute of CPU time, however busy the machine is', () => {
-  expect(giveUpSeconds(1, Infinity)).toSatisfy((seconds: number) => seconds >= 60 && seconds <= 70);
-  expect(giveUpSeconds(0.1, Infinity)).toSatisfy((seconds: number) => seconds >= 600 && seconds <= 610);
+test('a loop without events is given up after five minutes of CPU time, however busy the machine is', () => {
+  expect([1, 0.1, 8].map((cpuShare) => giveUpSeconds(cpuShare, Infinity))).toEqual([300, 3000, 300]);
 });
 
-test('a thread that is blocked or has died is given up after two minutes', () => {
-  expect(giveUpSeconds(0, Infinity)).toBe(120);
+test('a thread that is blocked or has died is given up, unless it waits for the supervisor', () => {
+  expect(giveUpSeconds(0, Infinity)).toBe(300);
+  expect(giveUpSeconds(0, Infinity, true)).toBeUndefined();
+});
+
+test('a variable sets the limit', () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '900');
+  expect(giveUpSeconds(1, Infinity)).toBe(900);
+  vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '5m');
+  expect(() => waitForReply(new Int32Array(3), 0)).toThrow('CAPCHECK_MAX_STEP_SECONDS must be a positive number');
 });
 
 test.each([
-  [1, 50],
+  [1, 250],
   [0.05, 1000],
   [0, 100],
 ])('a thread with %d of a core and an event every %d s may take any time', (cpuShare, secondsPerEvent) => {

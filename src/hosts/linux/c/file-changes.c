@@ -1,0 +1,212 @@
+// The calls that change names, sizes and attributes. The kernel performs them, and the supervisor records their effect
+// on the times of files and on the disk.
+#include "file-changes.h"
+
+#include "arguments.h"
+#include "clocks.h"
+#include "disk.h"
+#include "fifos.h"
+#include "file-times.h"
+#include "messages.h"
+#include "scheduler.h"
+#include "tracee.h"
+#include "vdso.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/un.h>
+
+#ifndef SYS_fchmodat2
+#define SYS_fchmodat2 452
+#endif
+
+// Runs a call that changes a file, and explains the errors that the host's mounts cause.
+int64_t execute_change(Thread *thread, Place place) {
+  int64_t result = execute_unchanged(thread);
+  char path[PAGE];
+  if (result == -EXDEV) report_limit("cross-device");
+  // Python tries to cache each module that it compiles.
+  if (result == -EROFS && peek_path(thread, place.path, path) && !strstr(path, "__pycache__"))
+    report_limit("read-only");
+  return result;
+}
+
+void mark_entries_changed(File *folder) {
+  mark_modified(folder);
+  if (folder) record_metadata(folder);
+}
+
+// Removing data or a name takes time, so that a crash can occur before the program replaces them.
+void wait_after_removal(Thread *thread) {
+  wait_for(thread, (Wait){.deadline = deadline_in(DISK_TIME), .ignores_signals = true});
+}
+
+PROTOTYPE(link, Address oldpath, Address newpath);
+PROTOTYPE(linkat, int olddirfd, Address oldpath, int newdirfd, Address newpath, int flags);
+PROTOTYPE(symlinkat, Address target, int newdirfd, Address linkpath);
+PROTOTYPE(fchmodat2, int dirfd, Address pathname, mode_t mode, int flags);
+PROTOTYPE(fchownat, int dirfd, Address pathname, uid_t owner, gid_t group, int flags);
+
+// The file that a call changes; of two, the old one. Most calls begin like link or like linkat.
+static Place place_of(const Thread *thread) {
+  struct linkat_args at = linkat_args(thread);
+  switch (thread->call) {
+  case SYS_fchmod:
+  case SYS_fchown:
+  case SYS_fsetxattr:
+  case SYS_fremovexattr:
+  case SYS_ftruncate:
+    return (Place){.dirfd = fd_argument(thread)};
+  case SYS_chmod:
+  case SYS_chown:
+  case SYS_setxattr:
+  case SYS_removexattr:
+  case SYS_truncate:
+    return (Place){AT_FDCWD, link_args(thread).oldpath, true};
+  case SYS_mkdirat:
+  case SYS_mknodat:
+  case SYS_unlinkat:
+  case SYS_renameat:
+  case SYS_renameat2:
+    return (Place){at.olddirfd, at.oldpath, false};
+  case SYS_fchmodat:
+    return (Place){at.olddirfd, at.oldpath, true};
+  case SYS_fchmodat2:
+    return (Place){at.olddirfd, at.oldpath, !(fchmodat2_args(thread).flags & AT_SYMLINK_NOFOLLOW)};
+  case SYS_fchownat:
+    return (Place){at.olddirfd, at.oldpath, !(fchownat_args(thread).flags & AT_SYMLINK_NOFOLLOW)};
+  case SYS_symlink:
+    return (Place){AT_FDCWD, link_args(thread).newpath, false};
+  case SYS_symlinkat:
+    return (Place){symlinkat_args(thread).newdirfd, symlinkat_args(thread).linkpath, false};
+  default:
+    return (Place){AT_FDCWD, link_args(thread).oldpath, false};
+  }
+}
+
+static Place new_place_of(const Thread *thread) {
+  if (thread->call == SYS_link || thread->call == SYS_rename)
+    return (Place){AT_FDCWD, link_args(thread).newpath, false};
+  return (Place){linkat_args(thread).newdirfd, linkat_args(thread).newpath, false};
+}
+
+static void on_create(Thread *thread) {
+  Place place = place_of(thread);
+  if (execute_change(thread, place) < 0) return;
+  if (thread->call == SYS_mknod || thread->call == SYS_mknodat) expect_fifos();
+  mark_created(file_at(thread, place));
+  mark_entries_changed(folder_at(thread, place));
+}
+
+PROTOTYPE(bind, int sockfd, Address addr, socklen_t addrlen);
+
+// For a socket of the kernel. One of AF_UNIX may create a file.
+void execute_bind(Thread *thread) {
+  struct bind_args args = bind_args(thread);
+  // The path may lack its NUL.
+  union {
+    char bytes[sizeof(struct sockaddr_un) + 1];
+    struct sockaddr_un name;
+  } address = {0};
+  if (execute_unchanged(thread) < 0 || args.addrlen > sizeof address.name || !peek(thread, args.addr, &address, args.addrlen)) return;
+  if (address.name.sun_family != AF_UNIX || !address.name.sun_path[0]) return;
+  Place place = {AT_FDCWD, share(&address, sizeof address) + offsetof(struct sockaddr_un, sun_path), false};
+  mark_created(file_at(thread, place));
+  mark_modified(folder_at(thread, place));
+}
+
+static void on_link(Thread *thread) {
+  Place place = new_place_of(thread);
+  if (execute_change(thread, place) < 0) return;
+  mark_changed(file_at(thread, place));
+  mark_entries_changed(folder_at(thread, place));
+}
+
+static void on_remove(Thread *thread) {
+  Place place = place_of(thread);
+  File *file = file_at(thread, place), *folder = folder_at(thread, place);
+  if (execute_change(thread, place) < 0) return;
+  if (file) file->is_linkable = false;
+  mark_changed(file);
+  mark_entries_changed(folder);
+  wait_after_removal(thread);
+}
+
+static void on_rename(Thread *thread) {
+  Place from = place_of(thread), to = new_place_of(thread);
+  File *moved = file_at(thread, from), *replaced = file_at(thread, to);
+  File *source = folder_at(thread, from), *target = folder_at(thread, to);
+  if (execute_change(thread, to) < 0 || moved == replaced) return;
+  mark_changed(moved);
+  mark_changed(replaced);
+  mark_entries_changed(source);
+  mark_entries_changed(target);
+  wait_after_removal(thread);
+}
+
+static void on_set_attribute(Thread *thread) {
+  Place place = place_of(thread);
+  if (execute_change(thread, place) >= 0) mark_changed(file_at(thread, place));
+}
+
+PROTOTYPE(truncate, Address path, off_t length);
+
+static void on_truncate(Thread *thread) {
+  Place place = place_of(thread);
+  File *file = file_at(thread, place);
+  if (execute_change(thread, place) < 0 || !file) return;
+  mark_modified(file);
+  record_truncation(file, truncate_args(thread).length);
+  wait_after_removal(thread);
+}
+
+PROTOTYPE(fallocate, int fd, int mode, off_t offset, off_t len);
+
+// Stores reserve hundreds of megabytes for their logs. The disk is in memory, so only the last byte is allocated.
+static void on_fallocate(Thread *thread) {
+  struct fallocate_args args = fallocate_args(thread);
+  if (args.mode == 0 && args.offset >= 0 && args.len > 0 && args.len <= INT64_MAX - args.offset) {
+    args.offset += args.len - 1;
+    args.len = 1;
+  }
+  if (execute(thread, SYS_fallocate, (Register[ARGUMENTS]){args.fd, args.mode, args.offset, args.len}) == 0)
+    mark_modified(file_at(thread, (Place){.dirfd = args.fd}));
+}
+
+const Call file_change_calls[] = {
+    {SYS_mkdir, on_create},
+    {SYS_mkdirat, on_create},
+    {SYS_mknod, on_create},
+    {SYS_mknodat, on_create},
+    {SYS_symlink, on_create},
+    {SYS_symlinkat, on_create},
+    {SYS_link, on_link},
+    {SYS_linkat, on_link},
+    {SYS_unlink, on_remove},
+    {SYS_unlinkat, on_remove},
+    {SYS_rmdir, on_remove},
+    {SYS_rename, on_rename},
+    {SYS_renameat, on_rename},
+    {SYS_renameat2, on_rename},
+    {SYS_chmod, on_set_attribute},
+    {SYS_fchmod, on_set_attribute},
+    {SYS_fchmodat, on_set_attribute},
+    {SYS_fchmodat2, on_set_attribute},
+    {SYS_chown, on_set_attribute},
+    {SYS_fchown, on_set_attribute},
+    {SYS_lchown, on_set_attribute},
+    {SYS_fchownat, on_set_attribute},
+    {SYS_setxattr, on_set_attribute},
+    {SYS_fsetxattr, on_set_attribute},
+    {SYS_lsetxattr, on_set_attribute},
+    {SYS_removexattr, on_set_attribute},
+    {SYS_fremovexattr, on_set_attribute},
+    {SYS_lremovexattr, on_set_attribute},
+    {SYS_truncate, on_truncate},
+    {SYS_ftruncate, on_truncate},
+    {SYS_fallocate, on_fallocate},
+    {0},
+};

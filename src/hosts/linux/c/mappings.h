@@ -1,0 +1,5 @@
+#pragma once
+
+#include "calls.h"
+
+extern const Call mapping_calls[];
