@@ -53,7 +53,10 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'each process appears to use 64 MiB',
   },
   'job-control': { feature: 'a signal that stops a process, such as SIGTSTP', difference: 'the process continues' },
-  splice: { feature: 'splice with a socket, a device or its output', difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves' },
+  splice: {
+    feature: 'splice with a socket, a device or its output',
+    difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves',
+  },
   'proc-tables': unsupported('the tables of sockets or locks in /proc'),
   pseudoterminal: unsupported('a pseudoterminal'),
   sigstop: unsupported('the signal SIGSTOP'),

@@ -111,7 +111,9 @@ void execute_bind(Thread *thread) {
     char bytes[sizeof(struct sockaddr_un) + 1];
     struct sockaddr_un name;
   } address = {0};
-  if (execute_unchanged(thread) < 0 || args.addrlen > sizeof address.name || !peek(thread, args.addr, &address, args.addrlen)) return;
+  if (execute_unchanged(thread) < 0 || args.addrlen > sizeof address.name ||
+      !peek(thread, args.addr, &address, args.addrlen))
+    return;
   if (address.name.sun_family != AF_UNIX || !address.name.sun_path[0]) return;
   Place place = {AT_FDCWD, share(&address, sizeof address) + offsetof(struct sockaddr_un, sun_path), false};
   mark_created(file_at(thread, place));

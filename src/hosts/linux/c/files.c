@@ -63,7 +63,8 @@ static bool is_random_device(const struct stat *status) {
 // This and start_write() return whether a wait has taken over the copy.
 static bool start_read(Thread *thread, int copy, const struct stat *status) {
   if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return before_file_read(status), false;
-  if (S_ISSOCK(status->st_mode) && !has_offset(thread)) return read_socket(thread, copy, file_of(status)->socket), false;
+  if (S_ISSOCK(status->st_mode) && !has_offset(thread))
+    return read_socket(thread, copy, file_of(status)->socket), false;
   struct msghdr header = as_message(thread);
   if (!header.msg_iov) return false;
   if (is_random_device(status)) return answer_random(thread, header.msg_iov, header.msg_iovlen), false;
@@ -98,7 +99,8 @@ static bool start_write(Thread *thread, int copy, const struct stat *status) {
   static Buffer data;
   struct msghdr header = as_message(thread);
   if (S_ISREG(status->st_mode))
-    before_file_write(copy, has_offset(thread) ? pwritev2_args(thread).offset : CURRENT_POSITION, length_of(&header), vector_flags(thread));
+    before_file_write(copy, has_offset(thread) ? pwritev2_args(thread).offset : CURRENT_POSITION, length_of(&header),
+                      vector_flags(thread));
   if (S_ISREG(status->st_mode) || has_offset(thread)) return false;
 
   const File *file = file_of(status);
@@ -163,9 +165,6 @@ static void on_close(Thread *thread) {
 // A signal would cut the listing short, and the watchdog sends none during execute().
 static void on_list_folder(Thread *thread) { execute_unchanged(thread); }
 
-// No data needs to reach the real disk. An isolated session has the handler of syncs.c instead.
-static void on_sync(Thread *thread) { answer(thread, 0); }
-
 const Call file_calls[] = {
     {SYS_read, on_read},
     {SYS_readv, on_read},
@@ -189,7 +188,5 @@ const Call file_calls[] = {
     {SYS_close, on_close},
     {SYS_getdents, on_list_folder},
     {SYS_getdents64, on_list_folder},
-    {SYS_fsync, on_sync},
-    {SYS_fdatasync, on_sync},
     {0},
 };

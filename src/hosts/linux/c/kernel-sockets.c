@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "clocks.h"
 #include "descriptors.h"
+#include "file-changes.h"
 #include "messages.h"
 #include "paths.h"
 #include "poll.h"
@@ -46,7 +47,7 @@ static int64_t execute_without_blocking(Thread *thread, int copy) {
 // The kernel would choose a random name for a Unix socket that asks for any.
 void bind_in_kernel(Thread *thread, int copy, const SocketName *wanted) {
   static unsigned count;
-  if (wanted->any.sa_family != AF_UNIX || wanted->length != sizeof(sa_family_t)) return;
+  if (wanted->any.sa_family != AF_UNIX || wanted->length != sizeof(sa_family_t)) return execute_bind(thread);
   struct sockaddr_un name = {.sun_family = AF_UNIX};
   socklen_t length = sizeof(sa_family_t) + 1 + sprintf(name.sun_path + 1, "%05x", count++);
   if (bind(copy, (struct sockaddr *)&name, length) == 0) answer(thread, 0);

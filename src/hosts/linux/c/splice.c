@@ -41,7 +41,8 @@ static bool finish_splice(Thread *thread, Outcome outcome) {
 
 static bool may_wait_for(int copy, const struct stat *status, Address offset, int wrong_mode) {
   int flags = fcntl(copy, F_GETFL);
-  return copy >= 0 && (flags & O_ACCMODE) != wrong_mode && !(S_ISFIFO(status->st_mode) && (offset || flags & O_NONBLOCK));
+  return copy >= 0 && (flags & O_ACCMODE) != wrong_mode &&
+         !(S_ISFIFO(status->st_mode) && (offset || flags & O_NONBLOCK));
 }
 
 static void on_splice(Thread *thread) {

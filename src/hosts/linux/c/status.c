@@ -94,7 +94,8 @@ static void answer_fstat(Thread *thread, Address result) {
 
 static bool is_fstat(const Thread *thread) {
   struct fstatat_args args = fstatat_args(thread);
-  return thread->call == SYS_fstat || (thread->call == SYS_newfstatat && args.flags == AT_EMPTY_PATH && args.dirfd >= 0 && is_empty_path(thread, args.pathname));
+  return thread->call == SYS_fstat || (thread->call == SYS_newfstatat && args.flags == AT_EMPTY_PATH &&
+                                       args.dirfd >= 0 && is_empty_path(thread, args.pathname));
 }
 
 static void on_stat(Thread *thread) {

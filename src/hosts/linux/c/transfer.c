@@ -67,7 +67,9 @@ struct msghdr as_message(const Thread *thread) {
   case SYS_preadv2:
   case SYS_pwritev2: {
     struct writev_args args = writev_args(thread);
-    return with_parts(thread, (struct msghdr){.msg_iov = (void *)args.iov, .msg_iovlen = args.iovcnt, .msg_flags = vector_flags(thread) & RWF_NOWAIT ? MSG_DONTWAIT : 0});
+    return with_parts(thread, (struct msghdr){.msg_iov = (void *)args.iov,
+                                              .msg_iovlen = args.iovcnt,
+                                              .msg_flags = vector_flags(thread) & RWF_NOWAIT ? MSG_DONTWAIT : 0});
   }
   case SYS_sendto:
   case SYS_recvfrom: {
