@@ -7,9 +7,10 @@ import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
 import { compareModule } from './suites/compare.ts';
 import { cpython } from './suites/cpython.ts';
 import { go } from './suites/go.ts';
+import { libraries } from './suites/libraries.ts';
 import type { Suite } from './suites/suite.ts';
 
-const SUITES: readonly Suite[] = [cpython, go];
+const SUITES: readonly Suite[] = [cpython, go, libraries];
 
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,

@@ -1,3 +1,5 @@
+import type { SyncScope } from '../simulation/disk.ts';
+
 /** A program that speaks Maelstrom's protocol, as the user named it. */
 export interface ProgramSpec {
   /** Absolute path of an executable, a script, a `.wasm` file or the folder of a Go package. */
@@ -30,7 +32,7 @@ export interface ProgramDisk {
   append(log: string, record: unknown): void;
   read<T>(log: string): readonly T[];
   /** Starts to make the named logs durable. The caller steps the process again once `isDone` returns true. */
-  sync(...logs: readonly string[]): { isDone(): boolean };
+  sync(...logs: readonly SyncScope[]): { isDone(): boolean };
 }
 
 /** The readings of a node's clocks, in microseconds. */

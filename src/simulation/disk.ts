@@ -31,6 +31,9 @@ interface Log {
   damagedFrom: number;
 }
 
+/** What a sync covers: a whole log by its name, or its first records. */
+export type SyncScope = string | { readonly log: string; readonly length: number };
+
 /** The records on a disk at one time, by log. */
 export type DiskSnapshot = ReadonlyMap<string, readonly unknown[]>;
 
@@ -108,16 +111,16 @@ export class Disk {
    * Starts to make all writes so far to the named logs durable (fsync), or to all logs if none is named (sync). The
    * future resolves when they are.
    */
-  sync(...names: readonly string[]): Future<true> {
+  sync(...scopes: readonly SyncScope[]): Future<true> {
     this.wasSynced = true;
-    return this.#sync(names);
+    return this.#sync(scopes);
   }
 
-  #sync(names: readonly string[]): Future<true> {
+  #sync(scopes: readonly SyncScope[]): Future<true> {
     const done = new Future<true>(this.#kernel);
     const generation = this.#generation;
     const reached =
-      names.length === 0 ? Array.from(this.#logs.values(), extentOf) : names.map((name) => extentOf(this.#open(name)));
+      scopes.length === 0 ? Array.from(this.#logs.values(), extentOf) : scopes.map((scope) => this.#extentOf(scope));
     const label = mix(this.#kernel.nextLabel(), this.#label);
     const latency = SYNC_MIN_MICROS + this.#random.exponential(SYNC_MEAN_MICROS, label, SYNC) + this.slowMicros;
     const isLie = this.lyingSyncFaults > 0;
@@ -132,8 +135,8 @@ export class Disk {
   }
 
   /** Like `sync`, for a caller that blocks: it takes no time, even on a slow or stalled disk. */
-  syncNow(...names: readonly string[]): void {
-    if (this.lyingSyncFaults === 0) for (const name of names) markDurable(extentOf(this.#open(name)));
+  syncNow(...scopes: readonly SyncScope[]): void {
+    if (this.lyingSyncFaults === 0) for (const scope of scopes) markDurable(this.#extentOf(scope));
   }
 
   /**
@@ -230,6 +233,17 @@ export class Disk {
     let count = 0;
     for (const log of this.#logs.values()) count += log.records.length - log.durable;
     return count;
+  }
+
+  /** Whether a fault makes syncs slow, or stalls them. */
+  get isDelaying(): boolean {
+    return this.slowMicros > 0 || this.#stalls > 0;
+  }
+
+  #extentOf(scope: SyncScope): Extent {
+    if (typeof scope === 'string') return extentOf(this.#open(scope));
+    const whole = extentOf(this.#open(scope.log));
+    return { ...whole, length: Math.min(whole.length, scope.length) };
   }
 
   #refuse(): boolean {

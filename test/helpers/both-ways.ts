@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
 import { runHosts } from './service-run.ts';
 
 const END = 'end of results';
@@ -47,6 +47,16 @@ export async function runBothWays(
   } finally {
     rmSync(cwd, { recursive: true });
   }
+}
+
+/** The inputs for which the two results differ, shortest first. */
+export async function differencesOf(program: string, inputs: readonly unknown[]): Promise<Record<string, string>[]> {
+  const { real, simulated } = await runBothWays(program, inputs);
+  const { stringify } = JSON;
+  return inputs
+    .map((input, i) => ({ input: stringify(input), real: stringify(real[i]), simulated: stringify(simulated[i]) }))
+    .filter((_, i) => !isDeepStrictEqual(real[i], simulated[i]))
+    .sort((a, b) => a.input.length - b.input.length);
 }
 
 /** Runs named bodies of asynchronous functions, which may use `require`, and returns their results by name. */

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { PreparedNode } from '../../src/definition/nodes/node-implementation.ts';
+import type { PreparedNode, ProcessOptions } from '../../src/definition/nodes/node-implementation.ts';
 import type { Fault as PlannedFault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import { Cluster } from '../../src/runners/service/cluster.ts';
@@ -15,6 +15,10 @@ export interface RunOptions {
   /** Ends the run early, when a host has logged this as its last line. */
   readonly untilLine?: string;
   readonly trace?: boolean;
+  /** Gets the output also of a run that fails. */
+  readonly onOutput?: (text: string) => void;
+  /** Settings of each process of `runPrograms`. */
+  readonly process?: Pick<ProcessOptions, 'env' | 'maxSteps'>;
   readonly faults?: readonly PlannedFault[];
   /** The time at which they all end. Default: never. */
   readonly healMs?: number;
@@ -31,6 +35,7 @@ export interface ServiceRun {
   readonly digest: string;
   readonly waits: readonly string[];
   readonly wrongPorts: readonly string[];
+  readonly limits: readonly string[];
 }
 
 function outsidePromiseJob<T>(action: () => T): Promise<T> {
@@ -52,6 +57,7 @@ export function runHosts(
     seed = 1,
     untilMs = 10_000,
     untilLine,
+    onOutput,
     trace = false,
     at = {},
     faults = [],
@@ -63,7 +69,10 @@ export function runHosts(
   const { kernel } = simulation;
   const output = Object.fromEntries(Object.keys(hosts).map((name): [string, string[]] => [name, []]));
   const cluster = new Cluster(simulation, {
-    onOutput: (host, _, text) => output[host]!.push(...text.trimEnd().split('\n')),
+    onOutput: (host, _, text) => {
+      output[host]!.push(...text.trimEnd().split('\n'));
+      onOutput?.(text);
+    },
   });
   for (const [name, prepared] of Object.entries(hosts)) cluster.addServer(name, zonePlace(0), prepared);
   for (const [ms, action] of Object.entries(at))
@@ -77,7 +86,14 @@ export function runHosts(
         Object.values(output).some((lines) => lines.length > 0 && lines.at(-1) === untilLine);
       while (kernel.nextEventMicros <= 1000 * untilMs && !isDone()) kernel.runUntil(kernel.nextEventMicros);
       const waits = withWaits ? cluster.describeWaits() : [];
-      return { simulation, output, digest: kernel.digest.text(), waits, wrongPorts: cluster.describeWrongPorts() };
+      return {
+        simulation,
+        output,
+        digest: kernel.digest.text(),
+        waits,
+        wrongPorts: cluster.describeWrongPorts(),
+        limits: cluster.describeLimits(),
+      };
     }),
   );
 }
@@ -95,7 +111,10 @@ export async function runPrograms(files: Readonly<Record<string, string>>, optio
     writeFileSync(entry, text);
     const host = /^(\w+)\.[cm]?[jt]s$/.exec(name)?.[1];
     if (host !== undefined)
-      hosts[host] = { boot: (machine) => void machine.spawn({ entry, cwd }), graceMicros: 2_000_000 };
+      hosts[host] = {
+        boot: (machine) => void machine.spawn({ entry, cwd, ...options?.process }),
+        graceMicros: 2_000_000,
+      };
   }
   try {
     return await runHosts(hosts, options);

@@ -1,3 +1,73 @@
 import type { Limit } from './limit.ts';
 
-export const NODE_LIMITS: Readonly<Record<string, Limit>> = {};
+export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
+  'node-computation': {
+    feature: 'more than 100 million steps of computation in one event',
+    difference: 'computation takes no time, so it delays no timer and no reply',
+  },
+  'node-idle': {
+    feature: 'no timer, socket or server that keeps its process alive',
+    difference: 'the process stays idle, where Node exits',
+  },
+  'node-options': {
+    feature: 'the variable NODE_OPTIONS',
+    difference: 'it has no effect, so preloaded modules are missing',
+  },
+  'node-measurements': {
+    feature: 'measurements of memory, CPU or performance',
+    difference: 'they are constants that show no load',
+  },
+  'node-shared-objects': {
+    feature: 'changed prototypes of built-in classes',
+    difference: 'all processes of a run see the changes',
+  },
+  'node-vm-context': {
+    feature: 'a new context of node:vm',
+    difference: 'its code sees the real clock and the real Math.random, so a replay can differ',
+  },
+  'node-openssl-random': {
+    feature: 'ECDSA, DSA, random RSA padding or Diffie-Hellman keys',
+    difference: 'their bytes come from the real random numbers of OpenSSL, so a replay can differ',
+  },
+  'node-time-zone': {
+    feature: 'a value of TZ that is not the name of a time zone',
+    difference: 'local time is UTC',
+  },
+  'node-permissions': {
+    feature: 'file permissions that deny an access, or another user id',
+    difference: 'a process runs as root, and may access every file',
+  },
+  'node-system-files': {
+    feature: '/proc, /sys or an uncommon device',
+    difference: 'these files do not exist',
+  },
+  'node-disk-space': {
+    feature: 'fs.statfs',
+    difference: 'the disk always looks half full',
+  },
+  'node-full-disk': {
+    feature: 'a full disk',
+    difference: 'the host crashes at the write, so the handling of ENOSPC is not tested',
+  },
+  'node-direct-io': {
+    feature: 'the flag O_DIRECT',
+    difference: 'it has no effect, and buffers need no alignment',
+  },
+  'node-blocking-writes': {
+    feature: 'blocking file calls that make several changes in a row, such as writeFileSync',
+    difference: 'a crash never falls between these changes',
+  },
+  'node-blocking-sync': {
+    feature: 'a blocking sync, such as fsyncSync, on a slow or stalled disk',
+    difference: 'it takes no time',
+  },
+  'node-synchronous-write': {
+    feature: 'O_SYNC or O_DSYNC on a file with unsynced writes',
+    difference: 'those writes become durable too',
+  },
+  'node-unsynced-files': {
+    feature: 'files or folders that are unsynced at a power loss',
+    difference:
+      'writes are never torn or reordered within a file, and the sync of a file also saves its name and all older names',
+  },
+};

@@ -30,6 +30,7 @@ export function library<Exports extends object = object>(
     graceMillis: undefined,
     upgrade: undefined,
     replace: undefined,
+    maxSteps: undefined,
   });
   const server = fileURLToPath(entryFile(PROGRAMS.libraryServer));
   const launch = (file: string) => ({ entry: server, args: [pathToFileURL(file).href, String(PORT)] });

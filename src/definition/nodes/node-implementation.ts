@@ -167,9 +167,11 @@ export interface ProcessOptions {
   readonly entry?: string;
   /** Runs in the process, after `entry` has loaded. A rejection is an uncaught error. */
   main?(process: SimulatedProcess): unknown;
-  /** The whole environment, beside `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
   readonly env?: Readonly<Record<string, string>>;
   readonly args?: readonly string[];
+  /** See `NodeOptions.maxSteps`. */
+  readonly maxSteps?: number | undefined;
   /** Absolute path of the working directory. */
   readonly cwd: string;
   /** Exports by specifier, for modules that the process shares with the harness instead of loading its own copy. */

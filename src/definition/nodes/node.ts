@@ -18,7 +18,7 @@ const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
 export interface NodeOptions {
   /** Number of hosts that run the program. Default: 1. */
   readonly count?: number;
-  /** The whole environment, beside `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
   readonly env?: Readonly<Record<string, string>>;
   /** Command-line arguments after the entry file. */
   readonly args?: readonly string[];
@@ -37,6 +37,11 @@ export interface NodeOptions {
    * `capcheck live` loads the originals, as production does, and says so.
    */
   readonly replace?: Readonly<Record<string, string>>;
+  /**
+   * The steps after which one event of the simulation counts as an endless loop. A turn of a loop is one step.
+   * Default: 1,000,000,000.
+   */
+  readonly maxSteps?: number;
 }
 
 /**
@@ -44,7 +49,7 @@ export interface NodeOptions {
  * exits.
  *
  * @param entry the main module, relative to the test file: CommonJS, ESM or TypeScript
- * @throws RangeError if `count` or `graceMillis` is not a positive integer; TypeError if `upgrade` is not a path, or
+ * @throws RangeError if `count`, `graceMillis` or `maxSteps` is not a positive integer; TypeError if `upgrade` is not a path, or
  *   `replace` not a map of strings; UnknownNameError for an unknown option
  */
 export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
@@ -56,6 +61,7 @@ export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
     upgrade: undefined,
     aliases: undefined,
     replace: undefined,
+    maxSteps: undefined,
   });
   const { args = [] } = options;
   return defineNode(nodeProcess('node', entry, options, (file) => ({ entry: file, args })));
@@ -68,12 +74,13 @@ export function nodeProcess(
   options: NodeOptions,
   launch: (file: string) => { readonly entry: string; readonly args: readonly string[] },
 ): NodeImplementation {
-  const { count = 1, env = {}, upgrade, aliases, replace = {} } = options;
+  const { count = 1, env = {}, upgrade, aliases, replace = {}, maxSteps } = options;
   const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
   if (upgrade !== undefined && typeof upgrade !== 'string')
     throw new TypeError(`${callee}("${entry}"): upgrade must be the path of a main module, such as './v2/server.js'`);
-  if (!Number.isInteger(count) || count < 1)
-    throw new RangeError(`${callee}("${entry}"): count must be a positive integer, not ${count}`);
+  for (const [name, value = 1] of Object.entries({ count, maxSteps }))
+    if (!Number.isInteger(value) || value < 1)
+      throw new RangeError(`${callee}("${entry}"): ${name} must be a positive integer, not ${value}`);
   if (
     typeof replace !== 'object' ||
     Array.isArray(replace) ||
@@ -104,7 +111,7 @@ export function nodeProcess(
         boot(machine) {
           const { version } = machine.host;
           if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
-          machine.spawn({ ...launch(files[version - 1]!), env, cwd: directory, ...hook });
+          machine.spawn({ ...launch(files[version - 1]!), env, maxSteps, cwd: directory, ...hook });
         },
       };
     },

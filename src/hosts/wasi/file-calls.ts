@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
-import { File, Volume, type VolumeStorage } from '../../simulation/volume.ts';
-import { NANOS_PER_MILLI } from '../../support/units.ts';
+import { Directory, File, type Inode } from '../../simulation/files/inode.ts';
+import { type Place, Volume, type VolumeBase } from '../../simulation/files/volume.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
 import type { ProgramDisk } from '../engine.ts';
 import { ERRNO, type Memory, SystemCallError, type SystemCalls, WAIT } from './abi.ts';
 import { Input, Output } from './standard-streams.ts';
@@ -13,8 +14,9 @@ const ROOT_DESCRIPTOR = 3;
 /** Files are held in memory. */
 const MAX_FILE_BYTES = 2 ** 28;
 
-const NEW_DISK: VolumeStorage['base'] = {
-  find: (path) => (path === '/' || path === '/tmp' ? 'directory' : undefined),
+const NEW_DISK: VolumeBase = {
+  join: (directory, name) => posix.join(directory, name),
+  find: (path) => (path === '/' || path === '/tmp' ? new Directory(path, 0o755, 0) : undefined),
   list: (directory) => (directory === '/' ? ['tmp'] : []),
 };
 
@@ -42,7 +44,7 @@ export class FileCalls {
   constructor(memory: Memory, disk: ProgramDisk, nowMs: () => number) {
     this.#memory = memory;
     this.#disk = disk;
-    this.#volume = new Volume({ disk, nowMs, separator: '/', base: NEW_DISK });
+    this.#volume = new Volume({ disk, nowMicros: () => MICROS_PER_MILLI * nowMs(), base: NEW_DISK });
     for (const target of [this.stdin, this.stdout, this.stderr, '/']) this.#add(target, RIGHT.read | RIGHT.write, 0);
   }
 
@@ -96,7 +98,7 @@ export class FileCalls {
         const { target } = this.#get(fd, RIGHT.write);
         if (!(target instanceof File) || size < 0) return ERRNO.INVAL;
         if (size > MAX_FILE_BYTES) return ERRNO.FBIG;
-        target.truncate(Number(size));
+        this.#volume.truncate(target, Number(size));
         return 0;
       },
       fd_readdir: (fd: number, buffer: number, length: number, cookie: bigint, result: number) => {
@@ -132,21 +134,20 @@ export class FileCalls {
       },
       path_create_directory: (fd: number, name: number, length: number) => {
         const path = this.#resolve(fd, name, length);
-        if (volume.find(path) !== undefined) return ERRNO.EXIST;
-        this.#requireParent(path);
-        volume.makeDirectory(path);
+        if (this.#find(path) !== undefined) return ERRNO.EXIST;
+        volume.create(this.#placeOf(path), { kind: 'directory', mode: 0o755 });
         return 0;
       },
       path_unlink_file: (fd: number, name: number, length: number) => {
         const path = this.#resolve(fd, name, length);
         this.#requireReplaceable(path, 'file');
-        volume.remove(path);
+        volume.remove(this.#placeOf(path));
         return 0;
       },
       path_remove_directory: (fd: number, name: number, length: number) => {
         const path = this.#resolve(fd, name, length);
         this.#requireReplaceable(path, 'directory');
-        volume.remove(path);
+        volume.remove(this.#placeOf(path));
         return 0;
       },
       path_rename: (fd: number, name: number, length: number, toFd: number, toName: number, toLength: number) => {
@@ -154,9 +155,8 @@ export class FileCalls {
         const kind = this.#existing(from) instanceof File ? 'file' : 'directory';
         if (from === to) return 0;
         if (to.startsWith(posix.join(from, '/'))) return ERRNO.INVAL;
-        this.#requireParent(to);
-        if (volume.find(to) !== undefined) this.#requireReplaceable(to, kind);
-        volume.rename(from, to);
+        if (this.#find(to) !== undefined) this.#requireReplaceable(to, kind);
+        volume.rename(this.#placeOf(from), this.#placeOf(to));
         return 0;
       },
     };
@@ -185,7 +185,7 @@ export class FileCalls {
       this.#memory.transfer(vectors, count, result, (bytes) => {
         if (open.flags & FLAG.append) open.position = target.size;
         if (open.position < 0 || open.position + bytes.length > MAX_FILE_BYTES) throw new SystemCallError('FBIG');
-        target.write(open.position, bytes);
+        this.#volume.write(target, open.position, bytes);
         open.position += bytes.length;
         return bytes.length;
       });
@@ -195,22 +195,23 @@ export class FileCalls {
 
   #waitForSync({ target }: Descriptor): number {
     if (target instanceof Input || target instanceof Output) return ERRNO.INVAL;
-    this.#sync ??= this.#disk.sync(...this.#volume.logsToSync(target instanceof File ? target : undefined));
+    this.#sync ??= this.#disk.sync(
+      ...this.#volume.beginSync(target instanceof File ? target : this.#directory(target)),
+    );
     if (!this.#sync.isDone()) return WAIT;
     this.#sync = undefined;
     return 0;
   }
 
   #open(path: string, how: number, rights: bigint): File | string {
-    if (how & OPEN.create && this.#volume.find(path) === undefined) {
-      this.#requireParent(path);
-      return this.#volume.writable(path);
+    if (how & OPEN.create && this.#find(path) === undefined) {
+      return this.#volume.create(this.#placeOf(path), { kind: 'file', mode: 0o644 }) as File;
     }
     const target = this.#existing(path);
     if (how & OPEN.exclusive) throw new SystemCallError('EXIST');
     if (target instanceof File) {
       if (how & OPEN.directory) throw new SystemCallError('NOTDIR');
-      if (how & OPEN.truncate && target.size > 0) target.truncate(0);
+      if (how & OPEN.truncate && target.size > 0) this.#volume.truncate(target, 0);
     } else if (rights & RIGHT.write) throw new SystemCallError('ISDIR');
     return target;
   }
@@ -220,19 +221,20 @@ export class FileCalls {
     status[16] = typeOf(target);
     status[24] = 1; // Links.
     if (!(target instanceof File)) return 0;
-    status.writeUInt32LE(target.inode, 8);
+    status.writeUInt32LE(Number(target.id), 8);
     status.writeUInt32LE(target.size, 32);
-    for (const time of [40, 48, 56]) status.writeBigInt64LE(BigInt(target.modifiedMs) * BigInt(NANOS_PER_MILLI), time);
+    for (const time of [40, 48, 56])
+      status.writeBigInt64LE(BigInt(target.modifiedMicros) * BigInt(NANOS_PER_MICRO), time);
     return 0;
   }
 
   #directoryEntries(directory: string): Buffer[] {
-    return this.#volume.list(directory).map((name, index) => {
+    return this.#volume.list(this.#directory(directory)).map((name, index) => {
       const target = this.#existing(posix.join(directory, name));
       const header = Buffer.alloc(24);
       header.writeUInt32LE(index + 1, 0);
       // Some readers skip entries with inode 0.
-      header.writeUInt32LE(target instanceof File ? target.inode : 2 ** 31, 8);
+      header.writeUInt32LE(target instanceof File ? Number(target.id) : 2 ** 31, 8);
       header.writeUInt32LE(Buffer.byteLength(name), 16);
       header[20] = typeOf(target);
       return Buffer.concat([header, Buffer.from(name)]);
@@ -257,20 +259,31 @@ export class FileCalls {
   }
 
   #existing(path: string): File | string {
-    const entry = this.#volume.find(path);
+    const entry = this.#find(path);
     if (entry === undefined) throw new SystemCallError('NOENT');
     return entry instanceof File ? entry : path;
   }
 
-  #requireParent(path: string): void {
-    if (this.#existing(posix.dirname(path)) instanceof File) throw new SystemCallError('NOTDIR');
+  #find(path: string): Inode | undefined {
+    return path === '/' ? this.#volume.root : this.#volume.find(this.#placeOf(path));
+  }
+
+  #placeOf(path: string): Place {
+    return { parent: this.#directory(posix.dirname(path)), name: posix.basename(path) };
+  }
+
+  #directory(path: string): Directory {
+    const inode = this.#find(path);
+    if (!(inode instanceof Directory)) throw new SystemCallError(inode === undefined ? 'NOENT' : 'NOTDIR');
+    return inode;
   }
 
   /** Requires a file, or an empty directory other than the root. */
   #requireReplaceable(path: string, kind: 'file' | 'directory'): void {
     const isFile = this.#existing(path) instanceof File;
     if (isFile !== (kind === 'file')) throw new SystemCallError(isFile ? 'NOTDIR' : 'ISDIR');
-    if (path === '/' || (!isFile && this.#volume.list(path).length > 0)) throw new SystemCallError('NOTEMPTY');
+    if (path === '/' || (!isFile && this.#volume.list(this.#directory(path)).length > 0))
+      throw new SystemCallError('NOTEMPTY');
   }
 }
 

@@ -3,6 +3,7 @@ import { workerData } from 'node:worker_threads';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { showWaitsIn } from '../../hosts/linux/channel.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
+import { onLongComputation } from '../../hosts/node/process/steps.ts';
 import { EventLog } from '../../simulation/digest.ts';
 import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
@@ -22,6 +23,7 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
   try {
     if (prepared.status === 'rejected') throw prepared.reason;
     const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
+    onLongComputation(onEvent);
     const test = prepared.value;
     const result = plan ? test.run(plan, { ...options, ...(isLogged && { log }), onEvent }) : test.survey(onEvent);
     return { result, log: log.entries };

@@ -21,16 +21,22 @@ export function isInstalled(file: string): boolean {
   return /[\\/]node_modules[\\/]/.test(file);
 }
 
-/** Whether Node runs the file as an ES module, by its extension and its package. */
-export const isModuleFile: (file: string) => boolean = memoized((file: string) => {
-  if (!/\.[jt]s$/.test(file)) return /\.m[jt]s$/.test(file);
-  const manifest = nearestFile(dirname(file), 'package.json');
-  return manifest !== undefined && isModulePackage(manifest);
+/** `module` or `commonjs`, if the file's extension or its package says which it is. */
+export const declaredFormatOf: (file: string) => string | undefined = memoized((file: string) => {
+  if (/\.[cm][jt]s$/.test(file)) return file.at(-3) === 'm' ? 'module' : 'commonjs';
+  const manifest = /\.[jt]s$/.test(file) ? nearestFile(dirname(file), 'package.json') : undefined;
+  // The scope of a package ends at node_modules.
+  return manifest === undefined || isInstalled(manifest) !== isInstalled(file) ? undefined : typeOfPackage(manifest);
 });
 
-const isModulePackage = memoized(
-  (manifest: string) => (JSON.parse(readFileSync(manifest, 'utf8')) as { type?: string }).type === 'module',
+const typeOfPackage = memoized(
+  (manifest: string) => (JSON.parse(readFileSync(manifest, 'utf8')) as { type?: string }).type,
 );
+
+/** Whether Node runs the file as an ES module, whatever its syntax. */
+export function isModuleFile(file: string): boolean {
+  return declaredFormatOf(file) === 'module';
+}
 
 /**
  * The nearest tsconfig.json of a TypeScript file that belongs to no installed package.

@@ -1,22 +1,25 @@
 import { createRequire } from 'node:module';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
+import { createConsole } from './console.ts';
 import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
 import { createFs } from './fs/module.ts';
+import { HOME } from './fs/real-files.ts';
 import { createHttp, createHttps } from './http.ts';
 import { createDgram } from './net/dgram.ts';
 import { createTls } from './net/tls.ts';
-import { copyModule, refusals } from './patch.ts';
+import { copyModule, noting, refusals } from './patch.ts';
 import { createProcessObject } from './process-object.ts';
+import { createV8, MEMORY_BYTES } from './resource-usage.ts';
 import { createPerfHooks } from './time.ts';
 import { createTimers } from './timers.ts';
+import { createVm } from './vm.ts';
 
 /** Makes a process's version of a built-in module. Each factory declares the type of the real one. */
 type Factory = (process: ProcessContext, real: never) => unknown;
 
 const requireReal = createRequire(import.meta.url);
-const MEMORY_BYTES = 2 ** 32;
 
 function refusing(module: string, names: readonly string[], advice: string, changes: object = {}): Factory {
   return (process, real: object) => copyModule(real, { ...refusals(process, module, names, advice), ...changes });
@@ -31,6 +34,7 @@ function createOs(process: ProcessContext, real: object): object {
   const interfaceOf = (name: string, netmask: string, internal: boolean): object[] => [
     { address: tcp.lookup(name), netmask, family: 'IPv4', mac: '00:00:00:00:00:00', internal },
   ];
+  const variable = (name: string): string | undefined => process.builtin<NodeJS.Process>('process').env[name];
   return copyModule(real, {
     hostname: () => host.name,
     networkInterfaces: () => ({
@@ -39,17 +43,13 @@ function createOs(process: ProcessContext, real: object): object {
     }),
     availableParallelism: () => 1,
     cpus: () => [{ model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
-    loadavg: () => [0, 0, 0],
     totalmem: () => MEMORY_BYTES,
-    freemem: () => MEMORY_BYTES / 2,
+    ...noting(process, 'node-measurements', { loadavg: () => [0, 0, 0], freemem: () => MEMORY_BYTES / 2 }),
     uptime: () => process.uptimeMicros() / 1_000_000,
-    tmpdir: () => '/tmp',
+    tmpdir: () => (variable('TMPDIR') || variable('TMP') || variable('TEMP') || '/tmp').replace(/(?<=.)\/$/, ''),
+    homedir: () => variable('HOME') ?? HOME,
+    userInfo: () => ({ uid: 0, gid: 0, username: 'root', homedir: HOME, shell: '/bin/sh' }),
   });
-}
-
-function createConsole(process: ProcessContext, { Console }: typeof console): object {
-  const { stdout, stderr } = process.builtin<NodeJS.Process>('process');
-  return Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console });
 }
 
 /** The built-in modules that differ in a simulated process. All others are the real ones, and are shared. */
@@ -70,6 +70,8 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   timers: createTimers,
   'timers/promises': promisesOf('timers'),
   tls: createTls,
+  v8: createV8,
+  vm: createVm,
   child_process: refusing(
     'child_process',
     ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork'],

@@ -1,10 +1,18 @@
 import type * as Crypto from 'node:crypto';
+import { types } from 'node:util';
 import { outside, type ProcessContext } from '../process/context.ts';
-import { type AnyFunction, copyModule, refusals, withCallback } from './patch.ts';
+import { type AnyFunction, copyModule, noting, refusals, withCallback } from './patch.ts';
 import { bytesOf, createSubtle, KEY_ADVICE } from './subtle.ts';
 
 /** Deterministic functions that have a form with a callback, and one with the suffix `Sync`. */
 const DERIVATIONS = ['pbkdf2', 'scrypt', 'hkdf'] as const;
+const RANDOMIZED = [
+  'publicEncrypt',
+  'createECDH',
+  'createDiffieHellman',
+  'createDiffieHellmanGroup',
+  'getDiffieHellman',
+] as const;
 const KEY_GENERATORS = ['generateKey', 'generateKeyPair', 'generatePrime'].flatMap((name) => [name, `${name}Sync`]);
 
 /** A uniform number in [0, 1) with 53 random bits. */
@@ -42,6 +50,16 @@ export function createCrypto(process: ProcessContext, real: typeof Crypto): obje
     (work: AnyFunction) =>
     (...args: never[]): unknown =>
       outside(() => work(...args));
+  const noteIfRandomized = (given: unknown): void => {
+    const { key = given, padding } = given as { key?: unknown; padding?: number };
+    const object = types.isCryptoKey(key)
+      ? real.KeyObject.from(key)
+      : types.isKeyObject(key)
+        ? key
+        : real.createPrivateKey(given as string);
+    if (padding === real.constants.RSA_PKCS1_PSS_PADDING || !/^(rsa|ed\d+)$/.test(object.asymmetricKeyType!))
+      process.machine.noteLimit('node-openssl-random');
+  };
   const getRandomValues = (array: ArrayBufferView): ArrayBufferView => fill(array);
   const randomBytes = eitherForm((size: number) => fill(Buffer.alloc(size)));
   const subtle = createSubtle(process);
@@ -53,7 +71,23 @@ export function createCrypto(process: ProcessContext, real: typeof Crypto): obje
       ]),
     ),
     ...refusals(process, 'crypto', KEY_GENERATORS, KEY_ADVICE),
-    sign: eitherForm(unobserved(real.sign)),
+    ...noting(process, 'node-openssl-random', Object.fromEntries(RANDOMIZED.map((name) => [name, real[name]]))),
+    sign: eitherForm((...args: Parameters<typeof real.sign>) => {
+      const signature = outside(() => real.sign(args[0], args[1], args[2]));
+      noteIfRandomized(args[2]);
+      return signature;
+    }),
+    createSign(...args: Parameters<typeof real.createSign>) {
+      const signer = real.createSign(...args);
+      const sign = signer.sign.bind(signer);
+      return Object.assign(signer, {
+        sign(...given: Parameters<typeof sign>) {
+          const signature = sign(...given);
+          noteIfRandomized(given[0]);
+          return signature;
+        },
+      });
+    },
     verify: eitherForm(unobserved(real.verify)),
     randomBytes,
     pseudoRandomBytes: randomBytes,

@@ -80,6 +80,14 @@ export function refusals(
   return Object.fromEntries(names.map((name) => [name, refuse(name)]));
 }
 
+/** The same functions, each of which notes a limit of the simulation when it is called. */
+export function noting<T extends Record<string, AnyFunction>>(process: ProcessContext, limit: string, functions: T): T {
+  const wrap =
+    (work: AnyFunction): AnyFunction =>
+    (...args) => (process.machine.noteLimit(limit), work(...args));
+  return Object.fromEntries(Object.entries(functions).map(([name, work]) => [name, wrap(work)])) as T;
+}
+
 /** Time that work takes which Node does in its thread pool. */
 export const THREAD_POOL_MICROS = 50;
 

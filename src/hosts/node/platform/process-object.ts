@@ -1,28 +1,57 @@
+import type { EventEmitter } from 'node:events';
 import type * as Fs from 'node:fs';
-import { resolve } from 'node:path';
+import { isBuiltin } from 'node:module';
+import { constants } from 'node:os';
 import realProcess from 'node:process';
 import { Readable, Writable } from 'node:stream';
 import util from 'node:util';
 import type { OutputStream } from '../../../definition/nodes/node-implementation.ts';
 import type { ProcessContext } from '../process/context.ts';
+import { modeOf } from './fs/arguments.ts';
+import { Errno, fileError } from './fs/errors.ts';
+import { NameCalls } from './fs/name-calls.ts';
+import { HOME } from './fs/real-files.ts';
+import { codedError } from './node-errors.ts';
 import { defineLazily, refusals } from './patch.ts';
+import { usageFunctions } from './resource-usage.ts';
+import { readUptime } from './time.ts';
 
 const NANOS_PER_SECOND = 1_000_000_000;
-const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 0, arrayBuffers: 0 };
 /** The exit code of a process that a signal kills is this plus the signal's number. */
 const KILLED = 128;
+const HARMLESS_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH|XFSZ)$/;
+const IDS = ['uid', 'euid', 'gid', 'egid'];
+const ID_SETTERS = [...IDS.map((id) => `set${id}`), 'setgroups', 'initgroups'];
+
+/** The prototype of `process.env`, which converts each value to a string. A proxy in its place could not be cloned. */
+const ENVIRONMENT = new Proxy(
+  {},
+  {
+    set(_, name, first, env: object) {
+      let value = String(first);
+      const set = (next: unknown): void => void (value = String(next));
+      return Reflect.defineProperty(env, name, { get: () => value, set, enumerable: true, configurable: true });
+    },
+  },
+);
 
 /** The `process` of a simulated process. It inherits constants, such as `version` and `platform`, from the real one. */
 export function createProcessObject(process: ProcessContext): object {
   const { entry, args = [], env } = process.options;
   const hrtime = ([seconds, nanos] = [0, 0]): number[] => {
-    const elapsed = 1000 * process.uptimeMicros() - seconds * NANOS_PER_SECOND - nanos;
+    const elapsed = 1000 * readUptime(process) - seconds * NANOS_PER_SECOND - nanos;
     return [Math.floor(elapsed / NANOS_PER_SECOND), elapsed % NANOS_PER_SECOND];
   };
+  // A signal runs no listener of `exit`.
+  const die = (signal: number): never => (own.removeAllListeners('exit'), process.exit(KILLED + signal));
   const fields = {
     _events: Object.create(null) as object,
     _eventsCount: 0,
-    env: { NODE_ENV: 'production', HOSTNAME: process.machine.host.name, ...env },
+    env: Object.assign(
+      Object.create(ENVIRONMENT) as object,
+      { NODE_ENV: 'production', HOSTNAME: process.machine.host.name, HOME },
+      env,
+    ),
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
     // Frameworks then import their configuration, instead of transpiling it with a native add-on.
@@ -34,26 +63,45 @@ export function createProcessObject(process: ProcessContext): object {
     send: undefined,
     connected: undefined,
     cwd: () => process.cwd,
-    chdir: (directory: string) => void (process.cwd = resolve(process.cwd, directory)),
-    hrtime: Object.assign(hrtime, { bigint: () => 1000n * BigInt(process.uptimeMicros()) }),
-    uptime: () => process.uptimeMicros() / 1_000_000,
-    memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
-    getActiveResourcesInfo: () => [],
-    getBuiltinModule: (name: string): unknown => process.builtin(name.replace(/^node:/, '')),
-    emitWarning: (warning: unknown) => process.log('stderr', `Warning: ${String(warning)}\n`),
+    chdir(directory: string) {
+      try {
+        process.cwd = new NameCalls(process).realpath(directory && `${directory}/`);
+      } catch (error) {
+        throw error instanceof Errno ? fileError(error.message, 'chdir', process.cwd, directory) : error;
+      }
+    },
+    umask(mask: unknown = process.umask) {
+      const old = process.umask;
+      process.umask = modeOf(mask) & 0o777;
+      return old;
+    },
+    ...Object.fromEntries(IDS.map((id) => [`get${id}`, () => 0])),
+    getgroups: () => [0],
+    ...Object.fromEntries(ID_SETTERS.map((name) => [name, () => process.machine.noteLimit('node-permissions')])),
+    hrtime: Object.assign(hrtime, { bigint: () => 1000n * BigInt(readUptime(process)) }),
+    uptime: () => readUptime(process) / 1_000_000,
+    ...usageFunctions(process),
+    getBuiltinModule: (name: string): unknown =>
+      isBuiltin(name) ? process.builtin(name.replace(/^node:/, '')) : undefined,
+    emitWarning(given: string | Error, type?: string | NodeJS.EmitWarningOptions, code?: string) {
+      const { type: name = 'Warning', ...details } = typeof type === 'string' ? { type, code } : { ...type };
+      const warning = typeof given === 'string' ? Object.assign(new Error(given), { name }, details) : given;
+      process.log('stderr', `${String(warning)}\n`);
+      own.nextTick(() => own.emit('warning', warning));
+    },
     loadEnvFile(path = '.env') {
       const text = process.builtin<typeof Fs>('fs').readFileSync(path, 'utf8');
       Object.assign(own.env, { ...util.parseEnv(text), ...own.env });
     },
     exit: (code?: number) => process.exit(Number(code ?? own.exitCode ?? 0)),
-    abort: () => process.exit(KILLED + 6),
-    kill(pid: number, signal = 'SIGTERM') {
+    abort: () => die(constants.signals.SIGABRT),
+    kill(pid: number, signal: string | number = 'SIGTERM') {
       if (pid !== process.pid) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', syscall: 'kill' });
-      if (Number(signal) === 0) return true;
-      if (signal === 'SIGKILL' || own.listenerCount(signal) === 0)
-        process.exit(KILLED + (signal === 'SIGKILL' ? 9 : 15));
-      process.after(0, () => own.emit(signal as NodeJS.Signals, signal as NodeJS.Signals));
+      if (signal === 0) return true;
+      const [name, number] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? [];
+      if (name === undefined) throw codedError('ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`, TypeError);
+      if (name === 'SIGKILL' || (own.listenerCount(name) === 0 && !HARMLESS_SIGNALS.test(name))) die(number!);
+      process.after(0, () => (own as EventEmitter).emit(name, name, number));
       return true;
     },
     ...refusals(

@@ -74,6 +74,8 @@ export function createSubtle(process: ProcessContext): object {
         process.abort(`crypto.subtle.${usage} with ${nameOf(algorithm)} cannot be simulated. ${ADVICE}`);
       if (nameOf(key.algorithm) !== nameOf(algorithm) || !key.usages.includes(usage))
         throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError');
+      if (usage === 'sign' && ['ECDSA', 'RSA-PSS'].includes(nameOf(algorithm)))
+        process.machine.noteLimit('node-openssl-random');
       // Even a synchronous job creates an asynchronous resource, which would count as real work of the process.
       return outside(() => work(...([algorithm, key, ...rest] as never[])));
     };

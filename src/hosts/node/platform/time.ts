@@ -1,26 +1,57 @@
 import type * as PerfHooks from 'node:perf_hooks';
-import type { ProcessContext } from '../process/context.ts';
-import { copyModule, type Patch, patchMethod } from './patch.ts';
+import { currentProcess, type ProcessContext } from '../process/context.ts';
+import { JOB_STEPS, step } from '../process/steps.ts';
+import { fromLocal, LOCAL_TIME_PATCHES } from './local-time.ts';
+import { copyModule, noting, type Patch, patchMethod } from './patch.ts';
 
 const RealDate = Date;
 
 function nowMs(process: ProcessContext): number {
+  step(JOB_STEPS);
   return Math.floor(process.wallClockMicros() / 1000);
+}
+
+/** The uptime in microseconds, for a program. It counts as work, so that a loop which waits for it is stopped soon. */
+export function readUptime(process: ProcessContext): number {
+  step(JOB_STEPS);
+  return process.uptimeMicros();
+}
+
+/** The time that the arguments of `new Date` mean. */
+function timeOf(args: readonly unknown[]): number {
+  if (args.length === 0) return RealDate.now();
+  if (args.length === 1) return typeof args[0] === 'string' ? RealDate.parse(args[0]) : (args[0] as number);
+  const [process, fields] = [currentProcess(), args as [number, number]];
+  return process === undefined ? new RealDate(...fields).getTime() : fromLocal(process, RealDate.UTC(...fields));
 }
 
 /** `Date` for all processes. Its instances are real dates. */
 export const SimulatedDate: DateConstructor = new Proxy(RealDate, {
   apply: () => new RealDate(RealDate.now()).toString(),
-  construct: (_, args: [number], subclass: unknown) => {
-    if (subclass === SimulatedDate && args.length <= 1) return new RealDate(args.length > 0 ? args[0] : RealDate.now());
-    return Reflect.construct(RealDate, args.length > 0 ? args : [RealDate.now()], subclass as DateConstructor);
-  },
+  construct: (_, args: unknown[], subclass: unknown) =>
+    subclass === SimulatedDate
+      ? new RealDate(timeOf(args))
+      : Reflect.construct(RealDate, [timeOf(args)], subclass as DateConstructor),
 });
 
 const formatProperty = Object.getOwnPropertyDescriptor(Intl.DateTimeFormat.prototype, 'format')!;
+const timeStampProperty = Object.getOwnPropertyDescriptor(Event.prototype, 'timeStamp')!;
 
 export const TIME_PATCHES: readonly Patch[] = [
+  ...LOCAL_TIME_PATCHES,
   patchMethod(RealDate, 'now', nowMs),
+  {
+    owner: Event.prototype as object,
+    apply: () =>
+      Object.defineProperty(Event.prototype, 'timeStamp', {
+        get(this: Event): unknown {
+          const process = currentProcess();
+          if (process === undefined) return timeStampProperty.get!.call(this);
+          // The time of the first reading, which is usually in the event that has created it.
+          return Object.defineProperty(this, 'timeStamp', { value: process.uptimeMicros() / 1000 }).timeStamp;
+        },
+      }) as unknown,
+  },
   // Libraries compare `value.constructor` with `Date`.
   { owner: RealDate.prototype, apply: () => Reflect.set(RealDate.prototype, 'constructor', SimulatedDate) },
   patchMethod(Intl.DateTimeFormat.prototype, 'formatToParts', function (process, real, [date = nowMs(process)]) {
@@ -49,25 +80,29 @@ const ignore = (): void => undefined;
 
 /** The module `perf_hooks` of a process. It has the process's clock, and records no entries. */
 export function createPerfHooks(process: ProcessContext, real: typeof PerfHooks): object {
-  const now = (): number => process.uptimeMicros() / 1000;
+  const now = (): number => readUptime(process) / 1000;
   const entry = (entryType: string) => (name: string) => ({ name, entryType, startTime: now(), duration: 0 });
   const performance = {
     now,
     timeOrigin: process.wallClockMicros() / 1000 - now(),
     mark: entry('mark'),
-    measure: entry('measure'),
     timerify: (timed: unknown) => timed,
-    eventLoopUtilization: () => ({ idle: now(), active: 0, utilization: 0 }),
-    ...Object.fromEntries(['getEntries', 'getEntriesByName', 'getEntriesByType'].map((name) => [name, () => []])),
+    ...noting(process, 'node-measurements', {
+      measure: entry('measure'),
+      eventLoopUtilization: () => ({ idle: now(), active: 0, utilization: 0 }),
+      ...Object.fromEntries(['getEntries', 'getEntriesByName', 'getEntriesByType'].map((name) => [name, () => []])),
+    }),
     ...Object.fromEntries(['clearMarks', 'clearMeasures', 'markResourceTiming'].map((name) => [name, ignore])),
   };
   return copyModule(real, {
     performance,
     PerformanceObserver: class {
       static readonly supportedEntryTypes = [];
-      readonly observe = ignore;
+      readonly observe = (): void => process.machine.noteLimit('node-measurements');
       readonly disconnect = ignore;
     },
-    monitorEventLoopDelay: () => Object.assign(real.createHistogram(), { enable: ignore, disable: ignore }),
+    ...noting(process, 'node-measurements', {
+      monitorEventLoopDelay: () => Object.assign(real.createHistogram(), { enable: ignore, disable: ignore }),
+    }),
   });
 }

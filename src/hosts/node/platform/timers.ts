@@ -1,6 +1,10 @@
+import { AsyncResource } from 'node:async_hooks';
 import { promisify } from 'node:util';
 import type { Cancellable, ProcessContext } from '../process/context.ts';
-import { invalidCallback } from './patch.ts';
+import { drain } from '../process/drain.ts';
+import { CALL_STEPS, step } from '../process/steps.ts';
+import { checkType } from './node-errors.ts';
+import { createTimerPromises } from './timer-promises.ts';
 
 /** A turn of the event loop takes some time, so that a process that polls with `setImmediate` lets the clock advance. */
 export const IMMEDIATE_MICROS = 10;
@@ -8,51 +12,30 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 
 type Callback = (...args: unknown[]) => void;
 
-/** The timers of a process that were converted to numbers, by number. */
-type TimerIds = Map<number, Timeout>;
+/** What the timers of a process share. */
+interface Loop {
+  readonly process: ProcessContext;
+  /** The timeouts that were converted to numbers, by number. */
+  readonly ids: Map<number, Timeout>;
+  /** The functions that run the pending immediates, in their order. */
+  readonly immediates: Set<() => void>;
+  /** The uptime of the latest event of a timeout or an immediate. */
+  timerEventMicros: number;
+  /** The latest immediate from any other event. In Node, it runs before the next timeout. */
+  urgent: (() => void) | undefined;
+}
 
-/** The result of `setTimeout`, `setInterval` and `setImmediate`. */
-class Timeout {
+abstract class Timer {
+  /** Packages read this field of Node's timers. */
+  _destroyed = false;
   readonly #process: ProcessContext;
-  readonly #ids: TimerIds;
-  readonly #micros: number;
-  readonly #fire: () => void;
   #pending: Cancellable | undefined = undefined;
-  #isCleared = false;
   #hasRef = true;
-  #id = 0;
 
-  constructor(
-    process: ProcessContext,
-    ids: TimerIds,
-    micros: number,
-    repeats: boolean,
-    callback: Callback,
-    args: unknown[],
-  ) {
-    if (typeof callback !== 'function') throw invalidCallback();
+  constructor(process: ProcessContext, callback: Callback) {
+    checkType('callback', callback, 'function');
+    step(CALL_STEPS);
     this.#process = process;
-    this.#ids = ids;
-    this.#micros = micros;
-    this.#fire = () => {
-      this.#pending = undefined;
-      if (repeats) this.refresh();
-      callback.apply(this, args);
-    };
-    this.refresh();
-  }
-
-  refresh(): this {
-    this.#pending?.cancel();
-    if (!this.#isCleared) this.#pending = this.#process.after(this.#micros, this.#fire);
-    return this.#hasRef ? this : this.unref();
-  }
-
-  close(): this {
-    this.#isCleared = true;
-    this.#pending?.cancel();
-    this.#pending = undefined;
-    return this;
   }
 
   ref(): this {
@@ -71,70 +54,124 @@ class Timeout {
     return this.#hasRef;
   }
 
+  protected get isPending(): boolean {
+    return this.#pending !== undefined;
+  }
+
+  protected schedule(micros: number, action: () => void): void {
+    this.#pending?.cancel();
+    this._destroyed = false;
+    this.#pending = this.#process.after(micros, () => {
+      this.#pending = undefined;
+      action();
+    });
+    if (!this.#hasRef) this.unref();
+  }
+
+  protected cancel(): void {
+    this.#pending?.cancel();
+    this.#pending = undefined;
+    this._destroyed = true;
+  }
+}
+
+/** The result of `setTimeout` and `setInterval`. */
+class Timeout extends Timer {
+  /** The delay in milliseconds, or -1 once it is cleared, as in Node. */
+  _idleTimeout: number;
+  readonly #loop: Loop;
+  readonly #fire: () => void;
+  #id = 0;
+
+  constructor(loop: Loop, repeats: boolean, callback: Callback, ms: unknown, args: unknown[]) {
+    super(loop.process, callback);
+    this._idleTimeout = Number(ms) >= 1 && Number(ms) <= MAX_DELAY_MS ? Number(ms) : 1;
+    this.#loop = loop;
+    this.#fire = () => {
+      runUrgentImmediates(loop);
+      if (this._destroyed || this.isPending) return;
+      loop.timerEventMicros = loop.process.uptimeMicros();
+      loop.process.invoke(() => callback.apply(this, args));
+      if (repeats && loop.process.isAlive) this.refresh();
+      this._destroyed = !this.isPending;
+    };
+    this.refresh();
+  }
+
+  refresh(): this {
+    if (this._idleTimeout >= 0) this.schedule(1000 * Math.trunc(this._idleTimeout), this.#fire);
+    return this;
+  }
+
+  close(): this {
+    this._idleTimeout = -1;
+    this.cancel();
+    return this;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   [Symbol.toPrimitive](): number {
-    if (this.#id === 0) this.#ids.set((this.#id = this.#ids.size + 1), this);
+    const { ids } = this.#loop;
+    if (this.#id === 0) ids.set((this.#id = ids.size + 1), this);
     return this.#id;
+  }
+}
+
+class Immediate extends Timer {
+  readonly #loop: Loop;
+  readonly #run: () => void;
+
+  constructor(loop: Loop, callback: Callback, args: unknown[]) {
+    const { process } = loop;
+    super(process, callback);
+    const context = new AsyncResource('SimulatedImmediate');
+    this.#loop = loop;
+    this.#run = () => {
+      this[Symbol.dispose]();
+      loop.timerEventMicros = process.uptimeMicros();
+      context.runInAsyncScope(callback, this, ...args);
+    };
+    loop.immediates.add(this.#run);
+    if (loop.timerEventMicros !== process.uptimeMicros()) loop.urgent = this.#run;
+    this.schedule(IMMEDIATE_MICROS, this.#run);
+  }
+
+  override hasRef(): boolean {
+    return !this._destroyed && super.hasRef();
+  }
+
+  [Symbol.dispose](): void {
+    this.#loop.immediates.delete(this.#run);
+    this.cancel();
+  }
+}
+
+function runUrgentImmediates({ process, immediates, urgent }: Loop): void {
+  for (const run of immediates) {
+    if (urgent === undefined || !immediates.has(urgent)) return;
+    process.invoke(run);
+    drain();
   }
 }
 
 /** The module `timers` of a process. */
 export function createTimers(process: ProcessContext): object {
-  const ids: TimerIds = new Map();
-  const microsOf = (ms: unknown): number =>
-    1000 * (Number(ms) >= 1 && Number(ms) <= MAX_DELAY_MS ? Math.trunc(Number(ms)) : 1);
-  const clear = (timer: unknown): void => void (timer instanceof Timeout ? timer : ids.get(Number(timer)))?.close();
-  const setTimeout = (callback: Callback, ms?: number, ...args: unknown[]): Timeout =>
-    new Timeout(process, ids, microsOf(ms), false, callback, args);
-  const setInterval = (callback: Callback, ms?: number, ...args: unknown[]): Timeout =>
-    new Timeout(process, ids, microsOf(ms), true, callback, args);
-  const setImmediate = (callback: Callback, ...args: unknown[]): Timeout =>
-    new Timeout(process, ids, IMMEDIATE_MICROS, false, callback, args);
-
-  const sleep = (ms?: number, value?: unknown, options?: Abortable): Promise<unknown> =>
-    untilFired((fire) => setTimeout(fire, ms), value, options);
-  const nextTurn = (value?: unknown, options?: Abortable): Promise<unknown> => untilFired(setImmediate, value, options);
-  const promises = {
-    setTimeout: sleep,
-    setImmediate: nextTurn,
-    async *setInterval(ms?: number, value?: unknown, options?: Abortable): AsyncGenerator {
-      for (let due = process.uptimeMicros() + microsOf(ms); ; due += microsOf(ms))
-        yield await sleep(Math.ceil((due - process.uptimeMicros()) / 1000), value, options);
-    },
-    scheduler: { wait: (ms: number, options?: Abortable) => sleep(ms, undefined, options), yield: () => nextTurn() },
+  const loop: Loop = { process, ids: new Map(), immediates: new Set(), timerEventMicros: -1, urgent: undefined };
+  const clearTimeout = (timer: unknown): void =>
+    void (timer instanceof Timeout ? timer : loop.ids.get(Number(timer)))?.close();
+  const timers = {
+    setTimeout: (callback: Callback, ms?: number, ...args: unknown[]) => new Timeout(loop, false, callback, ms, args),
+    setInterval: (callback: Callback, ms?: number, ...args: unknown[]) => new Timeout(loop, true, callback, ms, args),
+    setImmediate: (callback: Callback, ...args: unknown[]) => new Immediate(loop, callback, args),
+    clearTimeout,
+    clearInterval: clearTimeout,
+    clearImmediate: (timer: unknown) => void (timer instanceof Immediate && timer[Symbol.dispose]()),
   };
-  return {
-    setTimeout: Object.assign(setTimeout, { [promisify.custom]: sleep }),
-    setImmediate: Object.assign(setImmediate, { [promisify.custom]: nextTurn }),
-    setInterval,
-    clearTimeout: clear,
-    clearInterval: clear,
-    clearImmediate: clear,
-    promises,
-  };
-}
-
-interface Abortable {
-  readonly signal?: AbortSignal;
-  readonly ref?: boolean;
-}
-
-function untilFired(
-  start: (fire: () => void) => Timeout,
-  value: unknown,
-  { signal, ref }: Abortable = {},
-): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      timer.close();
-      const error = new Error('The operation was aborted', { cause: signal?.reason });
-      reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }));
-    };
-    const timer = start(() => {
-      signal?.removeEventListener('abort', abort);
-      resolve(value);
-    });
-    if (ref === false) timer.unref();
-    if (signal?.aborted === true) abort();
-    else signal?.addEventListener('abort', abort, { once: true });
-  });
+  const promises = createTimerPromises(timers);
+  for (const name of ['setTimeout', 'setImmediate'])
+    Reflect.set(Reflect.get(timers, name) as object, promisify.custom, promises[name]);
+  return { ...timers, promises };
 }

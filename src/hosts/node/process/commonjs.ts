@@ -5,10 +5,10 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { File } from '../../../simulation/volume.ts';
+import { File } from '../../../simulation/files/inode.ts';
 import { memoized } from '../../../support/memoized.ts';
 import { isPath, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
-import { volumeOf } from '../platform/fs/overlay-volume.ts';
+import { mountOf } from '../platform/fs/mount.ts';
 import { copyModule, refusals } from '../platform/patch.ts';
 import { readSource } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
@@ -67,6 +67,13 @@ export function notFound(specifier: string, from: string, code = 'MODULE_NOT_FOU
   return Object.assign(new Error(message), { code, requireStack: [from] });
 }
 
+/** The text of a module, which the host may have written itself. */
+export function sourceOf(process: ProcessContext, file: string): string {
+  return mountOf(process).isChanged(file)
+    ? process.builtin<typeof Fs>('fs').readFileSync(file, 'utf8')
+    : outside(() => readSource(file));
+}
+
 /** A module that stands for a file in resolution, and is never loaded. */
 export function placeholderOf(Module: ModuleClass, file: string): Module {
   return Object.assign(new Module(file), { filename: file, paths: Module._nodeModulePaths(dirname(file)) });
@@ -92,7 +99,7 @@ export function createModuleClass(
   main: () => Module | undefined,
 ): ModuleClass {
   const { sharedModules = {}, env = {} } = process.options;
-  const volume = volumeOf(process);
+  const mount = mountOf(process);
   // Not a class, since packages also call it without `new`, and replace its prototype's methods.
   const Module = function Module(this: Module, id = '', parent?: Module) {
     this.id = id;
@@ -106,18 +113,13 @@ export function createModuleClass(
     parent?.children?.push(this);
   } as unknown as ModuleClass;
 
-  const read = (file: string): string =>
-    volume.isChanged(file)
-      ? process.builtin<typeof Fs>('fs').readFileSync(file, 'utf8')
-      : outside(() => readSource(file));
-
   /** Files that only this process can find: by an extension or a folder that it has added, or on its own disk. */
   const findOwn = (specifier: string, from: string, parent: Parent): string | undefined => {
     const standard = standardPaths(dirname(from));
     const added = [...(parent?.paths ?? []), ...(env['NODE_PATH']?.split(delimiter) ?? [])];
     const folders = isPath(specifier) ? [dirname(from)] : added.filter((folder) => !standard.includes(folder));
     const extensions = Object.keys(Module._extensions);
-    const isFile = (file: string): boolean => volume.find(file) === 'real-file' || volume.find(file) instanceof File;
+    const isFile = (file: string): boolean => mount.find(file) instanceof File;
     for (const folder of folders) {
       const path = resolve(process.cwd, folder, specifier);
       const candidates = [path, join(path, 'index')].flatMap((stem) => extensions.map((extension) => stem + extension));
@@ -130,10 +132,10 @@ export function createModuleClass(
   const statics: Omit<ModuleClass, never> = {
     _cache: Object.create(null) as ModuleClass['_cache'],
     _extensions: Object.assign(Object.create(null) as object, {
-      '.js': (module: Module, file: string) => void module._compile(read(file), file),
+      '.js': (module: Module, file: string) => void module._compile(sourceOf(process, file), file),
       '.json'(module: Module, file: string) {
         try {
-          module.exports = JSON.parse(read(file).replace(/^\uFEFF/, ''));
+          module.exports = JSON.parse(sourceOf(process, file).replace(/^\uFEFF/, ''));
         } catch (error) {
           throw Object.assign(error as Error, { message: `${file}: ${(error as Error).message}` });
         }

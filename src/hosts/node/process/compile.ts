@@ -6,47 +6,62 @@ import { compileFunction, Script } from 'node:vm';
 import { cached, cacheEntry, hashOf } from '../../../support/disk-cache.ts';
 import { createJiti } from '../../../support/jiti.ts';
 import { memoized } from '../../../support/memoized.ts';
-import { isInstalled, isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
+import { declaredFormatOf, isInstalled, isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
 import { COMPILER_CODE, type Transpiled, transpilationOf } from '../../../support/modules/project-compiler.ts';
 import type { Loader } from '../../../support/modules/resolve.ts';
 import { packageFile } from '../../../support/package-files.ts';
+import { asyncModuleError } from './esm/source-module.ts';
+import { HOST, type ModuleInterface, TRANSLATE_CODE, translateModule } from './esm/translate.ts';
 import { IMPORT_FUNCTION, instrument, INSTRUMENT_CODE } from './instrument.ts';
 
 /** Globals that each module gets as variables of its own process. */
 export const BOUND_GLOBALS = ['process', 'globalThis', 'global', 'Reflect'] as const;
 const IMPORT_NOW = 'jitiImportNow';
-const PARAMETERS = `exports,require,module,__filename,__dirname,${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve`;
+const COMMONJS_VARIABLES = ['exports', 'require', 'module', '__filename', '__dirname'];
+const PARAMETERS = `${COMMONJS_VARIABLES.join()},${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve`;
 /** Babel's code for a decorated property works only with a plugin that jiti lacks. */
 const DECORATED_PROPERTY = /_initializerWarningHelper\(|Definitely assigned fields cannot be initialized/;
 
 interface Translation {
   readonly script: string;
+  /** Whether the file is CommonJS in JavaScript. */
+  readonly isPlain?: boolean;
   /** Whether the file has `import` and `export` statements. */
   readonly isEsm: boolean;
-  /** Whether its body returns a promise. */
+  /** Whether its body is asynchronous. */
   readonly isAsync: boolean;
+  /** Set for an ES module under Node's rules. Its body is a generator function; see `translateModule`. */
+  readonly linking?: ModuleInterface | undefined;
 }
 
-export interface CompiledModule extends Omit<Translation, 'script'> {
+export interface CompiledModule extends Omit<Translation, 'script' | 'isPlain'> {
   readonly source: string;
   /** Takes the values of `BOUND_GLOBALS`, and returns the module's body, which takes those of `PARAMETERS`. */
   readonly bind: (...globals: unknown[]) => (...parameters: unknown[]) => unknown;
 }
 
 export interface CompileOptions {
-  readonly loader: Loader;
+  /** Node's rules, or those of jiti for one of its loaders, which turns ES modules into CommonJS and links nothing. */
+  readonly rules: 'node' | Loader;
   /** Whether tsconfig.json applies. It doesn't to a test file, which must mean the same as when the command loads it. */
   readonly isProgram: boolean;
 }
 
 const ownFiles = new Set<string>();
 const compiled = new Map<string, Map<string, CompiledModule>>();
+const commonJs = new Map<string, CompiledModule>();
 const unsaved: (() => void)[] = [];
 const jiti = memoized(() => createJiti(import.meta.url, { interopDefault: false, fsCache: false }));
 
 /** Changes with the code that translates, and with the pinned versions of its libraries. */
-const translatorVersion = memoized(() => {
-  const urls = new Set([import.meta.url, INSTRUMENT_CODE, COMPILER_CODE, packageFile('package.json').href]);
+export const translatorVersion: () => string = memoized(() => {
+  const urls = new Set([
+    import.meta.url,
+    INSTRUMENT_CODE,
+    TRANSLATE_CODE,
+    COMPILER_CODE,
+    packageFile('package.json').href,
+  ]);
   return hashOf([...urls].map((url) => readFileSync(fileURLToPath(url), 'utf8')));
 });
 
@@ -60,7 +75,9 @@ export function isUserFile(file: string): boolean {
 
 /** @throws SyntaxError with the file and the line */
 export function compileModule(file: string, source: string, options: CompileOptions): CompiledModule {
-  const kind = options.isProgram || !isTypeScript(file) ? options.loader : (`${options.loader} in a test` as const);
+  // Clients and services often load the same CommonJS, which means the same under all rules.
+  if (commonJs.get(file)?.source === source) return commonJs.get(file)!;
+  const kind = options.isProgram || !isTypeScript(file) ? options.rules : (`${options.rules} in a test` as const);
   if (!compiled.has(kind)) compiled.set(kind, new Map());
   const modules = compiled.get(kind)!;
   if (modules.get(file)?.source !== source) modules.set(file, compile(file, source, kind, options));
@@ -72,20 +89,21 @@ export function saveCompiledModules(): void {
   for (const save of unsaved.splice(0)) save();
 }
 
-function compile(file: string, source: string, kind: string, { loader, isProgram }: CompileOptions): CompiledModule {
+function compile(file: string, source: string, kind: string, { rules, isProgram }: CompileOptions): CompiledModule {
   if (!isInstalled(file)) ownFiles.add(file);
   const text = source.replace(/^\uFEFF?(#!.*)?/, '');
   const transpilation = isProgram ? transpilationOf(file, text) : undefined;
-  const inputs = [translatorVersion(), String(isModuleFile(file)), text, ...(transpilation?.inputs ?? [])];
+  const inputs = [translatorVersion(), String(declaredFormatOf(file)), text, ...(transpilation?.inputs ?? [])];
   // V8's code is valid only for one set of its flags, and commands differ in those.
   const withCode = cacheEntry(file, `${kind} ${cachedDataVersionTag()}`, inputs);
   const bytes = withCode.read();
   const [translation, cachedData] =
     bytes === undefined
-      ? [cached(cacheEntry(file, kind, inputs), () => translate(text, file, loader, transpilation?.run()))]
+      ? [cached(cacheEntry(file, kind, inputs), () => translate(text, file, rules, transpilation?.run()))]
       : (deserialize(bytes) as [Translation, Buffer]);
-  const { isEsm, isAsync } = translation;
-  const head = `(function(${BOUND_GLOBALS.join()}){return(${isAsync ? 'async ' : ''}function(${PARAMETERS}){`;
+  const { isEsm, isAsync, linking } = translation;
+  const signature = linking === undefined ? `(${PARAMETERS})` : `*(${HOST},${IMPORT_FUNCTION})`;
+  const head = `(function(${BOUND_GLOBALS.join()}){return(${isAsync ? 'async ' : ''}function${signature}{`;
   const script = new Script(`${head}${translation.script}\n})})`, {
     filename: file,
     columnOffset: -head.length,
@@ -93,24 +111,45 @@ function compile(file: string, source: string, kind: string, { loader, isProgram
   });
   if (cachedData === undefined || script.cachedDataRejected === true)
     unsaved.push(() => withCode.write(serialize([translation, script.createCachedData()])));
-  return { source, isEsm, isAsync, bind: script.runInThisContext() as CompiledModule['bind'] };
+  const module = { source, isEsm, isAsync, linking, bind: script.runInThisContext() as CompiledModule['bind'] };
+  if (translation.isPlain) commonJs.set(file, module);
+  return module;
 }
 
-function translate(source: string, file: string, loader: Loader, transpiled: Transpiled | undefined): Translation {
-  if (transpiled?.format === 'commonjs')
-    return { script: instrument(transpiled.code, false), isEsm: false, isAsync: false };
-  if (isTypeScript(file) || isModuleFile(file))
-    return translateEsm(transpiled?.code ?? source, file, loader, transpiled === undefined && isTypeScript(file));
+function translate(
+  source: string,
+  file: string,
+  rules: CompileOptions['rules'],
+  transpiled: Transpiled | undefined,
+): Translation {
+  const code = transpiled?.code ?? source;
+  const format = transpiled?.format ?? (isTypeScript(file) ? 'module' : formatOf(source, file, rules));
+  if (format === 'commonjs')
+    return { script: instrument(code, false), isEsm: false, isAsync: false, isPlain: transpiled === undefined };
+  if (rules !== 'node') return translateWithJiti(code, file, rules, transpiled === undefined && isTypeScript(file));
   try {
-    compileFunction(source);
-    return { script: instrument(source, false), isEsm: false, isAsync: false };
-  } catch {
-    // Like Node, accept the syntax of an ES module in a package without a type. Other errors occur again.
-    return translateEsm(source, file, loader, false);
+    return { ...translateModule(code), isEsm: true };
+  } catch (error) {
+    const { loc, message } = error as Error & { loc?: { line: number; column: number } };
+    throw loc === undefined
+      ? error
+      : new SyntaxError(`${file}:${loc.line}:${loc.column + 1}: ${message.replace(/ \(\d+:\d+\)$/, '')}`);
   }
 }
 
-function translateEsm(source: string, file: string, loader: Loader, ts: boolean): Translation {
+function formatOf(source: string, file: string, rules: CompileOptions['rules']): Transpiled['format'] {
+  if (isModuleFile(file)) return 'module';
+  try {
+    compileFunction(source, COMMONJS_VARIABLES, { filename: file });
+    return 'commonjs';
+  } catch (error) {
+    if (rules === 'node' && declaredFormatOf(file) === 'commonjs') throw error;
+    // Like Node, accept the syntax of an ES module in a package without a type. Other errors occur again.
+    return 'module';
+  }
+}
+
+function translateWithJiti(source: string, file: string, loader: Loader, ts: boolean): Translation {
   const script = jiti().transform({ source, filename: file, ts, async: true });
   const failure = /^exports\.__JITI_ERROR__ = (.*)/.exec(script)?.[1];
   if (ts && DECORATED_PROPERTY.test(script))
@@ -128,8 +167,7 @@ function translateEsm(source: string, file: string, loader: Loader, ts: boolean)
   try {
     const synchronous = script.replaceAll(`await ${IMPORT_FUNCTION}(`, `${IMPORT_NOW}(`);
     return { script: instrument(synchronous, false), isEsm, isAsync: false };
-  } catch (cause) {
-    const message = `require() cannot load ${file}, which has top-level await. Use import() instead.`;
-    throw Object.assign(new Error(message, { cause }), { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+  } catch {
+    throw asyncModuleError(file);
   }
 }

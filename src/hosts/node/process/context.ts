@@ -36,6 +36,7 @@ export interface ProcessContext {
   /** The timers, sockets, servers and pending work that keep its event loop alive. */
   readonly handles: Set<object>;
   cwd: string;
+  umask: number;
   /** The time of the current event, in microseconds since 1970. */
   wallClockMicros(): number;
   /** Time since the start of the process, on the monotonic clock. */

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import type * as Acorn from 'acorn';
-import type { AnyNode, Options } from 'acorn';
+import type { AnyNode, Options, Program } from 'acorn';
 import { JOB_STEPS, STEP_FUNCTION } from './steps.ts';
 
 /** The function that replaces `import()`. jiti's output uses the same name. */
@@ -8,12 +8,11 @@ export const IMPORT_FUNCTION = 'jitiImport';
 
 const MAY_NEED_CHANGES = /\b(?:while|for|import|then|catch|finally)\s*\(|\bawait\b/;
 const CHAINING_METHODS = new Set(['then', 'catch', 'finally']);
-const PARSER_OPTIONS: Options = { ecmaVersion: 'latest', allowReturnOutsideFunction: true };
 /** The file of this code, for the keys of caches. */
 export const INSTRUMENT_CODE: string = import.meta.url;
 
 /** Replaces `length` characters at `position`. */
-interface Edit {
+export interface Edit {
   readonly position: number;
   readonly text: string;
   readonly length?: number;
@@ -28,26 +27,45 @@ interface Edit {
  */
 export function instrument(source: string, isAsync: boolean): string {
   if (!MAY_NEED_CHANGES.test(source)) return source;
+  const program = parse(source, { allowReturnOutsideFunction: true, allowAwaitOutsideFunction: isAsync });
+  return applyEdits(source, stepEdits(nodesOf(program)));
+}
+
+export function parse(source: string, options: Partial<Options>): Program {
+  // Loaded here, since a run whose modules are cached doesn't need it.
+  const { Parser } = createRequire(import.meta.url)('acorn') as typeof Acorn;
+  return Parser.parse(source, { ecmaVersion: 'latest', ...options });
+}
+
+/** The nodes of a tree, parents first. A node that `includes` rejects is left out with its children. */
+export function nodesOf(program: Program, includes: (node: AnyNode) => boolean = () => true): AnyNode[] {
+  const nodes: AnyNode[] = [program];
+  const add = (value: unknown): void => {
+    if (Array.isArray(value)) value.forEach(add);
+    else if (typeof value === 'object' && value !== null && 'type' in value && includes(value as AnyNode))
+      nodes.push(value as AnyNode);
+  };
+  for (const node of nodes) add(Object.values(node));
+  return nodes;
+}
+
+/** Insertions at one position keep their order, and come before a replacement there. */
+export function applyEdits(source: string, edits: readonly Edit[]): string {
   let result = '';
   let copied = 0;
-  for (const { position, text, length = 0 } of editsOf(source, isAsync)) {
+  const sorted = edits.toSorted((a, b) => a.position - b.position || (a.length ?? 0) - (b.length ?? 0));
+  for (const { position, text, length = 0 } of sorted) {
     result += source.slice(copied, position) + text;
     copied = position + length;
   }
   return result + source.slice(copied);
 }
 
-function editsOf(source: string, isAsync: boolean): Edit[] {
-  // Loaded here, since a run whose modules are cached doesn't need it.
-  const { Parser } = createRequire(import.meta.url)('acorn') as typeof Acorn;
+/** The edits of `instrument`. */
+export function stepEdits(nodes: readonly AnyNode[]): Edit[] {
   const edits: Edit[] = [];
-  const parents: object[] = [Parser.parse(source, { ...PARSER_OPTIONS, allowAwaitOutsideFunction: isAsync })];
-  for (let parent; (parent = parents.pop()) !== undefined;) {
-    addEdits(parent as AnyNode, edits);
-    for (const child of Object.values(parent) as unknown[])
-      if (typeof child === 'object' && child !== null) parents.push(child);
-  }
-  return edits.sort((a, b) => a.position - b.position);
+  for (const node of nodes) addEdits(node, edits);
+  return edits;
 }
 
 function addEdits(node: AnyNode, edits: Edit[]): void {

@@ -1,5 +1,5 @@
 import { isBuiltin } from 'node:module';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isModuleFile, isTypeScript } from '../../../support/modules/project.ts';
 import { type Loader, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
@@ -7,6 +7,8 @@ import { addOnAdvice } from './add-ons.ts';
 import { createModuleClass, type Module, type ModuleClass, notFound, placeholderOf, requireOf } from './commonjs.ts';
 import { BOUND_GLOBALS, compileModule } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
+import { EsmLoader, needsJiti } from './esm/esm-loader.ts';
+import type { SourceModule } from './esm/source-module.ts';
 
 type Exports = Record<string, unknown>;
 
@@ -15,6 +17,12 @@ export class ModuleRegistry {
   /** The built-in module `module`. */
   readonly Module: ModuleClass;
   readonly #process: ProcessContext;
+  readonly #esm: EsmLoader;
+  /**
+   * Whether imports follow the lenient rules of jiti instead of Node's. Outside the simulation, jiti loads test files and
+   * most TypeScript, with all that they import.
+   */
+  #followsJiti: boolean;
   readonly #esModules = new Set<Module>();
   /** The modules that are loaded by `import`, and so may wait at their top level. */
   readonly #imported = new Set<Module>();
@@ -28,6 +36,7 @@ export class ModuleRegistry {
 
   constructor(process: ProcessContext) {
     this.#process = process;
+    this.#followsJiti = process.options.entry === undefined;
     this.Module = createModuleClass(
       process,
       {
@@ -37,20 +46,42 @@ export class ModuleRegistry {
       },
       () => this.#main,
     );
+    this.#esm = new EsmLoader(process, {
+      require: (file) => this.#open(file, undefined, 'require').exports,
+      importUnchecked: (file) => this.#importUnchecked(join(process.cwd, '[main]'), file),
+      importerOf: (file) => this.#importerOf(file),
+      whileLoading: (file, run) => this.#whileLoading(file, run),
+    });
+    Object.assign(this.Module, { syncBuiltinESMExports: () => this.#esm.syncBuiltins() });
+  }
+
+  importMain(file: string): Promise<unknown> {
+    return this.#esm.importMain(file);
   }
 
   /** The `import()` of a module at this path. */
-  async importFrom(file: string, specifier: string): Promise<Exports> {
-    const module = this.#import(specifier, file, 'import');
-    const evaluation = this.#evaluations.get(module);
-    if (evaluation !== undefined && !this.#isImportedBy(file, module)) await evaluation;
-    return this.#namespaceOf(module, file);
+  async importFrom(file: string, specifier: string, attributes: Exports = {}): Promise<Exports> {
+    return this.#followsJiti
+      ? this.#importUnchecked(file, specifier)
+      : this.#esm.import({ specifier, attributes }, file);
   }
 
   /** Advice for the user if a native add-on was being loaded when this error was thrown, or is being loaded now. */
   adviceOnAddOn(error?: unknown): string | undefined {
     const files = error !== undefined && error === this.#failure?.error ? this.#failure.files : this.#loading;
     return outside(() => addOnAdvice(files));
+  }
+
+  #importerOf(file: string): unknown {
+    return (specifier: unknown, options?: { with?: Exports; assert?: Exports }) =>
+      this.importFrom(file, String(specifier), options?.with ?? options?.assert);
+  }
+
+  #importUnchecked(file: string, specifier: string): Exports | Promise<Exports> {
+    const module = this.#import(specifier, file, 'import');
+    const evaluation = this.#evaluations.get(module);
+    const namespace = (): Exports => this.#namespaceOf(module, file);
+    return evaluation === undefined || this.#isImportedBy(file, module) ? namespace() : evaluation.then(namespace);
   }
 
   /** Whether the module is waiting for this file, so that waiting for it in turn would never end. */
@@ -106,12 +137,20 @@ export class ModuleRegistry {
       Object.assign(this.#process.builtin<object>('process'), { mainModule: module });
     }
     if (loader === 'import') this.#imported.add(module);
-    this.#loading.push(file);
     try {
-      module.load(file);
+      this.#whileLoading(file, () => module.load(file));
       return module;
     } catch (error) {
       Reflect.deleteProperty(this.Module._cache, file);
+      throw error;
+    }
+  }
+
+  #whileLoading<T>(file: string, run: () => T): T {
+    this.#loading.push(file);
+    try {
+      return run();
+    } catch (error) {
       if (this.#failure?.error !== error) this.#failure = { error, files: [...this.#loading] };
       throw error;
     } finally {
@@ -123,10 +162,18 @@ export class ModuleRegistry {
     const { globals, options } = this.#process;
     const loader = this.#imported.has(module) ? 'import' : 'require';
     const isProgram = options.entry !== undefined;
-    const { isEsm, isAsync, bind } = outside(() => compileModule(file, source, { loader, isProgram }));
+    this.#followsJiti ||= needsJiti(file);
+    // A module that was loaded by Node's rules must not get a second instance.
+    const linked = this.#followsJiti ? this.#esm.find(file) : undefined;
+    if (linked !== undefined) return this.#adopt(module, linked);
+    const compiled = outside(() =>
+      compileModule(file, source, { rules: this.#followsJiti ? loader : 'node', isProgram }),
+    );
+    const { isEsm, isAsync, linking, bind } = compiled;
     if (isEsm) this.#esModules.add(module);
+    if (linking !== undefined) return (module.exports = this.#esm.require(file, compiled));
     const body = bind(...BOUND_GLOBALS.map((name) => globals[name]));
-    const importLater = (specifier: unknown): Promise<Exports> => this.importFrom(file, String(specifier));
+    const importLater = this.#importerOf(file);
     const importNow = (specifier: unknown): Exports =>
       this.#namespaceOf(this.#import(String(specifier), file, 'require'), file);
     const resolve = (specifier: string): string => {
@@ -136,12 +183,23 @@ export class ModuleRegistry {
     const { exports } = module;
     const require = requireOf(this.Module, module, this.#main);
     const result = body.call(exports, exports, require, module, file, dirname(file), importLater, importNow, resolve);
-    if (isAsync)
-      this.#evaluations.set(
-        module,
-        (result as Promise<void>).then(() => this.#evaluations.delete(module)),
-      );
+    if (isAsync) this.#track(module, result as Promise<unknown>);
     return result;
+  }
+
+  #adopt(module: Module, linked: SourceModule): void {
+    linked.link();
+    this.#esModules.add(module);
+    module.exports = linked.namespace();
+    const evaluation = linked.evaluate();
+    if (evaluation !== undefined) this.#track(module, evaluation);
+  }
+
+  #track(module: Module, evaluation: Promise<unknown>): void {
+    this.#evaluations.set(
+      module,
+      evaluation.then(() => this.#evaluations.delete(module)),
+    );
   }
 }
 

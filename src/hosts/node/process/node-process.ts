@@ -11,6 +11,7 @@ import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Future } from '../../../simulation/future.ts';
 import { createBuiltin } from '../platform/builtins.ts';
 import { createGlobals } from '../platform/globals.ts';
+import { watchSharedObjects } from '../platform/shared-objects.ts';
 import { applicationFrames, describeError } from './call-stack.ts';
 import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
 import { drain } from './drain.ts';
@@ -22,6 +23,8 @@ const ENDED = new Error('the simulated process has ended');
 
 /** The exit code of a process that SIGTERM kills. */
 const TERMINATED = 143;
+/** Node's exit code when nothing is left that could end a top-level `await`. */
+const UNSETTLED_AWAIT = 13;
 
 /** One start of a Node program on a machine. */
 export class NodeProcess implements ProcessContext, SimulatedProcess {
@@ -32,6 +35,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   readonly sockets = { connects: 0, writes: 0 };
   readonly handles: Set<object> = new Set();
   cwd: string;
+  umask = 0o022;
   isAlive = true;
   readonly #startMicros: number;
   readonly #modules: ModuleRegistry;
@@ -40,6 +44,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   /** Keeps the asynchronous context of one process from the next. */
   readonly #scope = new AsyncResource('SimulatedProcess');
   readonly #onExit: (exit: ProcessExit) => void;
+  #isLoaded = false;
   #isExiting = false;
   #hasGotSignal = false;
   /** The uptime of the latest event. Each is at least a microsecond after the one before, even if both are due at once. */
@@ -61,7 +66,14 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   async #main(): Promise<void> {
-    if (this.options.entry !== undefined) await this.import(this.options.entry);
+    const { entry, env } = this.options;
+    if (env?.['NODE_OPTIONS']) this.machine.noteLimit('node-options');
+    if (entry !== undefined) {
+      const haveChanged = watchSharedObjects();
+      await this.#modules.importMain(entry);
+      if (haveChanged()) this.machine.noteLimit('node-shared-objects');
+    }
+    this.#isLoaded = true;
     await this.options.main?.(this);
   }
 
@@ -117,11 +129,13 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
 
   enter(action: () => void): void {
     if (!this.isAlive) return;
-    resetSteps();
+    resetSteps(this.options.maxSteps);
     this.#eventMicros = Math.max(this.#eventMicros + 1, this.uptimeMicros());
     runAs(this, () => {
       this.#run(action);
-      if (this.#hasGotSignal && this.handles.size === 0) this.#leaveEventLoop();
+      if (this.handles.size > 0 || !this.isAlive) return;
+      if (this.#hasGotSignal || !this.#isLoaded) this.#leaveEventLoop();
+      else if (this.options.entry !== undefined) this.machine.noteLimit('node-idle');
     });
   }
 
@@ -133,7 +147,9 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   #leaveEventLoop(): void {
     const own = this.builtin<NodeJS.Process>('process');
     this.#run(() => own.emit('beforeExit', Number(own.exitCode ?? 0)));
-    if (this.handles.size === 0) this.#run(() => this.#exit({ code: Number(own.exitCode ?? 0) }));
+    if (this.handles.size > 0) return;
+    if (!this.#isLoaded) this.log('stderr', 'Error: a top-level await can never end\n');
+    this.#run(() => this.#exit({ code: Number(own.exitCode ?? (this.#isLoaded ? 0 : UNSETTLED_AWAIT)) }));
   }
 
   after(micros: number, action: () => void): Cancellable {

@@ -1,45 +1,6 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { compileFunction } from 'node:vm';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { on, outputOf, runPrograms } from '../../../helpers/service-run.ts';
-
-/** Uses `fs` below the folder `root`, and logs every result or error code. */
-const EXERCISE = `
-const fs = require('node:fs'), { promises } = fs, { pipeline } = require('node:stream/promises');
-const at = (name) => root + '/' + name;
-const show = async (action) => { try { log(JSON.stringify(await action()) ?? 'done'); } catch (error) { log(error.code); } };
-await show(() => fs.readFileSync(at('a')));
-await show(() => fs.writeFileSync(at('no/a'), ''));
-await show(() => fs.writeFileSync(at('a'), 'héllo'));
-await show(() => fs.writeFileSync(at('a'), '', { flag: 'wx' }));
-await show(() => promises.appendFile(at('a'), Buffer.from(' world')));
-await show(() => [fs.statSync(at('a')).size, fs.statSync(at('a')).isFile(), fs.statSync(root).isDirectory()]);
-await show(() => fs.mkdirSync(at('a/b')));
-await show(() => fs.mkdirSync(at('d/e'), { recursive: true }) === at('d'));
-await show(() => fs.mkdirSync(at('d')));
-await show(() => fs.readFileSync(at('d')));
-await show(() => fs.copyFileSync(at('a'), at('d/e/copy')));
-await show(() => fs.rmdirSync(at('d')));
-await show(() => fs.renameSync(at('a'), at('d')));
-await show(() => promises.rename(at('d'), at('moved')));
-await show(() => fs.readdirSync(root, { recursive: true }).sort());
-await show(() => fs.readdirSync(root, { withFileTypes: true }).map((each) => [each.name, each.isDirectory()]));
-const file = await promises.open(at('moved/e/copy'), 'r+');
-await show(async () => (await file.write('XY', 20)).bytesWritten);
-await show(async () => (await file.read(Buffer.alloc(4), 1, 3)).buffer);
-await show(() => file.write(Buffer.from('abcdef'), 2, 2).then(() => file.sync()));
-await show(() => promises.readFile(at('moved/e/copy'), 'hex'));
-await show(() => file.truncate(4).then(() => file.truncate(6)).then(() => file.readFile('hex')));
-await show(() => file.close());
-await show(() => fs.writeSync(fs.openSync(at('a'), 'r'), 'x'));
-await show(() => pipeline(fs.createReadStream(at('a'), { start: 3 }), fs.createWriteStream(at('piped'))));
-await show(() => new Promise((resolve) => fs.readFile(at('piped'), 'utf8', (error, text) => resolve(text))));
-await show(() => promises.writeFile(at('piped'), fs.createReadStream(at('a'))).then(() => fs.readFileSync(at('piped'))));
-await show(() => fs.rmSync(at('moved'), { recursive: true }));
-await show(() => [fs.existsSync(at('moved/e/copy')), fs.unlinkSync(at('piped')), fs.readdirSync(root)]);`;
+import { on, outputOf, type RunOptions, runPrograms } from '../../../helpers/service-run.ts';
 
 /** Logs the state that it finds, and replaces it through a temporary file. */
 const saveState = (sync: string): string => `
@@ -59,20 +20,6 @@ async function statesAfter(fault: 'crash' | 'losePower' | 'loseDisk', sync: stri
 }
 
 describe('fs in a simulated process', () => {
-  it('gives the results and errors of the real fs', async () => {
-    const root = mkdtempSync(join(tmpdir(), 'capcheck-fs-'));
-    const expected: string[] = [];
-    try {
-      const simulated = await outputOf(`const root = ${JSON.stringify(root)}, log = console.log; ${EXERCISE}`);
-      expect(existsSync(join(root, 'a'))).toBe(false);
-      const real = compileFunction(`return (async () => {${EXERCISE}})()`, ['require', 'root', 'log']);
-      await real(createRequire(import.meta.url), root, (line: string) => expected.push(line));
-      expect(simulated).toEqual(expected);
-    } finally {
-      rmSync(root, { recursive: true });
-    }
-  });
-
   it('reads real files, and changes only the disk of its own host', async () => {
     const path = JSON.stringify(import.meta.filename);
     const before = readFileSync(import.meta.filename, 'utf8');
@@ -94,5 +41,62 @@ describe('fs in a simulated process', () => {
     expect(await statesAfter('losePower', '')).toEqual(['""', '"saved"']);
     expect(await statesAfter('losePower', 'await file.sync();')).toEqual(['"saved"']);
     expect(await statesAfter('losePower', `require('fs').fsyncSync(file.fd);`)).toEqual(['"saved"']);
+  });
+});
+
+/** The different last lines of a program over some seeds. */
+async function outcomesOf(program: string, optionsOf: (seed: number) => RunOptions = () => ({})): Promise<string[]> {
+  const outcomes = new Set<string>();
+  for (let seed = 1; seed <= 20; seed++)
+    outcomes.add((await outputOf(`const fs = require('fs'); ${program}`, { seed, ...optionsOf(seed) })).at(-1)!);
+  return [...outcomes].sort();
+}
+
+const restartAfter = (fault: 'crash' | 'losePower', ms = 500): RunOptions => ({
+  at: { [ms]: on('app', fault), 900: on('app', 'restart') },
+});
+
+describe('asynchronous file calls', () => {
+  it.each([
+    [`fs.promises.writeFile('a', Buffer.alloc(600_000))`, '3,0,524288,600000'],
+    [`new Promise((done) => fs.writeFile('a', 'x', done))`, '3,0,1'],
+    [`fs.promises.copyFile('b', 'a')`, '3,0,5'],
+  ])('show their steps to others: %s', async (call, sizes) => {
+    const output = await outputOf(`const fs = require('fs'), sizes = new Set();
+      fs.writeFileSync('a', 'old'); fs.writeFileSync('b', 'other');
+      let isDone = false;
+      for (${call}.then(() => (isDone = true)); !isDone; await new Promise(setImmediate)) sizes.add(fs.statSync('a').size);
+      console.log([...sizes].join());`);
+    expect(output).toEqual([sizes]);
+  });
+
+  it('overtake each other, unless the pool has one thread', async () => {
+    const program = `await Promise.all(['x', 'y'].map((text) => fs.promises.appendFile('a', text))); console.log(fs.readFileSync('a', 'utf8'))`;
+    expect(await outcomesOf(program)).toEqual(['xy', 'yx']);
+    expect(await outcomesOf(program, () => ({ process: { env: { UV_THREADPOOL_SIZE: '1' } } }))).toEqual(['xy']);
+  });
+
+  it('can be cut short by a crash', async () => {
+    const program = `console.log(fs.existsSync('a') && fs.statSync('a').size); for (let i = 0; i < 50; i++) await fs.promises.writeFile('a', 'x')`;
+    expect(await outcomesOf(program, () => restartAfter('crash', 20))).toEqual(['0', '1']);
+  });
+});
+
+describe('files after a restart', () => {
+  it('may lack a name that only the sync of another file has followed', async () => {
+    const program = `console.log(fs.existsSync('new')); const fd = fs.openSync('other', 'a'); fs.mkdirSync('new', { recursive: true }); fs.fsyncSync(fd)`;
+    expect(await outcomesOf(program, () => restartAfter('losePower'))).toEqual(['false', 'true']);
+  });
+
+  it('have their times and attributes, in a home of their own', async () => {
+    const program = `const fs = require('fs'), { setTimeout: sleep } = require('timers/promises');
+      process.chdir(require('os').homedir());
+      if (fs.readdirSync(process.env.HOME).length === 0)
+        for (const [name, ...args] of [['mkdir', 'd'], ['writeFile', 'd/a', ''], ['appendFile', 'd/a', 'x'], ['link', 'd/a', 'b'], ['readFile', 'b'], ['chmod', 'd', 0o700]])
+          await sleep(10).then(() => fs[name + 'Sync'](...args));
+      for (const stats of [fs.statSync('d'), fs.statSync('b')])
+        console.log(stats.mode.toString(8), stats.nlink, ...['birth', 'm', 'c', 'a'].map((kind) => stats[kind + 'timeMs'] - Date.UTC(2030, 0)));`;
+    const expected = ['40700 2 10 20 60 10', '100644 2 20 30 40 50'];
+    expect(await outputOf(program, restartAfter('crash'))).toEqual([...expected, ...expected]);
   });
 });

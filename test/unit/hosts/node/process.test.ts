@@ -64,7 +64,7 @@ describe('the life of a simulated process', () => {
       /app: cannot start .*app\.cjs: it exited with code 1\.\nError: Cannot find module 'absent'/,
     ],
     ['app.ts', '\nconst x: = 1', /SyntaxError: .*app\.ts:2:10: Unexpected token/],
-    ['app.cjs', '\nlet a; let a;', /SyntaxError: .*app\.cjs:2:12: Identifier 'a' has already been declared/],
+    ['app.cjs', '\nlet a; let a;', /app\.cjs:2\n[^]*SyntaxError: Identifier 'a' has already been declared/],
     ['app.cjs', `console.error('PORT is not set'); process.exit(2)`, /exited with code 2\.\nPORT is not set/],
     ['app.cjs', `require('net').connect(5432, 'db')`, /cannot start[^]*getaddrinfo ENOTFOUND db/],
   ])('fails the run if it can never start: %s, %s', async (name, program, message) => {
@@ -122,7 +122,10 @@ describe('code that cannot be simulated', () => {
     ['recursion through await', '(async () => { await null; spin(); })()'],
     ['recursion through ticks', 'process.nextTick(() => spin())'],
   ])('reports %s with its line', async (_, body) => {
-    const run = runPrograms({ 'app.cjs': `setTimeout(spin, 5);\nfunction spin() { ${body} }` });
+    const run = runPrograms(
+      { 'app.cjs': `setTimeout(spin, 5);\nfunction spin() { ${body} }` },
+      { process: { maxSteps: 1e6 } },
+    );
     await expect(run).rejects.toThrow(/^app: endless loop.*\n +at .*app\.cjs:2:/);
   });
 
@@ -131,7 +134,7 @@ describe('code that cannot be simulated', () => {
     [`new (require('worker_threads').Worker)('x')`, 'worker_threads.Worker cannot be simulated'],
     [`require('dgram').createSocket('udp4')`, 'dgram.createSocket cannot be simulated'],
     [`require('http2').connect('http://api')`, 'http2.connect cannot be simulated'],
-    [`require('fs').symlinkSync('a', 'b')`, 'fs.symlinkSync cannot be simulated'],
+    [`require('fs').watch('.')`, 'fs.watch cannot be simulated'],
     [`require('net').connect('/run/db.sock')`, 'the Unix socket /run/db.sock cannot be simulated'],
     [`new (Object.getPrototypeOf(require('tty').ReadStream))().connect(80)`, 'a real socket cannot connect'],
     [`new MessageChannel()`, 'real asynchronous work (MESSAGEPORT)'],

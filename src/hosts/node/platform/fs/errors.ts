@@ -1,17 +1,22 @@
-import { constants } from 'node:os';
+import { getSystemErrorMap } from 'node:util';
 
-const DESCRIPTIONS = {
-  EBADF: 'bad file descriptor',
-  EEXIST: 'file already exists',
-  EINVAL: 'invalid argument',
-  EISDIR: 'illegal operation on a directory',
-  ENOENT: 'no such file or directory',
-  ENOTDIR: 'not a directory',
-  ENOTEMPTY: 'directory not empty',
-} as const;
+const SYSTEM_ERRORS = new Map([...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]));
+
+/** The failure of a system call, before it has the name and the paths of the call. */
+export class Errno extends Error {}
 
 /** An error with the message and the fields of Node's. */
-export function fileError(code: keyof typeof DESCRIPTIONS, syscall: string, path?: string): Error {
-  const message = `${code}: ${DESCRIPTIONS[code]}, ${syscall}${path === undefined ? '' : ` '${path}'`}`;
-  return Object.assign(new Error(message), { errno: -constants.errno[code], code, syscall, path });
+export function fileError(code: string, syscall: string, path?: string, dest?: string): Error {
+  const { errno, text } = SYSTEM_ERRORS.get(code)!;
+  const paths = [path, dest].flatMap((each) => (each === undefined ? [] : ` '${each}'`)).join(' ->');
+  return Object.assign(
+    new Error(`${code}: ${text}, ${syscall}${paths}`),
+    { errno, code, syscall },
+    path !== undefined && { path },
+    dest !== undefined && { dest },
+  );
+}
+
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return codes.includes(Reflect.get(Object(error) as object, 'code') as string);
 }

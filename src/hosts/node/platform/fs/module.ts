@@ -1,166 +1,166 @@
+// The modules `fs` and `fs/promises` of a process. Node's own code cannot run on the simulated disk instead: its native
+// functions change with each version, and one that nobody has replaced would write to the real disk.
 import realFs from 'node:fs';
-import { createInterface } from 'node:readline';
-import type { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import type { ProcessContext } from '../../process/context.ts';
-import { type AnyFunction, copyModule, refusals, withCallback, withPromise } from '../patch.ts';
-import { FileOperations } from './files.ts';
-import { PathOperations } from './paths.ts';
+import { checkType } from '../node-errors.ts';
+import { copyModule, refusals } from '../patch.ts';
+import { optionsOf, pathOf } from './arguments.ts';
+import { FileHandle } from './file-handle.ts';
+import { FileSystem } from './file-system.ts';
+import { attributeOperations } from './operations/attributes.ts';
+import { contentOperations, type Form } from './operations/contents.ts';
+import { copyOperations } from './operations/copying.ts';
+import { Dir, listingOperations } from './operations/listing.ts';
+import { nameOperations } from './operations/names.ts';
+import type { Operations } from './steps.ts';
+import { TRANSFERS, withBufferFirst } from './transfers.ts';
 
-const PATH_OPERATIONS = [
-  'access',
-  'stat',
-  'realpath',
-  'readdir',
-  'mkdir',
-  'mkdtemp',
-  'unlink',
-  'rmdir',
-  'rm',
-  'rename',
-] as const;
-const FILE_OPERATIONS = ['readFile', 'writeFile', 'appendFile', 'copyFile', 'truncate', 'open'] as const;
-const DESCRIPTOR_OPERATIONS = ['close', 'read', 'write', 'writev', 'fstat', 'ftruncate', 'fsync'] as const;
-/** Owners, permissions and given times are not simulated. */
-const IGNORED = ['chmod', 'chown', 'utimes', 'fchmod', 'fchown', 'futimes'];
 const ADVICE = 'Turn the feature off, or name a substitute for its module in the option replace of node()';
+/** The exports that never touch a disk. */
+const HARMLESS = /^(constants|Stats|Dirent|_toUnixTimestamp|[FRWX]_OK)$/;
 
-type Operations = Record<string, (...args: unknown[]) => unknown>;
-type StreamOptions = string | object | undefined;
+type Callable = (...args: unknown[]) => unknown;
+type Functions = Record<string, Callable>;
 
-function mapValues(operations: Operations, convert: (work: Operations[string]) => unknown, suffix = ''): Operations {
-  return Object.fromEntries(
-    Object.entries(operations).map(([name, work]) => [name + suffix, convert(work)]),
-  ) as Operations;
-}
-
-function methodsOf<K extends string>(owner: Record<K, AnyFunction>, names: readonly K[]): Operations {
-  return Object.fromEntries(names.map((name) => [name, owner[name].bind(owner)])) as Operations;
+function operationsOf(system: FileSystem, form: Form): Operations {
+  return {
+    ...contentOperations(system, form),
+    ...attributeOperations(system, form),
+    ...nameOperations(system, form),
+    ...listingOperations(system),
+    ...copyOperations(system),
+  };
 }
 
 /** Every function of a real module, refused: one that isn't replaced must never reach the real disk. */
 function refuseAll(process: ProcessContext, name: string, real: object): object {
-  const functions = Object.keys(real).filter((key) => /^[a-z]/.test(key) && key !== 'promises' && key !== 'constants');
-  return refusals(process, name, functions, ADVICE);
+  return refusals(
+    process,
+    name,
+    Object.keys(real).filter((key) => !HARMLESS.test(key)),
+    ADVICE,
+  );
 }
 
-/** The module `fs` of a process. Its asynchronous functions work at once and complete in a later event. */
-export function createFs(process: ProcessContext): object {
-  const paths = new PathOperations(process);
-  const files = new FileOperations(process, paths);
-  const all = {
-    ...methodsOf(paths, PATH_OPERATIONS),
-    ...methodsOf(files, [...FILE_OPERATIONS, ...DESCRIPTOR_OPERATIONS]),
-    ...Object.fromEntries(IGNORED.map((name) => [name, () => undefined])),
-    lstat: paths.stat.bind(paths),
-    fdatasync: files.fsync.bind(files),
-  } as Operations;
-  // A `finally` block that runs after `process.exit()` must not change the disk.
-  const operations = mapValues(
-    all,
-    (work) =>
-      (...args: unknown[]) =>
-        process.isAlive ? work(...args) : process.exit(0),
-  );
-  const callbacks = mapValues(operations, (work) => withCallback(process, work));
-  const transfer = (name: string, count: string): object =>
-    Object.assign(
-      (...args: unknown[]): void => {
-        const callback = args.pop() as (...results: unknown[]) => void;
-        callbacks[name]!(...args, (error: unknown, bytes: unknown) => callback(error, bytes, args[1]));
-      },
-      {
-        [promisify.custom]: withPromise(process, (...args: unknown[]) => ({
-          [count]: operations[name]!(...args),
-          buffer: args[1],
-        })),
-      },
-    );
-  const fsync = (fd: number, callback: (error: unknown) => void): void => {
+function blockingFunctions(system: FileSystem, nativeRealpath: Operations[string]): Functions {
+  const convert =
+    (operation: Operations[string]): Callable =>
+    (...args) =>
+      system.runner.runBlocking(operation(...args));
+  const functions: Functions = {};
+  for (const [name, operation] of Object.entries(operationsOf(system, 'blocking')))
+    functions[`${name}Sync`] = convert(operation);
+  Object.assign(functions['realpathSync']!, { native: convert(nativeRealpath) });
+  functions['existsSync'] = (path) => {
     try {
-      files.startSync(fd, () => callback(null));
-    } catch (error) {
-      process.after(0, () => callback(error));
+      functions['accessSync']!(path);
+      return true;
+    } catch {
+      return false;
     }
   };
-  const streamClass = (real: typeof realFs.ReadStream | typeof realFs.WriteStream): Operations[string] => {
-    // graceful-fs calls these constructors on objects of its own.
-    function Stream(this: unknown, path: unknown, options: unknown): unknown {
-      const given =
-        typeof options === 'string' ? { encoding: options } : (options as { fd?: { fd?: number } } | undefined);
-      const fd: unknown = given !== undefined && 'fd' in given ? (given.fd?.fd ?? given.fd) : undefined;
-      return Reflect.apply(real, this, [path, { ...given, fd, fs }]);
-    }
-    return Object.assign(Stream, { prototype: real.prototype });
+  return functions;
+}
+
+function withCallback({ runner }: FileSystem, name: string, operation: Operations[string]): Callable {
+  const fields = TRANSFERS[name];
+  const start: Callable = (file, ...given) => {
+    const index = given.findLastIndex((arg) => typeof arg === 'function');
+    const callback = given[index] as Callable;
+    checkType('cb', callback, 'function');
+    const args = withBufferFirst(name, given.slice(0, index));
+    runner.start(operation(file, ...args), (outcome) => {
+      const [error, value] = 'error' in outcome ? [outcome.error] : [null, outcome.value];
+      if (fields !== undefined) callback(error, value ?? 0, args[0]);
+      else if (value === undefined) callback(error);
+      else callback(error, value);
+    });
   };
-  const [ReadStream, WriteStream] = [streamClass(realFs.ReadStream), streamClass(realFs.WriteStream)];
-  const promises = { ...refuseAll(process, 'fs.promises', realFs.promises), constants: realFs.constants };
+  // A hidden property tells `promisify` the names of several results.
+  const real = Reflect.get(realFs, name) as object;
+  for (const key of fields ? Object.getOwnPropertySymbols(real) : []) Reflect.set(start, key, Reflect.get(real, key));
+  return Object.defineProperty(start, 'name', { value: name });
+}
+
+function rethrow(error: Error | null): void {
+  if (error !== null) throw error;
+}
+
+function callbackFunctions(system: FileSystem, nativeRealpath: Operations[string]): Functions {
+  const functions: Functions = {};
+  for (const [name, operation] of Object.entries(operationsOf(system, 'callback')))
+    functions[name] = withCallback(system, name, operation);
+  Object.assign(functions['realpath']!, { native: withCallback(system, 'realpath', nativeRealpath) });
+  const exists: Callable = (path, callback) => {
+    checkType('cb', callback, 'function');
+    try {
+      functions['access']!(path, (error: unknown) => (callback as Callable)(error === null));
+    } catch {
+      (callback as Callable)(false);
+    }
+  };
+  return {
+    ...functions,
+    close: (fd, callback = rethrow) => functions['close']!(fd, callback),
+    exists: Object.assign(exists, {
+      [promisify.custom]: (path: unknown) => new Promise((resolve) => void exists(path, resolve)),
+    }),
+  };
+}
+
+function promiseFunctions({ runner }: FileSystem, operations: Operations, fs: typeof realFs): Functions {
+  const perform = async (name: string, ...args: readonly unknown[]): Promise<unknown> =>
+    runner.promise(operations[name]!(...args));
+  const functions: Functions = {};
+  for (const name of Object.keys(operations).filter((each) => each in realFs.promises)) {
+    const takesHandle = ['readFile', 'writeFile', 'appendFile'].includes(name);
+    functions[name] = async (file, ...args) =>
+      perform(name, takesHandle && file instanceof FileHandle ? file.fd : pathOf(file), ...args);
+  }
+  return {
+    ...functions,
+    open: async (...args) => new FileHandle(fs, perform, (await perform('open', ...args)) as number),
+  };
+}
+
+/** Node's own class, which is told to call the functions of the process. */
+function streamClass(real: typeof realFs.ReadStream | typeof realFs.WriteStream, fs: object): Callable {
+  // graceful-fs calls these constructors on objects of its own.
+  function Stream(this: unknown, path: unknown, given: unknown): unknown {
+    const options = optionsOf(given);
+    const create = (changes: object): realFs.ReadStream =>
+      (Reflect.apply(real, this, [path, { __proto__: options, ...changes }]) ?? this) as realFs.ReadStream;
+    const { fd } = options;
+    return fd instanceof FileHandle ? FileHandle.openStream(fd, create) : create({ fs: options['fs'] ?? fs });
+  }
+  return Object.assign(Stream, { prototype: real.prototype });
+}
+
+export function createFs(process: ProcessContext): object {
+  const system = new FileSystem(process);
+  const promised = operationsOf(system, 'promise');
   const fs = copyModule(realFs, {
     ...refuseAll(process, 'fs', realFs),
-    ...mapValues(operations, (work) => work, 'Sync'),
-    ...callbacks,
-    read: transfer('read', 'bytesRead'),
-    write: transfer('write', 'bytesWritten'),
-    writev: transfer('writev', 'bytesWritten'),
-    close: (fd: number, callback = (): void => undefined) => callbacks['close']!(fd, callback),
-    fsync,
-    fdatasync: fsync,
-    existsSync: (path: unknown) => (typeof path === 'string' || path instanceof URL) && paths.exists(path),
-    exists: (path: string, callback: (exists: boolean) => void) =>
-      callbacks['access']!(path, (error: unknown) => callback(!error)),
+    ...blockingFunctions(system, promised['realpath']!),
+    ...callbackFunctions(system, promised['realpath']!),
+    // Linux lacks them, and packages test for that.
+    lchmod: undefined,
+    lchmodSync: undefined,
+  });
+  const [ReadStream, WriteStream] = [streamClass(realFs.ReadStream, fs), streamClass(realFs.WriteStream, fs)];
+  return Object.assign(fs, {
+    Dir,
     ReadStream,
     WriteStream,
     FileReadStream: ReadStream,
     FileWriteStream: WriteStream,
-    createReadStream: (path: unknown, options: StreamOptions) => ReadStream(path, options),
-    createWriteStream: (path: unknown, options: StreamOptions) => WriteStream(path, options),
-    promises,
+    createReadStream: (path: unknown, options: unknown) => ReadStream(path, options),
+    createWriteStream: (path: unknown, options: unknown) => WriteStream(path, options),
+    promises: {
+      ...refuseAll(process, 'fs.promises', realFs.promises),
+      ...promiseFunctions(system, promised, fs),
+      constants: realFs.constants,
+    },
   });
-  for (const realpath of [fs.realpath, fs.realpathSync]) Object.assign(realpath, { native: realpath });
-  const promised = mapValues(operations, (work) => withPromise(process, work));
-  for (const name of ['writeFile', 'appendFile']) {
-    const write = promised[name]!;
-    promised[name] = async (file, data, options) =>
-      write(
-        file,
-        typeof data === 'string' || ArrayBuffer.isView(data) ? data : await buffer(data as Readable),
-        options,
-      );
-  }
-  Object.assign(promises, promised, {
-    open: async (...args: unknown[]) => createFileHandle(fs, promised, (await promised['open']!(...args)) as number),
-  });
-  return fs;
-}
-
-/** The result of `fs.promises.open`. */
-function createFileHandle(fs: typeof realFs, promised: Operations, fd: number): object {
-  const bound =
-    (work: AnyFunction | undefined): unknown =>
-    (...args: never[]) =>
-      work!(fd as never, ...args);
-  const sync = bound(promisify(fs.fsync));
-  // A second call is harmless, as is one after a stream has closed the descriptor.
-  const close = (): Promise<void> => new Promise((resolve) => fs.close(fd, () => resolve()));
-  const createReadStream = (options?: object): realFs.ReadStream => fs.createReadStream('', { ...options, fd });
-  return {
-    fd,
-    close,
-    [Symbol.asyncDispose]: close,
-    sync,
-    datasync: sync,
-    read: bound(promisify(fs.read)),
-    write: bound(promisify(fs.write)),
-    writev: bound(promisify(fs.writev)),
-    readFile: bound(promised['readFile']),
-    writeFile: bound(promised['writeFile']),
-    appendFile: bound(promised['appendFile']),
-    stat: bound(promised['fstat']),
-    truncate: bound(promised['ftruncate']),
-    chmod: bound(promised['fchmod']),
-    createReadStream,
-    createWriteStream: (options?: object): realFs.WriteStream => fs.createWriteStream('', { ...options, fd }),
-    readLines: (options?: object) => createInterface({ input: createReadStream(options), crlfDelay: Infinity }),
-  };
 }

@@ -1,0 +1,161 @@
+import { AsyncResource } from 'node:async_hooks';
+import type { ProcessContext } from '../../process/context.ts';
+import { CALL_STEPS, step } from '../../process/steps.ts';
+import { noteFileEvent } from './file-events.ts';
+import { AfterSync, type Step, type Steps } from './steps.ts';
+
+const DEFAULT_THREADS = 4;
+/** The time for which a thread waits for a CPU, before and after its call. It outlasts a turn of the event loop. */
+const MIN_DELAY_MICROS = 20;
+const USUAL_SPREAD_MICROS = 128;
+/** A busy machine sometimes keeps a thread waiting for a time slice. Without that, two requests would hardly ever race. */
+const LONG_SPREAD_MICROS = 4096;
+const LONG_ONE_IN = 8;
+
+export type Outcome = { readonly value: unknown } | { readonly error: unknown };
+type Listener = (outcome: Outcome) => void;
+
+interface Job {
+  readonly call: () => unknown;
+  readonly done: Listener;
+}
+
+function attempt(action: () => unknown): Outcome {
+  try {
+    return { value: action() };
+  } catch (error) {
+    return { error };
+  }
+}
+
+function resume<T>(steps: Steps<T>, outcome: Outcome): IteratorResult<Step, T> {
+  return 'error' in outcome ? steps.throw(outcome.error) : steps.next(outcome.value);
+}
+
+/** Performs the steps of file operations for a process, in its main thread or in a pool like that of libuv. */
+export class StepRunner {
+  readonly #process: ProcessContext;
+  readonly #queue: Job[] = [];
+  /** The jobs whose call is still to come, whether or not they have a thread. */
+  readonly #pending = new Set<Job>();
+  #idleThreads: number | undefined = undefined;
+
+  constructor(process: ProcessContext) {
+    this.#process = process;
+    process.onEnd((hasExited) => {
+      // An exit waits for the threads, which empty their queue first.
+      if (hasExited) for (const { call } of this.#pending) attempt(() => this.#callBlocking(call));
+    });
+  }
+
+  runBlocking<T>(steps: Steps<T>): T {
+    // A `finally` block that runs after `process.exit()` must not change the disk.
+    if (!this.#process.isAlive) this.#process.exit(0);
+    let next = steps.next();
+    while (next.done !== true) {
+      const { value } = next;
+      next = resume(
+        steps,
+        attempt(() => this.#performBlocking(value)),
+      );
+    }
+    return next.value;
+  }
+
+  /** @throws the error of an invalid argument. `done` gets all others, and is never called before this returns. */
+  start(steps: Steps<unknown>, done: Listener): void {
+    const proceed = (outcome: Outcome): void => {
+      let next;
+      try {
+        next = resume(steps, outcome);
+      } catch (error) {
+        return done({ error });
+      }
+      if (next.done === true) done({ value: next.value });
+      else this.#perform(next.value, proceed);
+    };
+    const first = steps.next();
+    if (first.done === true) process.nextTick(done, { value: first.value });
+    else this.#perform(first.value, proceed);
+  }
+
+  promise<T>(steps: Steps<T>): Promise<T> {
+    return new Promise((resolve, reject) =>
+      this.start(steps, (outcome) =>
+        'error' in outcome ? reject(outcome.error as Error) : resolve(outcome.value as T),
+      ),
+    );
+  }
+
+  #performBlocking(next: Step): unknown {
+    step(CALL_STEPS);
+    if ('call' in next) return this.#callBlocking(next.call);
+    if ('concurrently' in next) return next.concurrently.map((steps) => this.runBlocking(steps));
+    return 'awaited' in next ? next.awaited : undefined;
+  }
+
+  #callBlocking(call: () => unknown): unknown {
+    const result = call();
+    if (!(result instanceof AfterSync)) return result;
+    const { machine } = this.#process;
+    if (machine.disk.isDelaying) machine.noteLimit('node-blocking-sync');
+    machine.disk.syncNow(...result.scopes);
+    noteFileEvent(this.#process, (name) => `sync ${name(result.path)}`);
+    return result.result;
+  }
+
+  #perform(next: Step, done: Listener): void {
+    if ('call' in next) {
+      const context = new AsyncResource('SimulatedFileCall');
+      return this.#submit({ call: next.call, done: (outcome) => context.runInAsyncScope(done, undefined, outcome) });
+    }
+    if ('sleepMillis' in next)
+      return void this.#process.after(1000 * next.sleepMillis, () => done({ value: undefined }));
+    const value = 'awaited' in next ? next.awaited : Promise.all(next.concurrently.map((steps) => this.promise(steps)));
+    Promise.resolve(value).then(
+      (result) => this.#process.invoke(() => done({ value: result })),
+      (error: unknown) => this.#process.invoke(() => done({ error })),
+    );
+  }
+
+  #submit(job: Job): void {
+    step(CALL_STEPS);
+    this.#idleThreads ??=
+      Number(this.#process.builtin<NodeJS.Process>('process').env['UV_THREADPOOL_SIZE']) || DEFAULT_THREADS;
+    this.#pending.add(job);
+    if (this.#idleThreads === 0) return void this.#queue.push(job);
+    this.#idleThreads--;
+    this.#work(job);
+  }
+
+  #work(job: Job): void {
+    this.#delay(() => {
+      this.#pending.delete(job);
+      const outcome = attempt(job.call);
+      if (!('value' in outcome && outcome.value instanceof AfterSync)) return this.#finish(job, outcome);
+      const { path, scopes, result } = outcome.value as AfterSync<unknown>;
+      const { handles, machine } = this.#process;
+      handles.add(job);
+      machine.disk.sync(...scopes).onResolved(() => {
+        handles.delete(job);
+        if (this.#process.isAlive) this.#process.after(0, () => this.#finish(job, { value: result }));
+      });
+      noteFileEvent(this.#process, (name) => `sync ${name(path)} begins`);
+    });
+  }
+
+  #finish(job: Job, outcome: Outcome): void {
+    this.#delay(() => {
+      const next = this.#queue.shift();
+      if (next === undefined) this.#idleThreads!++;
+      else this.#work(next);
+      job.done(outcome);
+    });
+  }
+
+  #delay(action: () => void): void {
+    const bits = this.#process.machine.randomBits() >>> 0;
+    const spread = bits % LONG_ONE_IN === 0 ? LONG_SPREAD_MICROS : USUAL_SPREAD_MICROS;
+    this.#process.after(MIN_DELAY_MICROS + ((bits >>> 8) % spread), action);
+  }
+}

@@ -1,0 +1,19 @@
+// The asynchronous forms of `read` and `write` also return their buffer.
+import type { Options } from './arguments.ts';
+
+const DEFAULT_READ_BYTES = 16_384;
+
+/** The names of the count and of the buffer in the result of each function. */
+export const TRANSFERS: Readonly<Record<string, readonly [count: string, buffer: string]>> = {
+  read: ['bytesRead', 'buffer'],
+  readv: ['bytesRead', 'buffers'],
+  write: ['bytesWritten', 'buffer'],
+  writev: ['bytesWritten', 'buffers'],
+};
+
+/** The arguments after the descriptor, with the buffer first: `read` may have it in its options, or have none. */
+export function withBufferFirst(name: string, args: readonly unknown[]): readonly unknown[] {
+  const [first] = args;
+  if (name !== 'read' || ArrayBuffer.isView(first) || (first !== undefined && typeof first !== 'object')) return args;
+  return [(first as Options | undefined)?.['buffer'] ?? Buffer.alloc(DEFAULT_READ_BYTES), first];
+}

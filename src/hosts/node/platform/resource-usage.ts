@@ -1,0 +1,41 @@
+// The memory and CPU of a process are constants, since the real ones differ between replays.
+import realProcess from 'node:process';
+import type * as V8 from 'node:v8';
+import type { ProcessContext } from '../process/context.ts';
+import { copyModule, noting, refusals } from './patch.ts';
+
+export const MEMORY_BYTES: number = 2 ** 32;
+const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 0, arrayBuffers: 0 };
+
+const zeroed = (real: object): object => Object.fromEntries(Object.keys(real).map((key) => [key, 0]));
+
+/** The functions of `process` that measure it. */
+export function usageFunctions(process: ProcessContext): object {
+  const { rss, ...functions } = noting(process, 'node-measurements', {
+    rss: () => MEMORY.rss,
+    memoryUsage: () => ({ ...MEMORY }),
+    availableMemory: () => MEMORY_BYTES / 2,
+    cpuUsage: () => ({ user: 0, system: 0 }),
+    resourceUsage: () => ({ ...zeroed(realProcess.resourceUsage()), maxRSS: MEMORY.rss / 1024 }),
+    getActiveResourcesInfo: () => [],
+  });
+  Object.assign(functions.memoryUsage, { rss });
+  return { ...functions, constrainedMemory: () => MEMORY_BYTES };
+}
+
+export function createV8(process: ProcessContext, real: typeof V8): object {
+  return copyModule(real, {
+    ...refusals(process, 'v8', ['writeHeapSnapshot', 'getHeapSnapshot'], 'Turn the feature off'),
+    ...noting(process, 'node-measurements', {
+      getHeapStatistics: () => ({
+        ...zeroed(real.getHeapStatistics()),
+        total_heap_size: MEMORY.heapTotal,
+        used_heap_size: MEMORY.heapUsed,
+        total_available_size: MEMORY_BYTES - MEMORY.heapUsed,
+        heap_size_limit: MEMORY_BYTES,
+      }),
+      getHeapSpaceStatistics: () => [],
+      getHeapCodeStatistics: () => zeroed(real.getHeapCodeStatistics()),
+    }),
+  });
+}

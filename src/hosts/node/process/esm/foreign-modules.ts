@@ -1,0 +1,120 @@
+// Modules of other formats, as an ES module sees them.
+import { type Binding, ModuleRecord } from './module-record.ts';
+
+type Exports = Record<string, unknown>;
+
+/** Since version 23, Node offers the default export of CommonJS under a second name. */
+const WHOLE_COMMONJS = Number.parseInt(process.versions.node) >= 23 ? ['default', 'module.exports'] : ['default'];
+
+abstract class ForeignModule extends ModuleRecord {
+  readonly #bindings = new Map<string, Binding | undefined>();
+
+  resolveExport(name: string): Binding | undefined {
+    if (!this.#bindings.has(name)) this.#bindings.set(name, this.createBinding(name));
+    return this.#bindings.get(name);
+  }
+
+  protected abstract createBinding(name: string): Binding | undefined;
+}
+
+/** A built-in module, whose properties are named exports too, or JSON. */
+export class ValueModule extends ForeignModule {
+  readonly #value: unknown;
+  readonly #names: readonly string[];
+  /** A later change of a property doesn't reach those who have imported it. */
+  readonly #imported = new Map<string, unknown>();
+
+  constructor(value: unknown, names: readonly string[] = []) {
+    super();
+    this.#value = value;
+    this.#names = names;
+  }
+
+  exportedNames(): readonly string[] {
+    return ['default', ...this.#names];
+  }
+
+  evaluate(): undefined {
+    return undefined;
+  }
+
+  /** Does the work of `module.syncBuiltinESMExports`. */
+  sync(): void {
+    for (const name of this.#imported.keys()) this.#imported.set(name, (this.#value as Exports)[name]);
+  }
+
+  protected createBinding(name: string): Binding | undefined {
+    if (name === 'default') return () => this.#value;
+    if (!this.#names.includes(name)) return undefined;
+    const property = Object.getOwnPropertyDescriptor(this.#value, name) ?? {};
+    // Getters load further modules, so they must stay lazy.
+    if (!('value' in property)) return () => (this.#value as Exports)[name];
+    this.#imported.set(name, property.value);
+    return () => this.#imported.get(name);
+  }
+}
+
+/** Its named exports are those that a look at its source finds, with the values that they have when it has run. */
+export class CommonJsModule extends ForeignModule {
+  readonly #findNames: () => ReadonlySet<string>;
+  readonly #require: () => unknown;
+  #result: { readonly exports: unknown; readonly properties: PropertyDescriptorMap } | undefined = undefined;
+
+  constructor(findNames: () => ReadonlySet<string>, require: () => unknown) {
+    super();
+    this.#findNames = findNames;
+    this.#require = require;
+  }
+
+  exportedNames(): readonly string[] {
+    return [...WHOLE_COMMONJS, ...this.#findNames()];
+  }
+
+  evaluate(): undefined {
+    if (this.#result !== undefined) return;
+    const exports = this.#require();
+    this.#result = { exports, properties: Object.getOwnPropertyDescriptors(exports ?? {}) };
+  }
+
+  override describeMissing(specifier: string, name: string): string {
+    return (
+      `Named export '${name}' not found. The requested module '${specifier}' is a CommonJS module, ` +
+      'which may not support all module.exports as named exports.'
+    );
+  }
+
+  protected createBinding(name: string): Binding | undefined {
+    if (WHOLE_COMMONJS.includes(name)) return () => this.#result?.exports;
+    if (!this.#findNames().has(name)) return undefined;
+    return (): unknown => {
+      const property = this.#result?.properties[name];
+      return property?.get === undefined ? property?.value : property.get.call(this.#result!.exports);
+    };
+  }
+}
+
+/** A module whose names are known only when it has run, so that any may be imported: a substitute, or TypeScript. */
+export class UncheckedModule extends ForeignModule {
+  readonly #import: () => Exports | Promise<Exports>;
+  #exports: Exports = {};
+
+  constructor(importIt: () => Exports | Promise<Exports>) {
+    super();
+    this.#import = importIt;
+  }
+
+  exportedNames(): readonly string[] {
+    return Object.keys(this.#exports);
+  }
+
+  evaluate(): Promise<unknown> | undefined {
+    const result = this.#import();
+    if (result instanceof Promise) return result.then((exports) => (this.#exports = exports));
+    this.#exports = result;
+    return undefined;
+  }
+
+  protected createBinding(name: string): Binding {
+    return () => this.#exports[name];
+  }
+}

@@ -1,0 +1,84 @@
+/** A number for an inode of the simulated disk, and the original path for one of the base. */
+export type InodeId = number | string;
+
+/** What `chmod`, `chown` and `utimes` set. */
+export type Attributes = Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'accessedMicros' | 'modifiedMicros'>>;
+
+export type FileChange =
+  | { readonly type: 'write'; readonly position: number; readonly data: string }
+  | { readonly type: 'truncate'; readonly size: number }
+  | { readonly type: 'metadata'; readonly attributes: Attributes };
+
+/** The state of a file, directory or symbolic link in memory. Only its volume changes it. */
+export abstract class Inode {
+  readonly id: InodeId;
+  readonly createdMicros: number;
+  accessedMicros: number;
+  modifiedMicros: number;
+  changedMicros: number;
+  /** The permission bits. */
+  mode: number;
+  uid = 0;
+  gid = 0;
+  /** The number of its names. */
+  links: number;
+  /** The length of the journal after the last record that concerns it. */
+  journalLength = 0;
+
+  constructor(id: InodeId, mode: number, micros: number) {
+    this.id = id;
+    this.mode = mode;
+    this.links = typeof id === 'string' ? 1 : 0;
+    this.createdMicros = this.accessedMicros = this.modifiedMicros = this.changedMicros = micros;
+  }
+}
+
+export class Directory extends Inode {
+  /** The names that differ from the base. A removed one has the value `undefined`. */
+  readonly entries: Map<string, Inode | undefined> = new Map();
+}
+
+export class SymbolicLink extends Inode {
+  readonly target: string;
+
+  constructor(id: InodeId, micros: number, target: string) {
+    super(id, 0o777, micros);
+    this.target = target;
+  }
+}
+
+const EMPTY = { size: 0, read: (): Buffer => Buffer.alloc(0) };
+
+export class File extends Inode {
+  size: number;
+  readonly #readInitial: () => Buffer;
+  /** Zero beyond `size`. */
+  #buffer: Buffer | undefined = undefined;
+
+  constructor(id: InodeId, mode: number, micros: number, initial: { size: number; read: () => Buffer } = EMPTY) {
+    super(id, mode, micros);
+    this.size = initial.size;
+    this.#readInitial = initial.read;
+  }
+
+  /** A view that later writes change. */
+  get bytes(): Buffer {
+    return this.#load().subarray(0, this.size);
+  }
+
+  apply(change: FileChange, micros: number): void {
+    this.changedMicros = micros;
+    if (change.type === 'metadata') return void Object.assign(this, change.attributes);
+    const size = change.type === 'truncate' ? change.size : Math.max(this.size, change.position + change.data.length);
+    let buffer = this.#load();
+    if (size > buffer.length) this.#buffer = buffer = Buffer.concat([this.bytes], Math.max(size, 2 * this.size));
+    if (size < this.size) buffer.fill(0, size, this.size);
+    if (change.type === 'write') buffer.write(change.data, change.position, 'latin1');
+    this.size = size;
+    this.modifiedMicros = micros;
+  }
+
+  #load(): Buffer {
+    return (this.#buffer ??= this.#readInitial());
+  }
+}
