@@ -10,7 +10,8 @@ import { LOOKUP_PATCH } from './dns.ts';
 import { overlayGlobals } from './globals.ts';
 import { HTTP_PATCHES } from './http.ts';
 import { NET_PATCHES } from './net/sockets.ts';
-import { invalidCallback, type Patch, patchMethod } from './patch.ts';
+import { checkType } from './node-errors.ts';
+import { type Patch, patchMethod } from './patch.ts';
 import { realResourceHook } from './real-resources.ts';
 import { threadPoolPatches } from './thread-pool.ts';
 import { TIME_PATCHES } from './time.ts';
@@ -29,7 +30,7 @@ const OFTEN_CHANGED: readonly object[] = [
 ];
 
 function jobOf(process: ProcessContext, callback: unknown, args?: readonly unknown[]): () => void {
-  if (typeof callback !== 'function') throw invalidCallback();
+  checkType('callback', callback, 'function');
   step(JOB_STEPS);
   return () => process.invoke(callback as Callback, args);
 }

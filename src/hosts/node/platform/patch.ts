@@ -1,4 +1,5 @@
 import { currentProcess, outside, type ProcessContext } from '../process/context.ts';
+import { checkType } from './node-errors.ts';
 
 export type AnyFunction = (...args: never[]) => unknown;
 type Replacement<This> = (
@@ -95,7 +96,7 @@ export const THREAD_POOL_MICROS = 50;
 export function withCallback(process: ProcessContext, work: AnyFunction): (...args: unknown[]) => void {
   return (...args) => {
     const callback = args.pop() as (error: unknown, result?: unknown) => void;
-    if (typeof callback !== 'function') throw invalidCallback();
+    checkType('callback', callback, 'function');
     let outcome: [error: unknown, result?: unknown];
     try {
       outcome = [null, work(...(args as never[]))];
@@ -113,10 +114,4 @@ export function withPromise(process: ProcessContext, work: AnyFunction): (...arg
     new Promise((resolve, reject) =>
       start(...args, (error: Error | null, result: unknown) => (error ? reject(error) : resolve(result))),
     );
-}
-
-export function invalidCallback(): TypeError {
-  return Object.assign(new TypeError('The "callback" argument must be of type function'), {
-    code: 'ERR_INVALID_ARG_TYPE',
-  });
 }

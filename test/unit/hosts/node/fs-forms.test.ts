@@ -81,7 +81,8 @@ const SNIPPETS = {
       () => promises.cp('tree', 'tree/sub/in', { recursive: true }), () => promises.cp('tree/file', 'copy'),
       () => promises.cp('tree/file', 'copy/of/file', { force: false, errorOnExist: true }), () => fs.cpSync('tree/skip', 'copy/of/file'), () => read('copy/of/file'));`,
   devices: `fs.writeFileSync('/dev/null', 'x');
-    return each(() => read('/dev/null'), () => fs.readSync(fs.openSync('/dev/urandom'), Buffer.alloc(5)), () => process.chdir('tree/file'));`,
+    return each(() => read('/dev/null'), () => fs.readSync(fs.openSync('/dev/urandom'), Buffer.alloc(5)), () => process.chdir('tree/file'),
+      () => promises.stat('/dev/null/no', { throwIfNoEntry: false }), () => promises.writeFile('/dev/null', 'x', { flush: true }));`,
 };
 
 test.runIf(process.platform === 'linux')('fs takes its arguments and options as the real one does', async () => {
