@@ -170,12 +170,14 @@ export class Endpoint implements Connection {
   /** Sends all writes since the last call together, so that a run doesn't depend on how a library splits them. */
   flush(): void {
     if (this.received === 0 || this.isAborted) return;
-    if (this.#unsent.length > 0 && this.#sentBytes < this.#windowEnd) {
+    const count = Math.min(this.#unsent.length, this.#windowEnd - this.#sentBytes);
+    // Refilling the window after each acknowledgement would break a long stream into ever smaller segments.
+    if (count > 0 && (count === this.#unsent.length || this.#unacknowledged.length === 0)) {
       if (this.address.isServer && this.#owner.hitsReply(this.peer, 'lossPerMillion')) {
         this.#sendReset();
         return this.abort('ECONNRESET');
       }
-      this.#sendData(this.#unsent.take(this.#windowEnd - this.#sentBytes).toString('latin1'));
+      this.#sendData(this.#unsent.take(count).toString('latin1'));
       this.#source = undefined;
     }
     this.#isWindowFull = this.#unsent.length > 0;

@@ -5,6 +5,7 @@
 #include "connections.h"
 #include "descriptors.h"
 #include "messages.h"
+#include "regular-files.h"
 #include "socket-options.h"
 #include "tracee.h"
 #include "transfer.h"
@@ -56,6 +57,7 @@ static ssize_t fetch(const Thread *thread, const struct msghdr *header, size_t d
   if (args.offset && !peek(thread, args.offset, &offset, sizeof offset)) return -EFAULT;
   int source = inspect(thread, args.in_fd, &status);
   if (source < 0) return -EBADF;
+  before_file_read(&status);
   errno = EINVAL;
   ssize_t count = !S_ISREG(status.st_mode) ? -1
                   : args.offset            ? pread(source, to, length, offset)

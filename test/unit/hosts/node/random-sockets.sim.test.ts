@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runBothWays } from '../../../helpers/both-ways.ts';
+import { differencesOf } from '../../../helpers/both-ways.ts';
 import { scaled } from '../../../helpers/scale.ts';
 
 const PROGRAM = readFileSync(new URL('../../../fixtures/sockets/random-calls.cjs', import.meta.url), 'utf8');
@@ -48,9 +48,5 @@ const PROGRAMS: Readonly<Record<string, fc.Arbitrary<object>>> = {
 
 test.for(Object.entries(PROGRAMS))('random programs of %s calls behave as in Node', async ([kind, arbitrary]) => {
   const programs = fc.sample(arbitrary, scaled(1_000)).map((program) => ({ kind, ...program }));
-  const { real, simulated } = await runBothWays(PROGRAM, programs);
-  for (const [i, program] of programs.entries()) {
-    expect(real[i]).toBeInstanceOf(Array);
-    expect.soft(simulated[i], JSON.stringify(program)).toEqual(real[i]);
-  }
+  expect((await differencesOf(PROGRAM, programs)).slice(0, 300)).toEqual([]);
 });
