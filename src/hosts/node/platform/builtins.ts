@@ -63,7 +63,8 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   'fs/promises': promisesOf('fs'),
   http: createHttp,
   https: createHttps,
-  net: (_, real: object) => copyModule(real, {}),
+  net: (process, real: object) =>
+    copyModule(real, 'BoundSocket' in real ? refusals(process, 'net', ['BoundSocket'], 'Use server.listen') : {}),
   os: createOs,
   perf_hooks: createPerfHooks,
   process: createProcessObject,

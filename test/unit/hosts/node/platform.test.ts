@@ -124,7 +124,7 @@ describe('the end of a run', () => {
 
   it.each([
     ['passes', ''],
-    ['fails', 'require("dgram").createSocket()'],
+    ['fails', 'require("http2").createServer()'],
   ])('restores all shared objects if the run %s', async (_, end) => {
     const program = `leaked = 1; globalThis.own = 2; BigInt.prototype.toJSON = String; Error.stackTraceLimit = 0; ${end}`;
     // The first run loads parts of Node, some of which define globals.

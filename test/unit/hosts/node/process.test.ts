@@ -132,7 +132,7 @@ describe('code that cannot be simulated', () => {
   it.each([
     [`require('child_process').execSync('true')`, 'child_process.execSync cannot be simulated. Make the other'],
     [`new (require('worker_threads').Worker)('x')`, 'worker_threads.Worker cannot be simulated'],
-    [`require('dgram').createSocket('udp4')`, 'dgram.createSocket cannot be simulated'],
+    [`require('net').createServer().listen({ fd: 3 })`, 'listening on a file descriptor cannot be simulated'],
     [`require('http2').connect('http://api')`, 'http2.connect cannot be simulated'],
     [`require('fs').watch('.')`, 'fs.watch cannot be simulated'],
     [`require('net').connect('/run/db.sock')`, 'the Unix socket /run/db.sock cannot be simulated'],

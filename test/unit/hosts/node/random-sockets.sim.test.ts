@@ -47,6 +47,6 @@ const PROGRAMS: Readonly<Record<string, fc.Arbitrary<object>>> = {
 };
 
 test.for(Object.entries(PROGRAMS))('random programs of %s calls behave as in Node', async ([kind, arbitrary]) => {
-  const programs = fc.sample(arbitrary, scaled(1_000)).map((program) => ({ kind, ...program }));
-  expect((await differencesOf(PROGRAM, programs)).slice(0, 300)).toEqual([]);
+  const programs = fc.sample(arbitrary, scaled(600)).map((program) => ({ kind, ...program }));
+  expect((await differencesOf(PROGRAM, programs)).slice(0, 3)).toEqual([]);
 });

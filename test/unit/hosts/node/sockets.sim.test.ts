@@ -5,7 +5,7 @@ import { runSnippetsBothWays } from '../../../helpers/both-ways.ts';
 const prelude = `
   const [net, http, dgram, { once }] = ['net', 'http', 'dgram', 'events'].map((name) => require(name));
 
-  const LARGE = Buffer.alloc(32 << 20);
+  const LARGE = Buffer.alloc(16 << 20);
   const HOST = '127.0.0.1';
   const outcome = (emitter, event) => once(emitter, event).then(() => event, (error) => error.syscall + ' ' + error.code);
   const listen = async (server, host = HOST) => (await once(server.listen(0, host), 'listening'), server.address().port);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { describeLimit } from '../../../../src/definition/limits/limits.ts';
 import { decodeHttp } from '../../../../src/runners/service/decode-http.ts';
 import { describeTraffic } from '../../../../src/runners/service/describe-traffic.ts';
 import type { Disturbance } from '../../../../src/simulation/disturbance.ts';
@@ -8,6 +9,8 @@ import { during, on, runPrograms, type RunOptions } from '../../../helpers/servi
 const ECHO = `require('net').createServer((socket) => {
   socket.on('data', (data) => console.log('got ' + data)).on('error', (error) => console.log(error.code)).pipe(socket);
 }).listen(7);`;
+
+const COUNTER = `require('net').createServer((socket) => socket.resume().on('end', () => console.log(socket.bytesRead))).listen(7)`;
 
 /** A client of the echo server that logs its events with their time in whole seconds. */
 const client = (rest: string): string => `
@@ -112,6 +115,45 @@ describe('simulated TCP', () => {
     expect((await run(3001)).output['echo']![0]).toBe('got x');
   });
 
+  it.for<[string, NonNullable<RunOptions['at']>]>([
+    ['paused', { 500: on('sink', 'beginPause'), 4000: on('sink', 'endPause') }],
+    [
+      'cut off when it has room again',
+      {
+        500: on('sink', 'beginPause'),
+        1500: ({ kernel }) => kernel.network.beginCut('sink', 'app'),
+        2000: on('sink', 'endPause'),
+        3900: ({ kernel }) => kernel.network.endCut('sink', 'app'),
+      },
+    ],
+  ])('makes a writer wait for a reader that is %s', async ([, at]) => {
+    const app = `const socket = require('net').connect(7, 'sink');
+      setTimeout(() => socket.end(Buffer.alloc(1e6), () => console.log(Math.floor(performance.now() / 1000))), 1000);`;
+    const { output } = await runPrograms({ 'sink.cjs': COUNTER, 'app.cjs': app }, { at });
+    expect(output).toEqual({ app: ['4'], sink: ['1000000'] });
+  });
+
+  it('delivers only the send buffer of a process that exits', async () => {
+    const app = `setTimeout(() => require('net').connect(7, 'sink', function () { this.write(Buffer.alloc(1e7)); process.exit(); }), 6000)`;
+    const [count] = (await runPrograms({ 'sink.cjs': COUNTER, 'app.cjs': app })).output['sink']!;
+    expect(Number(count)).toBeLessThan(1e7);
+  });
+
+  it('reaches a listener only at its address, and explains the refusal', async () => {
+    const { wrongPorts } = await runPrograms({
+      'echo.cjs': `const net = require('net');
+        net.createServer().listen(7, 'localhost');
+        net.createServer().listen({ port: 8, host: '::', ipv6Only: true });
+        net.createServer().listen(9, 'echo', () => net.connect(9).on('error', () => {}));`,
+      'app.cjs': `for (const port of [7, 8, 9]) require('net').connect(port, 'echo').on('error', () => {})`,
+    });
+    expect(wrongPorts.toSorted()).toEqual([
+      'Connections to echo:7 are refused: it listens on 127.0.0.1. Make it listen on 0.0.0.0.',
+      'Connections to echo:8 are refused: it listens on IPv6 only. Make it listen on 0.0.0.0.',
+      'echo connects to port 9 of 127.0.0.1, but listens on 10.0.0.1.',
+    ]);
+  });
+
   it('breaks both ends at a reset', async () => {
     const output = await echo('', { 1000: ({ kernel }) => kernel.network.reset(() => true) });
     expect(output).toEqual({ app: ['connect at 0', 'ECONNRESET at 1'], echo: ['ECONNRESET'] });
@@ -151,4 +193,51 @@ describe('simulated TCP', () => {
     });
     expect(output['app']).toEqual(['10.0.0.1', 'ENODATA']);
   });
+});
+
+describe('simulated UDP', () => {
+  const SENT = Array.from({ length: 40 }, (_, i) => String(10 + i));
+  const PROGRAMS = {
+    'echo.cjs': `require('dgram').createSocket('udp6', (data) => console.log(String(data))).bind(7)`,
+    'app.cjs': `const socket = require('dgram').createSocket('udp4');
+      for (let i = 10; i < 50; i++) setTimeout(() => socket.send(String(i), 7, 'echo'), 20 * i);`,
+  };
+  const receivedUnder = async (fault: (simulation: Simulation) => void) =>
+    (await runPrograms(PROGRAMS, { at: { 0: fault } })).output['echo']!;
+
+  it('shows each datagram in the trace', async () => {
+    const { simulation } = await runPrograms(PROGRAMS, { trace: true });
+    const shown = describeTraffic(simulation.kernel.trace!.messages, () => decodeHttp, '/');
+    expect(shown.map(({ text }) => text)).toEqual(SENT.map((text) => `UDP to port 7: ${text}`));
+  });
+
+  it('hides no fault of the network', async () => {
+    expect(await receivedUnder(({ kernel }) => kernel.network.beginCut('app', 'echo'))).toEqual([]);
+    expect((await receivedUnder(disturb({ lossPerMillion: 500_000 }))).length).toBeLessThan(SENT.length);
+    expect((await receivedUnder(disturb({ duplicatePerMillion: 500_000 }))).length).toBeGreaterThan(SENT.length);
+    const reordered = await receivedUnder(disturb({ reorderPerMillion: 500_000, reorderMicros: 200_000 }));
+    expect(reordered).not.toEqual(SENT);
+    expect(reordered.toSorted()).toEqual(SENT);
+  });
+});
+
+it.for(
+  Object.entries({
+    'send-buffer': `net.connect(7, 'echo').write(Buffer.alloc(1e6))`,
+    backlog: `net.createServer().listen({ port: 7, backlog: 1 })`,
+    ipv6: `net.connect(7, '2001:db8::1').on('error', () => {})`,
+    multicast: `require('dgram').createSocket('udp4').send('x', 7, '239.0.0.1')`,
+    tls: `require('tls').connect(7, 'echo')`,
+    'several-addresses': `const found = ['10.0.0.1', '10.0.0.2'].map((address) => ({ address, family: 4 }));
+      net.connect({ port: 7, lookup: (name, options, done) => done(null, found) })`,
+    'name-servers': `require('dns').setServers(['10.0.0.1'])`,
+  }),
+)('notes the limit %s of the network', async ([name, code]) => {
+  const visitor = `setTimeout(() => [1, 2, 3].map(() => require('net').connect(7, 'app').on('error', () => {})), 2000)`;
+  const programs = {
+    'echo.cjs': `${COUNTER}; ${visitor}`,
+    'app.cjs': `const net = require('net'); setTimeout(() => {}, 1e6); ${code}`,
+  };
+  const { limits } = await runPrograms(programs, { at: { 1000: on('app', 'beginPause') } });
+  expect(limits).toEqual([describeLimit(name, ['app'])]);
 });

@@ -6,11 +6,11 @@ import { MICROS_PER_SECOND } from '../../../../support/units.ts';
 import { ANY_IPV4, isIpv6 } from '../../../tcp/addresses.ts';
 import { ByteQueue } from '../../../tcp/byte-queue.ts';
 import type { Endpoint, EndpointHandler } from '../../../tcp/endpoint.ts';
-import { SEND_BUFFER_BYTES } from '../../../tcp/options.ts';
+import { DEFAULT_OPTIONS, SEND_BUFFER_BYTES } from '../../../tcp/options.ts';
 import { currentSource } from '../../process/call-stack.ts';
 import { IMMEDIATE_MICROS } from '../timers.ts';
 import { stopIdleTimer } from './idle-timer.ts';
-import { canonical, Handle, hiddenField, setStreamState, statusOf } from './internals.ts';
+import { canonical, Handle, hiddenField, setReadResult, statusOf } from './internals.ts';
 
 /** The idle time of Linux before the first keep-alive probe. */
 const DEFAULT_KEEP_ALIVE_SECONDS = 7200;
@@ -31,14 +31,14 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
   #bound: SocketAddress = { address: ANY_IPV4, port: 0 };
   #connecting: Request | undefined = undefined;
   /** Completes the write whose rest, in `#output`, does not fit into the send buffer. */
-  #completeWrite: ((status: number) => void) | undefined = undefined;
+  #completeWrite: ((error: string | undefined) => void) | undefined = undefined;
   readonly #output = new ByteQueue();
   readonly #input = new ByteQueue();
   #userBuffer: Uint8Array | undefined = undefined;
   #isReading = false;
   #hasPeerEnded = false;
   #error: string | undefined = undefined;
-  #keepAliveMicros = 0;
+  #options = DEFAULT_OPTIONS;
   #unregister: (() => void) | undefined = undefined;
 
   /** `http` adds the parser. Undefined for a connection that a full server drops. */
@@ -54,7 +54,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     this.#endpoint = endpoint;
     this.isIpv6 = isOverIpv6;
     endpoint.handler = this;
-    endpoint.setKeepAlive(this.#keepAliveMicros);
+    endpoint.configure(this.#options);
     this.updateActivity();
     this.#unregister = this.process.onEnd((hasExited) => {
       if (hasExited) endpoint.close();
@@ -95,9 +95,16 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     return this.describe(this.#error === undefined ? this.#endpoint?.remote : undefined, result);
   }
 
-  setKeepAlive(isEnabled: boolean, seconds: number): number {
-    this.#keepAliveMicros = isEnabled ? MICROS_PER_SECOND * (seconds > 0 ? seconds : DEFAULT_KEEP_ALIVE_SECONDS) : 0;
-    this.#endpoint?.setKeepAlive(this.#keepAliveMicros);
+  setKeepAlive(isEnabled: boolean, idleSeconds: number, intervalSeconds = 0, probes = 0): number {
+    this.#options = {
+      ...DEFAULT_OPTIONS,
+      ...(isEnabled && {
+        keepAliveMicros: MICROS_PER_SECOND * (idleSeconds > 0 ? idleSeconds : DEFAULT_KEEP_ALIVE_SECONDS),
+      }),
+      ...(intervalSeconds > 0 && { probeIntervalMicros: MICROS_PER_SECOND * intervalSeconds }),
+      ...(probes > 0 && { maxProbes: probes }),
+    };
+    this.#endpoint?.configure(this.#options);
     return 0;
   }
 
@@ -118,46 +125,17 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     return 0;
   }
 
-  writeBuffer(request: Request, bytes: Buffer): number {
-    if (this.#endpoint === undefined || this.#error !== undefined) return statusOf(this.#error ?? 'EBADF');
+  /** Calls `done` when the last byte is in the send buffer, which may be at once. */
+  write(bytes: Buffer, done: (error: string | undefined) => void): void {
+    if (this.#endpoint === undefined || this.#error !== undefined) return done(this.#error ?? 'EBADF');
     this.process.sockets.writes++;
     this.bytesWritten += bytes.length;
     this.#output.push(bytes);
     this.#fillSendBuffer(this.#endpoint, this.process.machine.isTraced ? currentSource() : undefined);
-    if (this.#output.length > 0) {
-      this.process.machine.noteLimit('send-buffer');
-      this.#completeWrite = AsyncResource.bind((status: number) => request.oncomplete(status));
-      this.updateActivity();
-    }
-    setStreamState('kBytesWritten', bytes.length);
-    setStreamState('kLastWriteWasAsync', Number(this.#output.length > 0));
-    return 0;
-  }
-
-  writeUtf8String(request: Request, text: string): number {
-    return this.writeBuffer(request, Buffer.from(text));
-  }
-
-  writeLatin1String(request: Request, text: string): number {
-    return this.writeBuffer(request, Buffer.from(text, 'latin1'));
-  }
-
-  writeAsciiString(request: Request, text: string): number {
-    return this.writeLatin1String(request, text);
-  }
-
-  writeUcs2String(request: Request, text: string): number {
-    return this.writeBuffer(request, Buffer.from(text, 'ucs2'));
-  }
-
-  /** Unless all chunks are buffers, each is followed by its encoding. */
-  writev(request: Request, chunks: readonly (Buffer | string)[], areAllBuffers: boolean): number {
-    const parts: Buffer[] = [];
-    for (let i = 0; i < chunks.length; i += areAllBuffers ? 1 : 2) {
-      const chunk = chunks[i]!;
-      parts.push(typeof chunk === 'string' ? Buffer.from(chunk, chunks[i + 1] as BufferEncoding) : chunk);
-    }
-    return this.writeBuffer(request, Buffer.concat(parts));
+    if (this.#output.length === 0) return done(undefined);
+    this.process.machine.noteLimit('send-buffer');
+    this.#completeWrite = AsyncResource.bind(done);
+    this.updateActivity();
   }
 
   /** The result tells Node that the request is already complete. */
@@ -237,7 +215,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     const complete = this.#completeWrite;
     this.#completeWrite = undefined;
     this.updateActivity();
-    complete?.(statusOf(error));
+    complete?.(error);
   }
 
   #isReadable(): boolean {
@@ -260,8 +238,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
 
   #report(countOrStatus: number, bytes?: ArrayBufferLike): void {
     this.enter(() => {
-      setStreamState('kReadBytesOrError', countOrStatus);
-      setStreamState('kArrayBufferOffset', 0);
+      setReadResult(countOrStatus);
       this.#userBuffer = this.onread(bytes) ?? this.#userBuffer;
     });
   }

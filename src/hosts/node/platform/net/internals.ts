@@ -16,19 +16,28 @@ export function statusOf(code: string | undefined): number {
   return code === undefined ? 0 : STATUSES.get(code)!;
 }
 
-type StreamField = 'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync';
-type StreamBinding = Readonly<Record<StreamField, number>> & { readonly streamBaseState: Int32Array };
-let streams: StreamBinding | undefined;
-
-/** Sets a result of a read or write. `process.binding` is deprecated in the documentation only (DEP0111). */
-export function setStreamState(field: StreamField, value: number): void {
-  streams ??= (Reflect.get(realProcess, 'binding') as (name: string) => StreamBinding)('stream_wrap');
-  streams.streamBaseState[streams[field]] = value;
+interface StreamBinding {
+  readonly streamBaseState: Int32Array;
+  readonly kReadBytesOrError: number;
+  readonly kArrayBufferOffset: number;
 }
 
-/** The value of a property whose key is a symbol that Node does not export. */
+let streams: StreamBinding | undefined;
+
+/** Precedes a call of `onread`. `process.binding` is deprecated in the documentation only (DEP0111). */
+export function setReadResult(countOrStatus: number): void {
+  streams ??= (Reflect.get(realProcess, 'binding') as (name: string) => StreamBinding)('stream_wrap');
+  streams.streamBaseState[streams.kReadBytesOrError] = countOrStatus;
+  streams.streamBaseState[streams.kArrayBufferOffset] = 0;
+}
+
+/** The key of a property that is a symbol which Node does not export. */
+export function hiddenKey(owner: object, description: string): symbol | undefined {
+  return Object.getOwnPropertySymbols(owner).find((symbol) => symbol.description === description);
+}
+
 export function hiddenField(owner: object, description: string): unknown {
-  const key = Object.getOwnPropertySymbols(owner).find((symbol) => symbol.description === description);
+  const key = hiddenKey(owner, description);
   return key && Reflect.get(owner, key);
 }
 

@@ -2,12 +2,12 @@
 import net from 'node:net';
 import { ANY_IPV6 } from '../../../tcp/addresses.ts';
 import type { ProcessContext } from '../../process/context.ts';
-import { stepForWrite } from '../../process/steps.ts';
 import { type Patch, patchMethod } from '../patch.ts';
 import { ConnectionHandle } from './connection-handle.ts';
 import { IDLE_TIMER_PATCHES } from './idle-timer.ts';
 import { hiddenField } from './internals.ts';
 import { ListenerHandle } from './listener-handle.ts';
+import { WRITE_PATCHES } from './writes.ts';
 
 /** Flags of `uv_tcp_bind`. */
 const IPV6_ONLY = 1;
@@ -39,6 +39,7 @@ function withOneAddress(process: ProcessContext, lookup: net.LookupFunction): ne
 
 export const NET_PATCHES: readonly Patch[] = [
   ...IDLE_TIMER_PATCHES,
+  ...WRITE_PATCHES,
   patchMethod(net.Socket.prototype as SocketInternals, 'connect', function (process, real, args) {
     const [options, listener] = Array.isArray(args[0]) ? (args[0] as ConnectArguments) : normalizeArguments(args);
     const { path, lookup } = options;
@@ -49,11 +50,6 @@ export const NET_PATCHES: readonly Patch[] = [
       setHandle.call(Object.assign(this, { _handle: null, _peername: null }), new ConnectionHandle(process));
     }
     return real.call(this, lookup ? { ...options, lookup: withOneAddress(process, lookup) } : options, listener);
-  }),
-  // The handle does not see the writes that pile up in the stream.
-  patchMethod(net.Socket.prototype, 'write', function (_process, real, args) {
-    stepForWrite((args[0] as Partial<Buffer> | undefined)?.length ?? 0);
-    return real.apply(this, args);
   }),
   // Node insists on a real handle.
   patchMethod(net.Socket.prototype as SocketInternals, 'resetAndDestroy', function (_process, real) {

@@ -1,0 +1,64 @@
+// Passes the writes of a socket to its handle. Node's own way of doing so changes even between minor versions.
+import { Socket } from 'node:net';
+import { versions } from 'node:process';
+import { stepForWrite } from '../../process/steps.ts';
+import { type Patch, patchMethod } from '../patch.ts';
+import { ConnectionHandle } from './connection-handle.ts';
+import { hiddenKey, statusOf } from './internals.ts';
+
+/** Node 20 reports success for a write that `destroy` has cut short. */
+const HIDES_CANCELLATION = versions.node.startsWith('20.');
+
+interface Chunk {
+  readonly chunk: Buffer | string;
+  readonly encoding: BufferEncoding;
+}
+
+interface SocketInternals extends Socket {
+  _handle: object | null;
+  _pendingData: unknown;
+  _unrefTimer(): void;
+}
+
+function bytesOf({ chunk, encoding }: Chunk): Buffer {
+  return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
+}
+
+/** An idle timeout compares this with the rest of the write, and does not fire while that shrinks. */
+function setPendingBytes(socket: Socket, count: number): void {
+  Reflect.set(socket, hiddenKey(socket, 'lastWriteQueueSize')!, count);
+}
+
+export const WRITE_PATCHES: readonly Patch[] = [
+  // The handle does not see the writes that pile up in the stream.
+  patchMethod(Socket.prototype, 'write', function (_process, real, args) {
+    stepForWrite((args[0] as Partial<Buffer> | undefined)?.length ?? 0);
+    return real.apply(this, args);
+  }),
+  patchMethod(Socket.prototype as SocketInternals, '_writeGeneric', function (_process, real, args) {
+    const handle = this._handle;
+    if (this.connecting || !(handle instanceof ConnectionHandle)) return void real.apply(this, args);
+    const [, data, encoding, done] = args as [
+      boolean,
+      Chunk[] | Chunk['chunk'],
+      BufferEncoding,
+      (error?: Error) => void,
+    ];
+    const bytes = Array.isArray(data) ? Buffer.concat(data.map(bytesOf)) : bytesOf({ chunk: data, encoding });
+    this._pendingData = null;
+    this._unrefTimer();
+    // An empty writev does not reach the socket, and so finds no error.
+    if (Array.isArray(data) && bytes.length === 0) return done();
+    let hasWaited = false;
+    handle.write(bytes, (code) => {
+      if (hasWaited) {
+        setPendingBytes(this, 0);
+        this._unrefTimer();
+      }
+      if (code === undefined || (this.destroyed && HIDES_CANCELLATION)) done();
+      else done(Object.assign(new Error(`write ${code}`), { errno: statusOf(code), code, syscall: 'write' }));
+    });
+    hasWaited = handle.writeQueueSize > 0;
+    if (hasWaited) setPendingBytes(this, bytes.length);
+  }),
+];
