@@ -12,6 +12,9 @@ import type { Suite } from './suites/suite.ts';
 
 const SUITES: readonly Suite[] = [cpython, go, libraries];
 
+// A test that loops endlessly should not cost the five minutes that a slow boot may take.
+process.env['CAPCHECK_MAX_STEP_SECONDS'] ??= '60';
+
 const { values, positionals: names } = parseArgs({
   allowPositionals: true,
   options: {

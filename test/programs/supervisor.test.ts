@@ -44,7 +44,7 @@ describe('virtual time', () => {
   });
 
   test('passes for a loop of calls that waits for a sleeping process', () => {
-    expect(shell('(sleep 0.01; : > flag) & until [ -e flag ]; do echo > /dev/null; done').exit).toBe(0);
+    expect(shell('(sleep 0.01; : > flag) & until [ -r flag ]; do :; done').exit).toBe(0);
   });
 });
 

@@ -5,4 +5,19 @@ interface KnownFailures {
 }
 
 /** Every outside test that passes natively, but not in the simulation. */
-export const KNOWN_FAILURES: readonly KnownFailures[] = [];
+export const KNOWN_FAILURES: readonly KnownFailures[] = [
+  {
+    reason: 'Pseudoterminals are refused with a note, since the kernel moves their data in real time.',
+    tests: {
+      'cpython/test_os': ['FDInheritanceTests.test_openpty'],
+      'cpython/test_asyncio.test_events': ['EPoll', 'Poll', 'Select'].flatMap((loop) =>
+        ['bidirectional_pty', 'read_pty_output', 'write_pty'].map((test) => `${loop}EventLoopTests.test_${test}`),
+      ),
+      'go/net': ['TestCopyFromTTY'],
+    },
+  },
+  {
+    reason: 'Threads switch only at system calls, and this one must be preempted while it counts.',
+    tests: { 'cpython/test_threading': ['InterruptMainTests.test_can_interrupt_tight_loops'] },
+  },
+];

@@ -24,7 +24,7 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
   },
   'mapped-file-times': {
     feature: 'the status of a file that has a writable mapping',
-    difference: 'the times of the file change at msync, and not at a write through the mapping',
+    difference: 'a write through the mapping may change the times of the file only at the next msync',
   },
   'real-files': {
     feature: 'files in a Maelstrom node',
@@ -57,7 +57,7 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     feature: 'splice with a socket, a device or its output',
     difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves',
   },
-  'proc-tables': unsupported('the tables of sockets or locks in /proc'),
+  'proc-tables': unsupported('the tables of sockets, locks or I/O in /proc'),
   pseudoterminal: unsupported('a pseudoterminal'),
   sigstop: unsupported('the signal SIGSTOP'),
   'mq-open': unsupported('the system call mq_open'),

@@ -4,6 +4,7 @@
 #include "arguments.h"
 #include "clocks.h"
 #include "deadline.h"
+#include "mapped-writes.h"
 #include "mounts.h"
 #include "paths.h"
 #include "tracee.h"
@@ -35,6 +36,7 @@ static void set_all(File *file, struct timespec time) {
 
 File *file_with_times(const struct stat *status) {
   File *file = file_of(status);
+  if (file->mapper) notice_mapped_writes();
   if (file->has_times) return file;
   // Installed files keep their times, with which caches such as Python's are validated. Folders change between runs.
   if (S_ISREG(status->st_mode) && is_installed(status)) set_all(file, status->st_mtim);

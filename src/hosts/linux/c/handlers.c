@@ -21,6 +21,7 @@
 #include "processes.h"
 #include "rdrand.h"
 #include "regular-files.h"
+#include "scheduler.h"
 #include "signalfd.h"
 #include "signals.h"
 #include "socket-options.h"
@@ -57,10 +58,13 @@ static void add_lists(const Call *const *lists) {
 
 // A later list overrides an earlier one.
 void register_handlers(void) {
-  add_lists((const Call *[]){clock_calls,  cpu_time_calls,     file_calls,   futex_calls,       kill_calls,
-                             lock_calls,   machine_calls,      poll_calls,   posix_timer_calls, process_calls,
-                             rdrand_calls, regular_file_calls, signal_calls, signalfd_calls,    splice_calls,
-                             sync_calls,   tcp_transfer_calls, timer_calls,  timerfd_calls,     NULL});
+  add_lists((const Call *[]){clock_calls,        cpu_time_calls, file_calls,
+                             futex_calls,        kill_calls,     lock_calls,
+                             machine_calls,      poll_calls,     posix_timer_calls,
+                             process_calls,      rdrand_calls,   regular_file_calls,
+                             signal_calls,       signalfd_calls, splice_calls,
+                             switch_point_calls, sync_calls,     tcp_transfer_calls,
+                             timer_calls,        timerfd_calls,  NULL});
   if (is_isolated())
     add_lists((const Call *[]){file_change_calls, file_time_calls, mapping_calls, open_calls, option_calls, proc_calls,
                                socket_calls, status_calls, NULL});

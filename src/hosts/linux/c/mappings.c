@@ -5,6 +5,7 @@
 #include "descriptors.h"
 #include "disk.h"
 #include "file-times.h"
+#include "mapped-writes.h"
 #include "messages.h"
 #include "paths.h"
 #include "rdrand.h"
@@ -59,7 +60,9 @@ static void map_file(Thread *thread, int copy) {
   if (file->mapper != thread->process->pid && thread_with_id(file->mapper)) report_limit("shared-memory");
   file->mapper = thread->process->pid;
   thread->process->has_shared_memory = true;
-  if (status.st_nlink > 0 && (file->volume == DATA_VOLUME || file->volume == TMP_VOLUME)) record_mapping();
+  if (status.st_nlink == 0 || (file->volume != DATA_VOLUME && file->volume != TMP_VOLUME)) return;
+  record_mapping();
+  watch_mapped_file(file, copy);
 }
 
 static void on_mmap(Thread *thread) {
@@ -81,11 +84,12 @@ PROTOTYPE(msync, Address addr, size_t length, int flags);
 static void on_msync(Thread *thread) {
   struct msync_args args = msync_args(thread);
   if (execute_unchanged(thread) < 0 || args.length == 0) return;
+  notice_mapped_writes();
   Buffer syncs = {0};
   FILE *maps = open_memory_map(thread);
   for (Mapping mapping; read_mapping(maps, args.addr, args.addr + args.length, &mapping);) {
     if (!*mapping.file) continue;
-    if (mapping.is_writable) mark_modified(*mapping.file);
+    if (mapping.is_writable && !renew_watch(*mapping.file)) mark_modified(*mapping.file);
     if (args.flags & MS_SYNC)
       add_sync(&syncs, *mapping.file, mapping.offset, mapping.offset + mapping.to - mapping.from);
   }

@@ -40,7 +40,8 @@ static const char *const REAL_OF_MACHINE[] = {
     "/sys/vm",
     NULL,
 };
-static const char *const TABLES[] = {"/net/tcp", "/net/tcp6", "/net/udp", "/net/udp6", "/net/unix", "/locks", NULL};
+static const char *const TABLES[] = {"/net/tcp",  "/net/tcp6", "/net/udp", "/net/udp6",
+                                     "/net/unix", "/locks",    "/io",      NULL};
 static const char *const MEMORY_USE[] = {"/statm", "/smaps", "/smaps_rollup", NULL};
 
 static bool is_among(const char *name, const char *const *names) {

@@ -18,7 +18,12 @@
 
 #include <stdbool.h>
 #include <stdlib.h>
+#include <sys/syscall.h>
 #include <unistd.h>
+
+#ifndef SYS_faccessat2
+#define SYS_faccessat2 439
+#endif
 
 // A thread that could continue gives way at one of this many stops.
 enum { SWITCH_ODDS = 4 };
@@ -132,3 +137,16 @@ int64_t run_until_idle(uint64_t seed, int64_t start) {
   }
   return monotonic_time();
 }
+
+static void on_switch_point(Thread *thread) { (void)thread; }
+
+// These need no simulation, but a loop that waits for another thread may make no other call.
+const Call switch_point_calls[] = {
+    {SYS_access, on_switch_point},
+    {SYS_faccessat, on_switch_point},
+    {SYS_faccessat2, on_switch_point},
+    {SYS_getppid, on_switch_point},
+    {SYS_rt_sigaction, on_switch_point},
+    {SYS_rt_sigpending, on_switch_point},
+    {0},
+};

@@ -1,8 +1,11 @@
 #pragma once
 
+#include "calls.h"
 #include "thread.h"
 
 #include <stdint.h>
+
+extern const Call switch_point_calls[];
 
 void wait_for(Thread *, Wait);
 void end_wait(Thread *);

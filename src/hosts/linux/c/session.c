@@ -11,6 +11,7 @@
 #include "kill.h"
 #include "launch.h"
 #include "machine.h"
+#include "mapped-writes.h"
 #include "messages.h"
 #include "network.h"
 #include "ports.h"
@@ -68,10 +69,14 @@ static void step(const char *bytes, size_t length) {
   if (is_isolated()) wall_offset += seed % MICROSECOND;
   set_wall_offset(wall_offset);
   start_file_times();
+  // Commands are launched before the step that sets the clock.
+  for (Process *process = processes; process && !process->start_time; process = process->next)
+    process->start_time = monotonic_time();
 
   start_watchdog();
   int64_t wake = run_until_idle(seed, start);
   stop_watchdog();
+  notice_mapped_writes();
   if (is_isolated()) report_closed_sockets();
   double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
   emit((Message){.type = IDLE, .length = sizeof wake_micros}, &wake_micros);

@@ -54,7 +54,7 @@ Thread *thread_with_id(pid_t id) {
 Process *add_process(Process *parent, pid_t pid) {
   Process *process = malloc(sizeof *process);
   *process = (Process){.next = processes, .parent = parent, .pid = pid, .virtual_pid = next_virtual_id(pid)};
-  process->start_time = monotonic_time();
+  if (parent) process->start_time = monotonic_time();
   process->pidfd = syscall(SYS_pidfd_open, pid, 0);
   if (parent) process->command = parent->command, process->signalfd = parent->signalfd;
   processes = process;

@@ -33,7 +33,9 @@ export function machineFiles(
 ): Readonly<Record<string, string>> {
   const processors = lines(PROCESSORS.join('-'));
   const memory = ['MemTotal', 'MemFree', 'MemAvailable'].map((field) => `${field}: ${totalmem() / 1024} kB`);
-  const unused = ['Buffers', 'Cached', 'SwapTotal', 'SwapFree'].map((field) => `${field}: 0 kB`);
+  const unused = ['Buffers', 'Cached', 'Active', 'Inactive', 'Shmem', 'SwapTotal', 'SwapFree'].map(
+    (field) => `${field}: 0 kB`,
+  );
   const mounts = lines('root / rootfs ro 0 0', 'disk /run tmpfs rw 0 0', 'disk /tmp tmpfs rw 0 0');
   return {
     hostname: lines(name),
