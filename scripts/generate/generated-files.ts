@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { formatMeasurements } from '../../bench/real-software/tables.ts';
+import { LIMITS } from '../../src/definition/limits/limits.ts';
 import type { FaultFields } from '../../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
@@ -20,6 +21,7 @@ export const GENERATED: readonly GeneratedFile[] = [
   { path: 'histories/schema/case.schema.json', generate: generateCaseSchema },
   { path: 'histories/schema/scenario.schema.json', generate: generateScenarioSchema },
   { path: 'docs/reference/nemesis.md', generate: generateFaultTable },
+  { path: 'docs/reference/limits.md', generate: generateLimits },
   { path: 'docs/explanation/real-software.md', generate: generateBugTables },
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
@@ -104,6 +106,17 @@ async function generateFaultTable(): Promise<string> {
     path,
     page.replace(/(?<=^## Faults\n\n)(\|.*\n)+/m, () => `${table}\n`),
   );
+}
+
+/** The introduction of the page, followed by the limits that runs report. */
+async function generateLimits(): Promise<string> {
+  const path = 'docs/reference/limits.md';
+  const [introduction] = (await readFile(locationOf(path), 'utf8')).split(/^## /m);
+  const sections = Object.entries(LIMITS).map(([heading, limits]) => {
+    const rows = Object.values(limits).map(({ feature, difference }) => `| ${feature} | ${difference} |`);
+    return [`## ${heading}\n`, '| a host uses | in the simulation |', '| --- | --- |', ...rows].join('\n');
+  });
+  return formatted(path, [introduction, ...sections].join('\n\n'));
 }
 
 /** The page with the recorded results of the benchmark between its markers. */

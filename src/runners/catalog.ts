@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { refuseUnusedGuarantees, watchDefinitions } from '../definition/invariants/unused-guarantees.ts';
 import type { RecordedOptions } from '../definition/plan.ts';
 import type { CodeSource, HasSource } from '../definition/systems/code-source.ts';
 import { systemNamed } from '../definition/systems/look-up.ts';
@@ -96,7 +97,8 @@ function asTestModule(module: Module): TestModule {
 async function loadModule(given: Module): Promise<Exports> {
   const module = asTestModule(given);
   const { file } = module;
-  const exports = await importModule(module);
+  const loaded = await watchDefinitions(() => importModule(module));
+  const { exports } = loaded;
   const { systems: list = [] } = exports;
   const variants = new Map<string, System>();
   let main: System | undefined;
@@ -118,6 +120,11 @@ async function loadModule(given: Module): Promise<Exports> {
   const fileNames = systems.map(({ name }) => fileNameOf(name));
   const repeated = fileNames.find((name, i) => fileNames.indexOf(name) < i);
   if (repeated !== undefined) throw new ModuleError(`${file} exports two systems named "${repeated}"; rename one.`);
+  refuseUnusedGuarantees(
+    file,
+    loaded,
+    systems.flatMap(({ claim }) => claim.guarantees),
+  );
   return { systems, variants, defaults: list.length > 0 ? list : main === undefined ? systems : [main] };
 }
 

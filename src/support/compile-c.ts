@@ -30,16 +30,17 @@ export function compileC(sources: readonly string[], flags: readonly string[], o
   if (status !== 0) throw new Error(`cc failed: ${/^.*error.*$/m.exec(stderr)?.[0] ?? stderr.trim()}`);
 }
 
-/**
- * Compiles a library for `LD_PRELOAD` that replaces `clock_gettime`, and adds the clocks that derive from it. The output
- * is a copy, since servers may run as a user who cannot read the cache.
- */
-export function compileClockLibrary(source: string, output: string): void {
-  const sources = [source, 'src/support/derived-clocks.c'];
+/** Compiles a library that replaces `clock_gettime`, and adds the clocks that derive from it. */
+export function compileClockLibrary(source: string, output: string, others: readonly string[] = []): void {
+  compileLibrary([...others, source, 'src/support/derived-clocks.c'], output);
+}
+
+/** Compiles a library for `LD_PRELOAD`. The output is a copy, since servers may run as a user who cannot read the cache. */
+export function compileLibrary(sources: readonly string[], output: string): void {
   const flags = ['-shared', '-fPIC', '-O2', '-ldl'];
   // The compiler prints its version and its target.
   const compiler = String(spawnSync('cc', ['-v']).stderr);
-  const entry = cacheEntry(fileURLToPath(packageFile(source)), 'library', [
+  const entry = cacheEntry(fileURLToPath(packageFile(sources[0]!)), 'library', [
     compiler,
     ...compilerInputs(sources, flags),
   ]);

@@ -1,11 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { assertionModules } from './assertions.ts';
 import { createJiti } from './jiti.ts';
 import { ModuleError } from './module-error.ts';
 import { entryFile, publicEntries } from './package-files.ts';
 import { addUserFile } from './stack-frames.ts';
 import { UnknownNameError } from './unknown-name-error.ts';
+
+const IMPORT_OF_ASSERT = /from ['"](node:)?assert(\/strict)?['"]/;
 
 /**
  * The exports of a JavaScript or TypeScript file.
@@ -20,10 +23,14 @@ export async function importFile(path: string): Promise<Readonly<Record<string, 
     Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),
   );
   try {
-    const loader = createJiti(import.meta.url, { alias, interopDefault: false });
-    const imported = importedValues(readFileSync(path, 'utf8'));
+    const loader = createJiti(import.meta.url, { alias, interopDefault: false, virtualModules: assertionModules() });
+    const code = readFileSync(path, 'utf8');
+    const imported = importedValues(code);
     if (imported.length > 0) requireExports(await loader.import('capcheck'), imported);
-    return await loader.import(resolve(path));
+    if (!/\.m?js$/.test(path) || !IMPORT_OF_ASSERT.test(code)) return await loader.import(resolve(path));
+    // Otherwise Node itself would load the file, without the virtual modules.
+    const options = { filename: resolve(path), async: true, forceTranspile: true };
+    return (await loader.evalModule(code, options)) as Record<string, unknown>;
   } catch (error) {
     throw new ModuleError(`cannot load ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -59,6 +59,20 @@ test('a double charge shows only at the provider, and an unknown host is noted',
   ]);
 });
 
+test('writes that never work again violate recovery, and errors without a fault are counted', async () => {
+  const body = `
+    const { run, claimResult } = check('stale-lock/flaky', 1);
+    const verdicts = [1, 2, 3].map((seed) => check('stale-lock/locked', seed).verdicts.recovery);
+    return [verdicts, run.history.of('write').length, claimResult];`;
+  const [verdicts, writes, flaky] = (await evaluate('stale-lock', body)) as [string[], number, object];
+  expect(verdicts).toContain('violated');
+  expect(verdicts).not.toContain('holds');
+  expect(flaky).toMatchObject({
+    verdict: 'holds',
+    errorsWithoutFaults: [{ f: 'write', error: 'status 500', count: Math.floor(writes / 3) }],
+  });
+});
+
 test('a final query returns typed rows after the operations of all clients', async () => {
   expect(await evaluate('rows', `return check('rows', 1).verdicts;`)).toMatchObject({
     'the-query-sees-all-operations': 'holds',

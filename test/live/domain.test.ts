@@ -20,6 +20,11 @@ describe('live runs', () => {
     expect(out).toMatch(/charged-once violated.*"telemetry.example.com" could not be resolved.*duplicate/s);
   });
 
+  test('writes that never work again violate recovery', async (context) => {
+    const { out } = await live(context, 'stale-lock', '--variant', 'locked');
+    expect(out).toContain('The operation write no longer worked');
+  });
+
   test('inputs use earlier results', async (context) => {
     const { out } = await live(context, 'tallies', '--variant', 'correct', '--faults', 'none', '--time-limit', '1');
     expect(out).toMatch(/no-increment-is-lost +holds.*linearizable-model +holds/s);

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -43,4 +43,29 @@ test('a killed run leaves no process or folder of its real servers behind', asyn
   run.kill('SIGKILL');
   const folders = (): string[] => readdirSync(temporary).filter((name) => name.startsWith('capcheck-'));
   await vi.waitFor(() => expect([...processesIn(temporary), ...folders()]).toEqual([]), WAIT);
+});
+
+test('a kill of all processes during initdb leaves no shared memory', ({ skip }) => {
+  const namespaces = ['--ipc', '--pid', '--fork', '--mount-proc'];
+  skip(
+    !hasRealPostgres() || spawnSync('unshare', [...namespaces, 'true']).status !== 0,
+    'needs PostgreSQL, cc and root',
+  );
+  const temporary = temporaryFolder();
+  chmodSync(temporary, 0o755);
+  // The script is the first process of its namespace, so `kill -1` reaches only those that it has started.
+  const script = `
+    mount -t tmpfs tmpfs /dev/shm || exit 1
+    "$@" > /dev/null &
+    until [ -e "$TMPDIR"/capcheck-live-*/data/base/1/1255 ]; do kill -0 $! || exit 1; sleep 0.01; done
+    kill -KILL -1
+    ls /dev/shm
+    # A segment with the key 0 is already marked for removal.
+    awk 'NR > 1 && $1 != 0' /proc/sysvipc/shm`;
+  const run = [process.execPath, resolve('dist/cli/main.js'), 'run', resolve('test/fixtures/services/domain/rows.ts')];
+  const options = { cwd: temporary, env: { ...process.env, TMPDIR: temporary }, encoding: 'utf8' } as const;
+  expect(spawnSync('unshare', [...namespaces, 'bash', '-c', script, 'bash', ...run], options)).toMatchObject({
+    status: 0,
+    stdout: '',
+  });
 });

@@ -12,6 +12,7 @@ import { type Load, prepare, runClient, timed, until } from '../helpers/stores/r
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const IS_AVAILABLE = hasRealPostgres();
+const NEXT_SEAT = 'insert into seats select coalesce(max(id), 0) + 1 from seats';
 
 describe('PostgreSQL in lockstep', () => {
   let db: PreparedNode;
@@ -41,30 +42,35 @@ describe('PostgreSQL in lockstep', () => {
     expect(result).toBeGreaterThan(55);
   });
 
-  it('lets simple queries overlap, and keeps their replies', async () => {
+  it.each([
+    ['a simple query', NEXT_SEAT],
+    ['a transaction in one text', `begin; ${NEXT_SEAT}; commit`],
+    ['a DO block', `do $$ begin ${NEXT_SEAT}; end $$`],
+    ['a function', 'select next_seat()'],
+  ])('lets %s overlap with another', async (_, sql) => {
     const { result } = await runClient({ db }, async (load) => {
       const clients = [await connectPostgres(load), await connectPostgres(load)];
-      const { client: first } = clients[0]!;
-      await first.query('create table seats (id int)');
-      const replies = new Set<string>();
-      first.connection.on('message', ({ name }: { name: string }) => replies.add(name));
-      let booked = 0;
-      const errors = new Set<string>();
-      for (let id = 0; id < 50; id++) {
-        const book = `insert into seats select ${id} where not exists (select from seats where id = ${id}) returning id`;
-        const results = await Promise.all(clients.map(({ client }) => client.query<{ id: number }>(book)));
-        booked += results.filter(({ rows }) => rows[0]?.id === id).length;
-        await first.query('update seats set id = id / 0').catch((error: Error) => errors.add(error.message));
-      }
-      const stored = await clients[0]!('select count(*)::int from seats');
-      return { booked, stored, errors: [...errors], replies: [...replies].sort() };
+      await clients[0]!(
+        `create table seats (id int); create function next_seat() returns void language sql as '${NEXT_SEAT}'`,
+      );
+      for (let i = 0; i < 30; i++) await Promise.all(clients.map((client) => client(sql)));
+      return clients[0]!('select array[count(*) = 60, count(distinct id) < 60] from seats');
     });
-    expect(result.booked).toBeGreaterThan(55);
-    expect(result).toMatchObject({
-      stored: result.booked,
-      errors: ['division by zero'],
-      replies: ['commandComplete', 'dataRow', 'error', 'readyForQuery', 'rowDescription'],
+    expect(result).toEqual([true, true]);
+  });
+
+  it('lets a commit fall between two reads in one text', async () => {
+    const { result } = await runClient({ db }, async (load) => {
+      const [reader, writer] = [await connectPostgres(load), await connectPostgres(load)];
+      const read = `do $$ declare first int := (select sum(balance) from accounts);
+        begin assert first = (select sum(balance) from accounts); end $$`;
+      const outcomes = [];
+      for (let i = 0; i < 100; i++)
+        outcomes.push(...(await Promise.all([reader(read), writer('update accounts set balance = balance + 1')])));
+      return outcomes;
     });
+    // The SQLSTATE assert_failure.
+    expect(result).toContain('P0004');
   });
 
   it.each([

@@ -13,7 +13,7 @@ export default defineTest({
         const known = new Set([...rows, ...effects('finished').map(({ value }) => value)].map(({ id }) => id));
         for (const { input } of ok('add')) assert.ok(known.has(input.id), `job ${input.id} is lost`);
       },
-      { sql: "SELECT payload->'id' AS id FROM graphile_worker._private_jobs" },
+      { sql: "SELECT payload->'id' AS id FROM graphile_worker._private_jobs", optional: ['_private_jobs'] },
     ),
     invariant('the jobs of a queue run in series', ({ effects }) => {
       for (const { value: job, atMillis } of effects('finished')) {

@@ -16,6 +16,7 @@ export default defineTest({
           const attempts = effects('attempt').filter(({ value }) => value === id).length;
           assert.ok(attempts >= 3, `job ${id} failed after ${attempts} of 3 attempts`);
         }
+        return true;
       },
       { sql: "SELECT data->'id' AS id FROM pgboss.job WHERE state = 'failed'" },
     ),

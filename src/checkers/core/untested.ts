@@ -15,6 +15,11 @@ export function unlessUntested(primary: readonly Guarantee[], secondary: readonl
   );
 }
 
+/** The same guarantee, which no other outvotes if it is vacuous. */
+export function required(guarantee: Guarantee): Guarantee {
+  return { ...guarantee, isRequired: true };
+}
+
 /** Both lists of guarantees. The secondary ones are vacuous if all primary ones are, since one that holds makes a run pass. */
 export function withSecondary(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
   const whyUntested = (history: History): string | undefined =>

@@ -75,10 +75,17 @@ export interface LevelFindings {
 
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
+/**
+ * The fields, effects and tables that a check has read: each is `true` if the run has it, and otherwise a sentence about
+ * its absence. If no run has one of them, the guarantee is vacuous, even if it held in runs that did not read it.
+ */
+export type Reads = Readonly<Record<string, true | string>>;
+
 /** The guarantee holds in this history. `exercised` shows how thoroughly it was tested. */
 export interface Holds {
   readonly verdict: 'holds';
   readonly exercised: Exercised;
+  readonly reads?: Reads;
   /** Assumptions beyond the history, if any. */
   readonly assumed?: readonly string[];
   readonly levels?: LevelFindings;
@@ -114,6 +121,7 @@ export interface Unknown {
 export interface Vacuous {
   readonly verdict: 'vacuous';
   readonly exercised: Exercised;
+  readonly reads?: Reads;
   /** The events that the history lacks. */
   readonly reason: string;
 }
@@ -140,6 +148,16 @@ export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, w
 export function overallVerdict(verdicts: readonly VerdictKind[]): VerdictKind {
   const order: readonly VerdictKind[] = ['violated', 'unknown', 'holds'];
   return order.find((kind) => verdicts.includes(kind)) ?? 'vacuous';
+}
+
+/** The verdict on several guarantees: the worst one, except that none outvotes a required guarantee that is vacuous. */
+export function combinedVerdict(
+  guarantees: readonly { readonly verdict: Verdict | VerdictKind; readonly isRequired?: true }[],
+): VerdictKind {
+  const kinds = guarantees.map(({ verdict }) => (typeof verdict === 'string' ? verdict : verdict.verdict));
+  const overall = overallVerdict(kinds);
+  const isUntested = guarantees.some(({ isRequired }, i) => isRequired === true && kinds[i] === 'vacuous');
+  return overall === 'holds' && isUntested ? 'vacuous' : overall;
 }
 
 /** The verdict with further assumptions. One that is `unknown` or `vacuous` states none. */

@@ -8,6 +8,7 @@ import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { verdictOf } from '../core/verdict.ts';
+import { checkProbes } from './probes.ts';
 
 /**
  * How often a client tries a final operation. Each attempt may find another dead connection in a pool, and pools have
@@ -21,13 +22,16 @@ export const RETRY_MICROS = 500_000;
  * Whether a final operation was answered. Any `fail` counts if the operation declares rejections, because the user's
  * client words the error, which need not match a declared one.
  */
-export function isAnswer(outcome: Invocation['outcome'], { rejections = [] }: OperationClass): boolean {
+export function isAnswer(
+  outcome: Invocation['outcome'],
+  { rejections = [] }: Pick<OperationClass, 'rejections'>,
+): boolean {
   return outcome === 'ok' || (outcome === 'fail' && rejections.length > 0);
 }
 
 /**
- * No client has `FINAL_ATTEMPTS` final operations in a row without an answer. Part of every test of services and
- * programs, whose clients repeat a final operation until it is answered.
+ * No client has `FINAL_ATTEMPTS` final operations in a row without an answer, and no probe has failed. Part of every test
+ * of services and programs, whose clients repeat a final operation until it is answered, and then probe all other kinds.
  */
 export const RECOVERY: Guarantee = {
   name: 'recovery',
@@ -38,7 +42,8 @@ export const RECOVERY: Guarantee = {
   check(history) {
     if (readCore(history) !== undefined) return verdictOf([], {}, 'some faults never ended');
     const findings = new Findings();
-    let answeredAfterRecovery = 0;
+    const probes = checkProbes(history);
+    let answeredAfterRecovery = probes.answered;
     let isWaiting = false;
     for (const operations of finalOperationsByClient(history)) {
       let failed: Invocation[] = [];
@@ -56,9 +61,10 @@ export const RECOVERY: Guarantee = {
       isWaiting ||= failed.some(({ completion }) => completion !== undefined);
     }
     const exercised = { answeredAfterRecovery };
-    if (isWaiting && findings.all().length === 0)
-      return { verdict: 'unknown', exercised, reason: 'the run ended while a client was repeating a final operation' };
-    return verdictOf(findings.all(), exercised, answeredAfterRecovery > 0 ? undefined : 'no final operation ran');
+    const anomalies = [...findings.all(), ...probes.anomalies];
+    const reason = isWaiting ? 'the run ended while a client was repeating a final operation' : probes.whyUnknown;
+    if (reason !== undefined && anomalies.length === 0) return { verdict: 'unknown', exercised, reason };
+    return verdictOf(anomalies, exercised, answeredAfterRecovery > 0 ? undefined : 'no final operation ran');
   },
 };
 

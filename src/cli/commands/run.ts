@@ -8,6 +8,7 @@ import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { confirmResults } from '../../search/campaign/earlier-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
+import { deadlineIn } from '../../support/deadline.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseSeeds, openResults } from '../options/campaign-options.ts';
@@ -57,6 +58,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   if (flags.exhaustive === true) return runExhaustive(input);
   refuseFlags(given, ['maxFaults'], 'requires --exhaustive');
   if (flags.bin === undefined) refuseFlags(given, ['nodeCount'], 'requires --bin or `run --exhaustive`');
+  const deadline = deadlineIn(flags.maxTime);
   const seeds = chooseSeeds(input);
   if (seeds.first !== seeds.last) refuseFlags(given, LOG_NAMES, 'requires a single seed');
   if (flags.faults === undefined) refuseFlags(given, ['nemesisInterval'], 'requires --faults');
@@ -64,7 +66,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const catalog = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
   const results = openResults(input, catalog, () => {
-    const chosen = chooseSettings(catalog, args, flags, seeds.first);
+    const chosen = chooseSettings(catalog, args, flags, seeds.first, deadline);
     const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
     const systems = systemsOf(catalog, settings);
     return composeHead(catalog, settings, chooseSeeds(forSystems(input, systems)), flags);
@@ -77,7 +79,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
       refuseFlags(given, ['logNetSend', 'logNetRecv'], 'applies only to simulated runs');
     const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
-    const finished = await performRuns(catalog, results, { ...flags, save }, terminal);
+    const finished = await performRuns(catalog, results, { ...flags, save, deadline }, terminal);
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));
     const { summary, code } = await finish(finished, reporters, terminal);
     const page = summary.lastRun?.page;

@@ -196,4 +196,9 @@ export interface InvariantOptions<Role extends string = string> {
   readonly sql?: string;
   /** The role of the `postgres()` node to query. Default: the only one. */
   readonly node?: Role;
+  /**
+   * The names of fields, effects, tables and operations that may be absent or empty in every run, such as `deletedAt`.
+   * A check that reads any other such name is vacuous, since it may be misspelled or have nothing to examine.
+   */
+  readonly optional?: readonly string[];
 }

@@ -7,21 +7,26 @@ import { effectF } from '../../history/effects.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
 import { countOf } from '../../history/text/plain-text.ts';
+import { watchAssertions } from '../../support/assertions.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
-import type { QueryResult } from '../nodes/node-implementation.ts';
+import type { QueryResult, QueryRows } from '../nodes/node-implementation.ts';
 import type { TestGuarantee, WorkloadCalls } from '../tests/call-types.ts';
 import { type FinalQuery, findAnswer } from '../tests/final-queries.ts';
-import { discardsCondition } from './discards-condition.ts';
+import { Audit } from './audit.ts';
 import { explainViolation, isAssertionError, placeOf } from './explain-violation.ts';
 import {
   type InvariantContext,
   type InvariantOptions,
   operationsNamed,
   Reading,
+  type Source,
   type View,
 } from './invariant-context.ts';
+import { audited } from './origins.ts';
+import { announce } from './unused-guarantees.ts';
+import { verdictOfPass } from './vacuity.ts';
 
 type Check = (context: InvariantContext) => unknown;
 
@@ -30,6 +35,8 @@ interface Evaluation {
   readonly reading: Reading;
   readonly result: 'passed' | 'failed' | 'invalid';
   readonly error?: unknown;
+  /** Whether it returned a boolean or made an assertion. */
+  readonly hasDecided?: boolean;
 }
 
 /** A check is repeated with up to this many operations of unknown outcome as successes, and with all of them. */
@@ -38,6 +45,9 @@ const MAX_ASSUMED = 20;
 /**
  * A guarantee from a predicate or an assertion about a finished run. It is violated if `check` returns `false`, or if an
  * assertion of `node:assert` or `expect` fails. Any other error or result is an error of the test.
+ *
+ * It is vacuous, and the test does not pass, if `check` neither returns `true` nor calls `node:assert`, or if it reads a
+ * field, an effect or a table that no run has. See the option `optional`.
  *
  * ```ts
  * guarantees: ({ invariant }) => [
@@ -59,21 +69,25 @@ export function invariant<Calls = UntypedCalls, Setup = unknown>(
   const words = typeof name === 'string' ? name.toLowerCase().match(/[a-z0-9]+/g) : null;
   if (words === null || typeof check !== 'function')
     throw new TypeError(`invariant() takes a name and a function, as in invariant('no note is lost', ({ ok }) => …).`);
-  checkOptions('invariant', options, { sql: undefined, node: undefined });
-  const { sql, node } = options;
+  checkOptions('invariant', options, { sql: undefined, node: undefined, optional: undefined });
+  const { sql, node, optional = [] } = options;
+  if (!Array.isArray(optional) || optional.some((one) => typeof one !== 'string'))
+    throw new TypeError(`invariant "${name}": "optional" must be a list of names, such as ['deletedAt'].`);
   if (sql === undefined ? node !== undefined : typeof sql !== 'string' || sql.trim() === '')
     throw new TypeError(`invariant "${name}": "sql" must be a query.`);
   const query = sql === undefined ? undefined : { sql, ...(node !== undefined && { node }) };
-  const subject = { name, check: check as unknown as Check, query, place: placeOf(new Error()) };
+  const subject = { name, check: check as unknown as Check, query, optional, place: placeOf(new Error()) };
   const guarantee: Guarantee & { readonly query?: FinalQuery } = {
     name: words.join('-'),
     promise: `${name[0]!.toUpperCase()}${name.slice(1)}.`,
     evidence: query === undefined ? 'black-box' : 'white-box',
     fields: ['final?'],
+    isRequired: true,
     anomalies: { [BROKEN_INVARIANT]: `The invariant "${name}" was broken.` },
     check: (history) => decide(subject, history),
     ...(query && { query }),
   };
+  announce(guarantee.name, subject.place);
   return guarantee as TestGuarantee<Calls, Setup>;
 }
 
@@ -81,13 +95,14 @@ interface Subject {
   readonly name: string;
   readonly check: Check;
   readonly query: FinalQuery | undefined;
+  readonly optional: readonly string[];
   /** The file and line of its definition. */
   readonly place: string | undefined;
 }
 
-function decide({ name, check, query, place }: Subject, history: History): Verdict {
-  const invalid = (problem: string, where = place): Error =>
-    new InvalidTestError(`invariant "${name}"${where === undefined ? '' : ` (${where})`}: ${problem}`);
+function decide({ name, check, query, optional, place }: Subject, history: History): Verdict {
+  const describe = (where = place): string => `invariant "${name}"${where === undefined ? '' : ` (${where})`}`;
+  const invalid = (problem: string, where?: string): Error => new InvalidTestError(`${describe(where)}: ${problem}`);
   const rows = query && findAnswer(history, query);
   const answer = rows?.value as QueryResult | undefined;
   if (answer !== undefined && 'invalid' in answer) throw invalid(`its query is invalid: ${answer.invalid}`);
@@ -98,13 +113,17 @@ function decide({ name, check, query, place }: Subject, history: History): Verdi
       reason: `its query had no result: ${answer?.failure ?? 'it never ran'}`,
     };
 
-  let untested: string | undefined;
+  const audit = new Audit();
+  const sources: Source[] = [];
+  let hasDecided = false;
   let rounds = 1;
   for (let round = 0; round < rounds; round++) {
     const view = { round, rows, isOk: ({ outcome }: Invocation) => outcome === 'ok' };
-    const { reading, result, error } = evaluate(check, history, view);
+    const evaluation = evaluate(check, history, view);
+    const { reading, result, error } = evaluation;
     if (reading.missing !== undefined) return { verdict: 'unknown', exercised: {}, reason: reading.missing };
-    if (result === 'invalid') throw invalid(String(error), placeOf(error) ?? place);
+    if (result === 'invalid') throw invalid(String(error), placeOf(error));
+    audit.run(() => check(audited(new Reading(history, view).context(), history, audit)));
     if (result === 'failed' && !passesBeforeFinalWrites(check, history, view, reading)) {
       const exercised = { evaluations: round + 1 };
       const doubt = findDoubt(check, history, view, reading);
@@ -113,24 +132,35 @@ function decide({ name, check, query, place }: Subject, history: History): Verdi
         sources: [...reading.sources.values()],
         error,
         place: placeOf(error) ?? place,
-        note: describeOtherEffects(history, reading) ?? doubt?.text,
+        note: describeOtherEffects(history, reading) ?? describeAbsentField(audit, optional) ?? doubt?.text,
       };
       return verdictOf([explainViolation(name, failure)], exercised);
     }
     rounds = Math.max(rounds, reading.rounds);
-    untested ??= whyUntested(reading, query);
+    sources.push(...reading.sources.values());
+    hasDecided ||= result === 'failed' || evaluation.hasDecided === true;
   }
-  return verdictOf([], { evaluations: rounds }, untested);
+  if (audit.hasLostResult)
+    throw invalid(
+      'a callback of forEach returned false or a promise, which forEach ignores; use every() or a for loop',
+    );
+  return verdictOfPass({
+    subject: describe(),
+    evaluations: rounds,
+    hasDecided,
+    sources,
+    audit,
+    optional,
+    answer: answer as QueryRows | undefined,
+  });
 }
 
 function evaluate(check: Check, history: History, view: View): Evaluation {
   const reading = new Reading(history, view);
   try {
-    const returned = check(reading.context());
-    if (returned === undefined && discardsCondition(check))
-      return { reading, result: 'invalid', error: 'it computes a condition, but does not return it; add "return"' };
-    if (returned === undefined || typeof returned === 'boolean')
-      return { reading, result: returned === false ? 'failed' : 'passed' };
+    const { result: returned, hasAsserted } = watchAssertions(() => check(reading.context()));
+    if (returned === undefined) return { reading, result: 'passed', hasDecided: hasAsserted };
+    if (typeof returned === 'boolean') return { reading, result: returned ? 'passed' : 'failed', hasDecided: true };
     // Its rejection would end the process before the error below is shown.
     if (isPromise(returned)) returned.catch(() => undefined);
     const error = isPromise(returned)
@@ -142,12 +172,9 @@ function evaluate(check: Check, history: History, view: View): Evaluation {
   }
 }
 
-function whyUntested({ sources }: Reading, query: FinalQuery | undefined): string | undefined {
-  const all = [...sources.values()];
-  const absent = all.filter(({ kind, entries }) => kind === 'effects' && entries.length === 0);
-  if (absent.length > 0) return `no process recorded the effect ${absent.map(({ name }) => name).join(' or ')}`;
-  if (query !== undefined && !all.some(({ kind }) => kind === 'rows')) return 'the check did not read "rows"';
-  return all.some(({ entries }) => entries.length > 0) ? undefined : 'the check read no operation, effect or row';
+function describeAbsentField(audit: Audit, optional: readonly string[]): string | undefined {
+  const field = audit.fields().find(({ name, absence }) => absence !== undefined && !optional.includes(name));
+  return field && `It reads ${field.absence}.`;
 }
 
 /** An effect that was never recorded may be misspelled, if the run has effects that the check did not read. */

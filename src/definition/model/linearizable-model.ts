@@ -11,6 +11,8 @@ import { InvalidTestError } from '../../support/module-error.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
+import { placeOf } from '../invariants/explain-violation.ts';
+import { announce } from '../invariants/unused-guarantees.ts';
 import {
   functionNameOf,
   type InputIn,
@@ -92,7 +94,7 @@ export function linearizableModel<State extends object, Calls = UntypedCalls, Se
     spec: { name: 'model', operations: [], initial: null, step: () => [] },
   });
   const guarantee: Guarantee = {
-    ...{ name, promise, evidence, anomalies, fields: ['final?'], isPrefixClosed: true },
+    ...{ name, promise, evidence, anomalies, fields: ['final?'], isPrefixClosed: true, isRequired: true },
     check(history) {
       if (typeof initial !== 'function') return decide(history, initial, operations);
       const setup = history.nemesis().find(({ f }) => f === 'setup');
@@ -104,6 +106,7 @@ export function linearizableModel<State extends object, Calls = UntypedCalls, Se
       );
     },
   };
+  announce(name, placeOf(new Error()));
   return guarantee as TestGuarantee<Calls, Setup>;
 }
 
@@ -129,16 +132,23 @@ function computeInitial(compute: () => unknown): object {
 function decide(history: History, initial: unknown, operations: Transitions): Verdict {
   const errors = new Set<string>();
   const model = modelFor(history, operations);
-  let hasExpectation = false;
+  const expecting = new Set<string>();
   const apply: Model['apply'] = (state, call) => {
     const step = model.apply(state, call);
     if ('error' in step) errors.add(step.error);
-    else hasExpectation ||= 'refusal' in step || step.expected !== undefined;
+    else if ('refusal' in step || step.expected !== undefined) expecting.add(call.f);
     return step;
   };
   const verdict = linearizable({ spec: specOf({ ...model, apply }, initial) }).check(history);
-  if (verdict.verdict === 'holds' && !hasExpectation)
+  if (verdict.verdict === 'holds' && expecting.size === 0)
     return verdictOf([], verdict.exercised, 'the model never returned an expected output, and never refused');
+  const unchecked = model.reads.find((f) => !expecting.has(f) && history.of(f).some(({ outcome }) => outcome === 'ok'));
+  if (verdict.verdict === 'holds' && unchecked !== undefined)
+    return verdictOf(
+      [],
+      verdict.exercised,
+      `the model returned undefined for each ${unchecked}, so no result of it was checked; to accept any, return its third argument`,
+    );
   if (verdict.verdict !== 'violated' || errors.size === 0) return verdict;
   const forgiving = (forgiven: readonly string[]): Verdict =>
     linearizable({ spec: specOf(model, initial, forgiven), explain: false }).check(history);

@@ -50,11 +50,14 @@ export type Querier = (
   done: (result: QueryResult) => void,
 ) => void;
 
+export interface QueryRows {
+  readonly rows: readonly Readonly<Record<string, unknown>>[];
+  /** The tables that the query has scanned, and whether each has any row. Absent if the store cannot say. */
+  readonly tables?: Readonly<Record<string, boolean>>;
+}
+
 /** After a `failure`, another attempt may succeed; an `invalid` query is an error of the test. */
-export type QueryResult =
-  | { readonly rows: readonly Readonly<Record<string, unknown>>[] }
-  | { readonly failure: string }
-  | { readonly invalid: string };
+export type QueryResult = QueryRows | { readonly failure: string } | { readonly invalid: string };
 
 /** A node definition that is ready for any number of runs, one at a time. */
 export interface PreparedNode {

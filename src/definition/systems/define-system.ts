@@ -73,6 +73,7 @@ export function defineSystem<Mechanisms extends object = object>(
     ...definition,
     claim,
     phases,
+    ...('workload' in definition && definition.workload.inputs && { hasComputedInputs: true }),
     variants: variants.map(({ mechanisms = {}, overrides = [], ...variant }) => {
       const { guarantee = (claim.guarantees[0] ?? INVARIANTS).name } = variant;
       const bug = `Changes ${[...Object.keys(mechanisms), ...overrides.flatMap(membersOf).map(String)].join(' and ')}.`;

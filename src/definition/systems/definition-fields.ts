@@ -15,7 +15,15 @@ const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
   ...(['workload', 'generate', 'finalOperations', 'drawOperations', 'smallWorkloads', 'phases', 'measure'] as const),
   ...(['drawTopology', 'drawSettings', 'drawCore', 'faults', 'presets', 'incidents', 'faultTargets', 'roles'] as const),
   ...(['primaries', 'whyImmune', 'defaultFaults', 'faultStyle', 'turns', 'hasUpgrade', 'source'] as const),
-  ...(['runsByDefault', 'defaults', 'conditions', 'expectedVerdict', 'options', 'codeHash'] as const),
+  ...([
+    'runsByDefault',
+    'defaults',
+    'conditions',
+    'expectedVerdict',
+    'options',
+    'codeHash',
+    'hasComputedInputs',
+  ] as const),
   ...(['definition', 'mechanismsOf', 'overridesOf'] as const),
 ]);
 const CLAIM = keysOf<ClaimDefinition>()([

@@ -118,6 +118,8 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
   readonly upgrade?: Upgrade;
   /** Set if a node of a test has a second version. A run whose faults never deploy it says so. */
   readonly hasUpgrade?: true;
+  /** Set if the values in its plans only stand for the inputs of operations. See `Workload.inputs`. */
+  readonly hasComputedInputs?: true;
   /** How faults are drawn that are named by kind. Default: as in most presets, about every 1.5 seconds. */
   readonly faultStyle?: FaultStyle;
   /** Set if faults occur one at a time. */
@@ -190,4 +192,6 @@ export interface Runner {
 /** The second argument of `Runner.run`. A runner may ignore any part of it. */
 export interface RunContext extends RunOptions {
   readonly system: System;
+  /** For `tryOut`: the time of `Date.now()` after which it should start no further run. */
+  readonly deadline?: number;
 }

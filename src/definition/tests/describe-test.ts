@@ -1,5 +1,6 @@
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { withoutUnsentEffects } from '../../checkers/core/operations/unsent-requests.ts';
-import { unlessUntested } from '../../checkers/core/untested.ts';
+import { required, unlessUntested } from '../../checkers/core/untested.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
 import type { Workload } from '../../workloads/workload.ts';
@@ -53,9 +54,18 @@ export function buildTestTopology(test: Test): Topology {
   return buildTopology(servers, { homes, clients: test.clients });
 }
 
+/**
+ * The guarantees of a workload and those of the test itself. A test passes only if it has exercised each of its own, and the
+ * workload's first, which is its main one.
+ */
+function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly Guarantee[] {
+  if (own.length === 0) return workload.guarantees;
+  return [...workload.guarantees.map((one, i) => (i === 0 ? required(one) : one)), ...own.map(required)];
+}
+
 /** The workload of a test of services with all its guarantees: the workload's, the test's own, and `RECOVERY`. */
 export function withAllGuarantees({ workload, guarantees, singleRequests }: ServiceTest): Workload {
-  const others = [...workload.guarantees, ...guarantees]
+  const others = guaranteesOf(workload, guarantees)
     .filter(({ name }) => name !== RECOVERY.name)
     .map((guarantee) => withoutUnsentEffects(guarantee, singleRequests));
   return { ...workload, guarantees: unlessUntested(others, [RECOVERY]) };

@@ -2,6 +2,8 @@
    process ids come from the simulation. Its processes take turns: where one would block in `epoll_wait`, it reports
    that it is idle and until when, and continues only when the simulation wakes it. */
 #define _GNU_SOURCE
+#include "library.h"
+
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -72,6 +74,11 @@ static void wait_for_turn(int64_t deadline) {
   while (process->state != RUNNING)
     if (sigtimedwait(&wake, 0, &(struct timespec){.tv_sec = 1}) < 0 && getppid() != parent) _exit(1);
   sigprocmask(SIG_SETMASK, &before, 0);
+}
+
+void sleep_in_lockstep(int64_t micros) {
+  int64_t deadline = table->monotonic + micros;
+  while (table->monotonic < deadline) wait_for_turn(deadline);
 }
 
 int epoll_wait(int epoll, struct epoll_event *events, int size, int millis) {

@@ -21,14 +21,17 @@ export class Workspace {
   readonly folder: string;
   readonly library: string;
 
-  /** @throws ServiceError if the server cannot run in lockstep */
-  constructor(server: Program) {
+  /**
+   * @param extensions further C files of the library
+   * @throws ServiceError if the server cannot run in lockstep
+   */
+  constructor(server: Program, extensions: readonly string[] = []) {
     const obstacle = obstacleTo(server);
     if (obstacle !== undefined) throw new ServiceError(`${obstacle}. Alternatively, use engine: 'embedded'.`);
     this.folder = makeTemporaryFolder('capcheck-live-');
     if (rights() === 'root') chownSync(this.folder, NOBODY, NOBODY);
     this.library = this.path('lockstep.so');
-    compileClockLibrary('src/hosts/lockstep/library.c', this.library);
+    compileClockLibrary('src/hosts/lockstep/library.c', this.library, extensions);
   }
 
   path(...names: readonly string[]): string {

@@ -1,4 +1,4 @@
-import type { ClaimResult, FaultEffect } from '../../checkers/core/claims/claim-result.ts';
+import type { ClaimResult, ErrorCount, FaultEffect } from '../../checkers/core/claims/claim-result.ts';
 import { type FaultInterval, idOf } from '../../history/fault-intervals.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
@@ -97,14 +97,27 @@ export function serverStateOf({ kind, value }: Pick<FaultInterval, 'kind' | 'val
 const ERRORS_SHOWN = 3;
 const MAX_ERROR_LENGTH = 120;
 
-/** Notes on what the clients of live runs saw: the faults with their effects, and the most frequent errors. */
-export function describeClientView(view: Pick<ClaimResult, 'faultEffects' | 'clientErrors'>): readonly string[] {
-  const { faultEffects = [], clientErrors = [] } = view;
+function errorsText(errors: readonly ErrorCount[]): string {
+  const shown = errors
+    .slice(0, ERRORS_SHOWN)
+    .map(({ error, count }) => `${countText(count)} × ${clipped(error, MAX_ERROR_LENGTH)}`);
+  const others = errors.slice(ERRORS_SHOWN).reduce((sum, { count }) => sum + count, 0);
+  return [...shown, ...(others > 0 ? [countOf(others, 'other error')] : [])].join('; ');
+}
+
+/** Notes on what clients saw: errors without a fault and, in live runs, the effects of faults and the most frequent errors. */
+export function describeClientView(
+  view: Pick<ClaimResult, 'faultEffects' | 'clientErrors' | 'errorsWithoutFaults'>,
+): readonly string[] {
+  const { faultEffects = [], clientErrors = [], errorsWithoutFaults = [] } = view;
   const list = (effects: readonly FaultEffect[]): string =>
     listText(effects.map(({ count, kind }) => countOfFaults(count, kind)));
   const unnoticed = faultEffects.filter(({ effect }) => effect === 'none');
   const remark = unnoticed.length === 0 ? '' : ` (without effect on errors or latency: ${list(unnoticed)})`;
   return [
+    ...[...groupBy(errorsWithoutFaults, ({ f }) => f)].map(
+      ([f, errors]) => `${f} failed without any fault: ${errorsText(errors)}`,
+    ),
     ...(faultEffects.length === 0 ? [] : [`injected ${list(faultEffects)}${remark}`]),
     ...clientErrors
       .slice(0, ERRORS_SHOWN)

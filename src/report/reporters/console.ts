@@ -95,7 +95,7 @@ function describeExamples({ systems, failures, report }: CampaignSummary): reado
       ...runLines(group, [
         `${shownKind(group.signature.guarantee, group.signature.anomaly)}: ${clipped(group.message, MAX_WITNESS_LENGTH)}`,
       ]),
-      ...(report === null || group.caseFile === null
+      ...(report === null || group.hasPage === false
         ? []
         : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),
       '',

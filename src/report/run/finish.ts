@@ -29,6 +29,8 @@ import { CASE_FILE } from '../../search/cases/saved-run.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
+import { hasPassed } from '../../support/deadline.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { caseCommand } from '../command-line.ts';
 import type { FailureCase } from '../html/report-view.ts';
@@ -180,13 +182,16 @@ async function writeRunPage(
 const DIAGNOSIS_PROGRESS_MILLIS = 15_000;
 
 function diagnose(
-  { systems, onProgress }: Finished,
+  { systems, deadline = Infinity, onProgress }: Finished,
   groups: readonly FailureGroup[],
   signal: AbortSignal,
 ): Promise<readonly DiagnosedGroup[]> {
+  // Pages matter more, so they get at least half of the remaining time.
+  const end = (Date.now() + deadline) / 2;
+  const isOver = (): boolean => signal.aborted || hasPassed(end);
   let printedAt = performance.now();
   const necessaryOf = (group: FailureGroup) =>
-    necessaryFaults(systemNamed(systems, group.signature.system), group, signal, () => {
+    necessaryFaults(systemNamed(systems, group.signature.system), group, isOver, () => {
       if (performance.now() - printedAt < DIAGNOSIS_PROGRESS_MILLIS) return;
       printedAt = performance.now();
       const position = `failure ${groups.indexOf(group) + 1} of ${groups.length}`;
@@ -236,7 +241,9 @@ function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummar
 /** Reports all other problems on standard error, and returns the exit code. */
 export function reportProblems(summary: CampaignSummary, terminal: Terminal): number {
   const { broken, canary, ended, planned, finished } = summary;
-  for (const { request, message, reproduce } of broken)
+  // An error of the test itself is usually the same in every run.
+  const distinct = [...groupBy(broken, (run) => (run.isInvalidTest ? run.message : run)).values()].map(([run]) => run!);
+  for (const { request, message, reproduce } of distinct)
     terminal.err(`capcheck: ${nameSetting(request)}, seed ${request.seed}: ${message}\nreproduce: ${reproduce}\n`);
   if (canary !== null && canary.caseFile === null)
     terminal.err(

@@ -16,6 +16,7 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { caseCommand } from '../command-line.ts';
 import { witnessOf } from '../html/case/case-view.ts';
@@ -36,6 +37,8 @@ export interface KeptFailures {
 export interface KeepOptions extends Pick<Catalog, 'systems'> {
   /** Folder for cases of failures; null to write none. */
   readonly directory: string | null;
+  /** A time of `Date.now()` after which no run is repeated for its page. */
+  readonly deadline?: number;
   /** The last run, if runs were saved. */
   readonly lastRun?: CheckedRun | undefined;
   /** Called before each run that takes seconds. */
@@ -56,7 +59,10 @@ export async function keepFailures(options: KeepOptions, groups: readonly Diagno
     if (!cases.has(name)) {
       const saved = await recoverCase(system, fastest, options);
       if (saved === undefined) {
-        kept.push({ ...group, caseFile: null, reproduce: replayCommand(system, requestOf(fastest)) });
+        const caseFile = keepPlan(system, options.directory, group);
+        const reproduce =
+          caseFile === null ? replayCommand(system, requestOf(fastest)) : caseCommand(system, 'replay', caseFile);
+        kept.push({ ...group, caseFile, hasPage: false, reproduce });
         continue;
       }
       cases.set(name, withDiagnosis(system, { ...saved, codeVersion: codeVersion(system) }, groups));
@@ -78,10 +84,15 @@ export async function keepFailures(options: KeepOptions, groups: readonly Diagno
 async function recoverCase(
   system: System,
   result: SeedResult,
-  { directory, lastRun, onProgress }: KeepOptions,
+  { directory, lastRun, deadline, onProgress }: KeepOptions,
 ): Promise<SavedCase | undefined> {
   if (directory === null) return undefined;
   const { original, seed } = result;
+  if (isExact(system) && hasPassed(deadline)) {
+    if (original === undefined) return undefined;
+    const checked = withSkippedFaults(system, unpackRun(system, original));
+    return { ...checked, caseFile: await keepCase(system, directory, checked) };
+  }
   if (isExact(system)) {
     if (original?.isReplayable === true) onProgress?.(`tracing seed ${seed} for its page`);
     const traced = await (original === undefined
@@ -94,6 +105,16 @@ async function recoverCase(
   const caseFile = join(result.directory, CASE_FILE);
   if (lastRun?.result.directory === result.directory) return { ...lastRun, caseFile };
   return { ...withSkippedFaults(system, await readSavedRun(system, caseFile, readCaseFile(caseFile).plan)), caseFile };
+}
+
+/** Writes the case of an exact run that there was no time to repeat, and returns its path. */
+function keepPlan(system: System, directory: string | null, { fastest, signature }: DiagnosedGroup): string | null {
+  if (directory === null || !isExact(system)) return null;
+  const caseFile = join(directory, 'cases', caseName(fastest));
+  const expected = { guarantee: signature.guarantee, kind: signature.anomaly };
+  makeFolderFor(caseFile);
+  writeCase(caseFile, { format: 'capcheck-case/1', plan: drawPlan(system, requestOf(fastest)), expected });
+  return caseFile;
 }
 
 /** Writes the case of a run into a directory of results, and returns its path. */

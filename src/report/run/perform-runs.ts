@@ -40,13 +40,20 @@ export async function performRuns(
   terminal: Terminal,
 ): Promise<Finished> {
   const { head, numbers } = results;
-  const { out: directory = DEFAULT_DIRECTORY, queue = 'local', workers = 1, guarantee } = options;
+  const { out: directory = DEFAULT_DIRECTORY, queue = 'local', workers = 1, guarantee, deadline = Infinity } = options;
   const systems = systemsOf(catalog, head.settings);
   const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
   const isRealTime = !systems.every(isExact);
   const limits = { ...options, stopsIfBroken: mayBlock || isRealTime };
   const isReportWanted = options.out !== undefined;
-  const finished = { systems: catalog.systems, results, directory, isReportWanted, ...(guarantee && { guarantee }) };
+  const finished = {
+    systems: catalog.systems,
+    results,
+    directory,
+    isReportWanted,
+    deadline,
+    ...(guarantee && { guarantee }),
+  };
   tuneV8();
   if (!isRealTime && options.save !== true) {
     const url = chooseQueue(options);
@@ -54,7 +61,7 @@ export async function performRuns(
     const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
     const engine =
       url === undefined
-        ? localEngine(catalog, chooseWorkers(options), runs)
+        ? localEngine(catalog, chooseWorkers(options), runs, deadline)
         : await bullmqEngine(url, head.codeVersion, note);
     return { ...finished, ended: await runWithProgress(results, engine, limits, terminal) };
   }

@@ -8,13 +8,18 @@ import type { StopReason } from '../../search/campaign/summary.ts';
 import type { Engine } from '../../search/engine/engine.ts';
 import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch.ts';
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { startProgress } from '../progress.ts';
 import type { Terminal } from '../terminal.ts';
 
+/** Failures end a search before its deadline, to leave time for their diagnoses and pages: that of this many runs each. */
+const RESERVED_RUNS = 20;
+const MAX_RESERVED_SHARE = 0.25;
+
 /** The conditions under which a campaign ends early. */
 export interface Limits {
-  /** Real time, in milliseconds. */
-  readonly maxTime?: number;
+  /** A time of `Date.now()` after which no run starts, except the first. */
+  readonly deadline?: number;
   /** Number of failing runs. */
   readonly bail?: number;
   /** The guarantees whose violations count. Default: all. */
@@ -33,10 +38,15 @@ export async function runWithProgress(
   limits: Limits,
   terminal: Terminal,
 ): Promise<StopReason> {
-  const { maxTime, bail = Infinity } = limits;
+  const { deadline = Infinity, bail = Infinity } = limits;
   const total = results.numbers.countInShard(results.head.shard);
   const bailing = new AbortController();
-  const signals = [terminal.signal, bailing.signal, ...(maxTime === undefined ? [] : [AbortSignal.timeout(maxTime)])];
+  const timeLimit = new AbortController();
+  const signals = [terminal.signal, bailing.signal, timeLimit.signal];
+  const [startedAt, countAtStart] = [Date.now(), results.count];
+  // For engines that wait without giving an outcome, such as a queue without workers.
+  const timer =
+    deadline === Infinity ? undefined : setTimeout(() => timeLimit.abort(), Math.max(0, deadline - startedAt));
   const progress = startProgress(terminal, total, results.count);
   let failures = 0;
   let isCutShort = false;
@@ -49,17 +59,21 @@ export async function runWithProgress(
     if (isFailure) failures++;
     progress.advance(1, isFailure ? 1 : 0);
     if (failures >= bail || (limits.stopsIfBroken === true && 'broken' in outcome)) bailing.abort();
+    const runMillis = ((Date.now() - startedAt) * engine.width) / (results.count - countAtStart);
+    const reserveMillis = Math.min(failures * RESERVED_RUNS * runMillis, MAX_RESERVED_SHARE * (deadline - startedAt));
+    if (hasPassed(deadline - Math.max(0, reserveMillis))) timeLimit.abort();
   };
   try {
     await runCampaign(missingRequests(results), { engine, signal: AbortSignal.any(signals), onOutcome });
   } finally {
+    clearTimeout(timer);
     progress.stop();
     await engine.close();
   }
   if (results.count === total && !isCutShort) return 'complete';
   if (terminal.signal.aborted) return 'interrupted';
   if (bailing.signal.aborted) return 'bail';
-  return signals.some(({ aborted }) => aborted) ? 'time-limit' : 'incomplete';
+  return timeLimit.signal.aborted || hasPassed(deadline) ? 'time-limit' : 'incomplete';
 }
 
 function* missingRequests(results: Results): Generator<PlanRequest> {

@@ -1,5 +1,6 @@
 import { test } from 'vitest';
 import { describeSkipped } from '../../checkers/core/claims/claim-result.ts';
+import { describeClientView } from '../html/faults.ts';
 import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 
 /**
@@ -17,8 +18,13 @@ export function testFile(source: string | URL, options: Omit<TestOptions, 'signa
     { timeout: 0 },
     async ({ signal, annotate }) => {
       const { verdict, expected, results, text } = await runTest(source, { ...options, signal });
-      for (const { skippedFaults, caveats = [] } of results)
-        for (const note of [...describeSkipped(skippedFaults), ...caveats]) await annotate(note, 'warning');
+      for (const { skippedFaults, caveats = [], errorsWithoutFaults = [] } of results)
+        for (const note of [
+          ...describeSkipped(skippedFaults),
+          ...caveats,
+          ...describeClientView({ errorsWithoutFaults }),
+        ])
+          await annotate(note, 'warning');
       const wanted = expected ?? 'holds';
       if (verdict !== wanted) throw new Error(`expected the verdict ${wanted}, but it is ${verdict}\n${text}`);
     },

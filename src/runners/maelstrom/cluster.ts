@@ -13,6 +13,7 @@ import { ModuleError } from '../../support/module-error.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { addClients, type Client, type Phases } from '../../workloads/client-program.ts';
+import { SimulatedProbes } from '../simulated-probes.ts';
 import { MISBEHAVIOR } from './misbehavior.ts';
 import { maelstromNetwork } from './network-model.ts';
 import type { ProgramOptions } from './options.ts';
@@ -54,7 +55,9 @@ export class Cluster {
   readonly #programs = new Map<string, ProgramNode>();
   readonly #ready = new Map<string, Future<true>>();
   readonly #limits = new Set<string>();
+  readonly #probes: SimulatedProbes;
   #hasAnswered = false;
+  #isLoadOver = false;
   #folder: string | undefined;
 
   constructor(simulation: Simulation, plan: Plan, definition: ClusterDefinition, isTrial: boolean) {
@@ -67,12 +70,16 @@ export class Cluster {
     for (const server of plan.topology.servers) this.#addNode(server);
     addServices(simulation, this.#wire);
     const clientOf = definition.workload.clients(this.#wire);
+    const { workload } = definition.workload;
+    const inputs = workload.inputs?.();
+    const homes = plan.topology.servers.length;
+    this.#probes = new SimulatedProbes(simulation, { workload, plan, inputs, homes, hasExactRejections: true });
     addClients(
       simulation,
       plan,
       definition.phases,
-      (host, client) => afterSetup(host, clientOf(host, client), this.#ready.get(client.home)!),
-      definition.workload.workload.inputs?.(),
+      (host, client) => afterSetup(host, clientOf(host, client), this.#ready.get(client.home)!, this.#probes),
+      inputs,
     );
     this.#ids = new Set([INIT_CLIENT, ...simulation.nodes.map(({ name }) => name)]);
   }
@@ -84,7 +91,8 @@ export class Cluster {
     const lastFaultMicros = Math.max(0, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
     this.#endWhenIdle(options.rate === 0 ? times.healMicros : Math.min(lastFaultMicros, times.healMicros));
     phases();
-    this.#wire.report();
+    this.#endLoad();
+    this.#probes.finish();
     const notes = [...this.#limits].sort().map((limit) => describeLimit(limit, ['The program']));
     if (notes.length > 0) this.#simulation.recorder.observe('nemesis', 'caveats', notes);
     if (this.#isTrial && !this.#hasAnswered) this.#refuseSilence();
@@ -142,6 +150,15 @@ export class Cluster {
     return folder;
   }
 
+  /** Counts the messages before the probes add theirs. Further calls have no effect. */
+  #endLoad(): void {
+    if (this.#isLoadOver) return;
+    this.#isLoadOver = true;
+    this.#wire.report();
+    if (this.#plan.core === undefined) this.#probes.start(() => this.#end());
+    else this.#end();
+  }
+
   /** Drops all further events. */
   #end(): void {
     this.#simulation.kernel.hooks = { before: () => false, after: () => undefined };
@@ -152,7 +169,7 @@ export class Cluster {
     const { kernel, nodes } = this.#simulation;
     kernel.scheduleAction(afterMicros + IDLE_CHECK_MICROS, IDLE_CHECK, () => {
       if (!this.#areAllReady || nodes.some(({ program }) => program?.isBusy?.() === true)) this.#endWhenIdle(0);
-      else this.#end();
+      else this.#endLoad();
     });
   }
 
@@ -178,11 +195,14 @@ export class Cluster {
 }
 
 /** Makes a client wait for the first setup of its node, so that a slow start does not count as a timeout. */
-function afterSetup(host: Host, client: Client, ready: Future<true>): Client {
+function afterSetup(host: Host, client: Client, ready: Future<true>, probes: SimulatedProbes): Client {
+  const onCompletion = probes.addClient(host, (operation) => client.perform(operation));
   return {
     *perform(operation) {
       if (!ready.isDone) yield* host.wait(ready, Infinity, 'its node to start');
-      return yield* client.perform(operation);
+      const completion = yield* client.perform(operation);
+      onCompletion(operation, completion);
+      return completion;
     },
     receive: (request) => client.receive?.(request),
     retryAfter: (operation, completion, attempt) => client.retryAfter?.(operation, completion, attempt),

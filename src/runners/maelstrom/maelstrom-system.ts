@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { required } from '../../checkers/core/untested.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput } from '../../definition/run.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
@@ -55,7 +56,7 @@ export function maelstromSystem(
   const { operations = Math.max(1, Math.round(options.rate * options.timeLimit)) } = test;
   const system = defineSystem({
     ...basics,
-    workload: { ...workload, guarantees: withProtocol(workload.guarantees, test.guarantees) },
+    workload: { ...workload, guarantees: withProtocol(workload.guarantees, test.guarantees.map(required)) },
     claim: {
       statement: workload.guarantees.map(({ promise }) => promise).join(' '),
       tradeoffs,

@@ -67,6 +67,11 @@ export class Cluster {
     return this.#boot(host);
   }
 
+  /** Records no further effects. Those of recovery probes have no operation that explains them. */
+  ignoreEffects(): void {
+    for (const chassis of this.#chassis.values()) chassis.recordsEffects = false;
+  }
+
   /** Whether the server has accepted a connection so far. */
   hasAccepted(server: string): boolean {
     return this.#stacks.get(server)!.hasAccepted;
@@ -167,6 +172,7 @@ export class Cluster {
       isInterrupted,
       usedKeys: this.#usedKeys,
       limits: new Set<string>(),
+      recordsEffects: true,
       onOutput,
     };
     this.#stacks.set(node.name, tcp);

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { PROBE, type ProbeResult } from '../../checkers/recovery/probes.ts';
 import type { Decoder, PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
@@ -20,7 +21,9 @@ import type { Host } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
+import { probeOptionsOf } from '../recovery-probes.ts';
 import { runPhases } from '../run-phases.ts';
+import { SimulatedProbes } from '../simulated-probes.ts';
 import { Cluster } from './cluster.ts';
 import { prepareSupervised } from './commands/supervised-role.ts';
 import { decodeHttp } from './decode-http.ts';
@@ -71,7 +74,11 @@ function mayHang({ faults }: Plan, { recorder: { operations } }: Simulation): bo
   const final = operations.findIndex(({ process, f }) => process === 'nemesis' && f === 'final');
   return operations
     .slice(faults.length === 0 ? 0 : final)
-    .some(({ process, type }) => typeof process === 'number' && (type === 'info' || type === 'fail'));
+    .some(({ process, type, f, value }) =>
+      typeof process === 'number'
+        ? type === 'info' || type === 'fail'
+        : f === PROBE && (value as ProbeResult).outcome === 'failed',
+    );
 }
 
 class PreparedTest {
@@ -137,17 +144,22 @@ class PreparedTest {
         else setup.run();
         for (const node of this.#nodes.values()) node.syncDisks?.();
         const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
+        const inputs = test.workload.inputs?.();
+        const probes = new SimulatedProbes(simulation, { ...probeOptionsOf(test), plan, inputs });
         const makeClient = (host: Host): Client => {
           const machine = cluster.machineOf(host);
-          const client = new ServiceClient(machine, test, sharedModules, setup.result);
+          const client = new ServiceClient(machine, test, sharedModules, setup.result, probes);
           return Object.assign(
             client,
             { finalPhase: operator?.finalPhase },
             queries && { finish: () => queries(machine) },
           );
         };
-        addClients(simulation, plan, system.phases, makeClient, test.workload.inputs?.());
+        addClients(simulation, plan, system.phases, makeClient, inputs);
         phases(operator && (() => operator.recover(plan.core === undefined)));
+        cluster.ignoreEffects();
+        if (plan.core === undefined) probes.start();
+        probes.finish();
         if (mayHang(plan, simulation)) waits = cluster.describeWaits();
       });
       this.#noteWiring(simulation, cluster);

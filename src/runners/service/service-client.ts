@@ -7,6 +7,7 @@ import type { Future } from '../../simulation/future.ts';
 import type { Task } from '../../simulation/task.ts';
 import type { Client } from '../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { CompletionListener, SimulatedProbes } from '../simulated-probes.ts';
 import { BackOff } from './back-off.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
 
@@ -18,6 +19,7 @@ export class ServiceClient implements Client {
   readonly #process: SimulatedProcess;
   readonly #loadTest: TestProcess['load'];
   readonly #setupResult: () => unknown;
+  readonly #onCompletion: CompletionListener;
   readonly #backOff = new BackOff();
   #setup: Future<PromiseSettledResult<Functions>> | undefined;
   /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
@@ -30,7 +32,12 @@ export class ServiceClient implements Client {
     test: ServiceTest,
     sharedModules: Readonly<Record<string, unknown>>,
     setupResult: () => unknown,
+    probes: Pick<SimulatedProbes, 'addClient'>,
   ) {
+    this.#onCompletion = probes.addClient(machine.host, (operation, host) => {
+      [this.#picks, this.#picked] = [host === undefined ? [] : [host], 0];
+      return this.perform(operation);
+    });
     this.#machine = machine;
     this.#test = test;
     this.#setupResult = setupResult;
@@ -69,7 +76,10 @@ export class ServiceClient implements Client {
     return this.#contract.completionOf(f, value, outcome, phase === 'final');
   }
 
-  retryAfter({ f, phase }: PlannedOperation, { type, extra }: Completion, attempt: number): number | undefined {
+  retryAfter(operation: PlannedOperation, completion: Completion, attempt: number): number | undefined {
+    const { f, phase } = operation;
+    const { type, extra } = completion;
+    this.#onCompletion(operation, completion, this.#picks[0]);
     this.#picked = 0;
     if (phase === 'final' && attempt < FINAL_ATTEMPTS && !isAnswer(type, this.#test.workload.operations[f]!))
       return RETRY_MICROS;

@@ -48,7 +48,7 @@ export function serviceSystem(test: ServiceTest): System {
         engine: "set the store's option `engine`, or CAPCHECK_REDIS or CAPCHECK_POSTGRES, to `server` or `embedded`",
       },
       run: (plan, options) => trial.run(plan, options),
-      tryOut: (plan, _, drawFirst) => trial.check(plan, drawFirst?.()),
+      tryOut: (plan, { deadline }, drawFirst) => trial.check(plan, drawFirst?.(), deadline),
     },
   });
 }

@@ -8,6 +8,7 @@ import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { outputOf } from '../../history/text/output-lines.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError, ModuleError } from '../../support/module-error.ts';
 
@@ -26,7 +27,7 @@ function withClients(plan: Plan, count: number): Plan {
 export class Trial {
   readonly #test: ServiceTest;
   readonly #run: (plan: Plan, options: SimulateOptions) => RunOutput;
-  #first: { readonly plan: Plan; readonly output: RunOutput } | undefined = undefined;
+  #first: { readonly plan: Plan; readonly output?: RunOutput; readonly error?: unknown } | undefined = undefined;
 
   constructor(test: ServiceTest, run: (plan: Plan, options: SimulateOptions) => RunOutput) {
     this.#test = test;
@@ -34,17 +35,24 @@ export class Trial {
   }
 
   /** @throws as `checkTrialRun` */
-  check(faultless: Plan, first: Plan | undefined): void {
+  check(faultless: Plan, first: Plan | undefined, deadline?: number): void {
+    if (first !== undefined && (this.#works(first, faultless) || hasPassed(deadline))) return;
+    checkTrialRun(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options), deadline);
+  }
+
+  /** Runs the first plan, and keeps its output or its error for `run`. A second attempt might hide that error. */
+  #works(plan: Plan, faultless: Plan): boolean {
     try {
-      this.#first = first && { plan: first, output: this.#run(first, {}) };
-      const history = this.#first?.output.history;
+      const output = this.#run(plan, {});
+      this.#first = { plan, output };
+      if (!performsAll(output.history, faultless) || problemsOf(output.history).length > 0) return false;
       // The workload defines the shape of results. The test's own guarantees check this history with its seed.
-      if (history !== undefined && performsAll(history, faultless) && problemsOf(history).length === 0)
-        return checkResults({ ...this.#test, guarantees: [] }, history);
-    } catch {
-      // The error occurs again: below if it needs no faults, and otherwise with its seed.
+      checkResults({ ...this.#test, guarantees: [] }, output.history);
+      return true;
+    } catch (error) {
+      this.#first ??= { plan, error };
+      return false;
     }
-    checkTrialRun(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options));
   }
 
   /** Runs a plan, unless `check` has just done so. */
@@ -54,7 +62,9 @@ export class Trial {
     this.#first = undefined;
     const isKnown =
       ![trace, log, deviable, breakpoint, interrupt].some(Boolean) && isDeepStrictEqual(first?.plan, plan);
-    return isKnown ? first!.output : this.#run(plan, options);
+    if (!isKnown) return this.#run(plan, options);
+    if (first!.output === undefined) throw first!.error;
+    return first!.output;
   }
 }
 
@@ -75,12 +85,16 @@ function problemsOf(history: History): readonly string[] {
  * @throws ModuleError if most operations, or all of some kind, ended in an error or a timeout, with the nodes' last
  *   output; or if a client function returned a value that the guarantees cannot read
  */
-export function checkTrialRun(test: ServiceTest, run: (options: SimulateOptions) => RunOutput): void {
+export function checkTrialRun(
+  test: ServiceTest,
+  run: (options: SimulateOptions) => RunOutput,
+  deadline?: number,
+): void {
   const { history, waits = [] } = run({});
   const problems = problemsOf(history);
   if (problems.length === 0) return checkResults(test, history);
   // A trace doubles the time of a run, so only a broken test pays for it.
-  const { trace } = run({ trace: true });
+  const trace = hasPassed(deadline) ? undefined : run({ trace: true }).trace;
   const output = (trace === undefined ? [] : outputOf(trace)).map(({ node, text }) => `  ${node} | ${text}`);
   const distinct = [...new Set(output)].slice(0, LOG_LINES_SHOWN);
   const lines = [

@@ -13,6 +13,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { type Catalog, selectSystems } from '../../runners/catalog.ts';
 import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
@@ -33,7 +34,8 @@ export interface PlanOptions {
 }
 
 /**
- * The settings to run: for each system, its presets or one fault outside its fault model. Tries out each system once.
+ * The settings to run: for each system, its presets or one fault outside its fault model. Tries out each system once;
+ * after the deadline, only the first.
  *
  * @throws UnknownNameError, UsageError or ScenarioError for invalid options
  */
@@ -42,6 +44,7 @@ export function chooseSettings(
   given: readonly string[],
   flags: PlanOptions,
   firstSeed?: number,
+  deadline: number = Infinity,
 ): readonly Setting[] {
   const file = readScenario(catalog.systems, flags);
   const [names, options] = selectExport(catalog, given, flags);
@@ -50,11 +53,12 @@ export function chooseSettings(
   for (const [name, [setting]] of groupBy(settings, ({ system }) => system)) {
     const system = systemNamed(catalog.systems, name);
     refuseUnreadFlags(system, flags);
+    if (setting !== settings[0] && hasPassed(deadline)) continue;
     const runner = runnerOf(system);
     const { operations } = system.defaults ?? setting!;
     const drawFirst = firstSeed === undefined ? undefined : () => drawPlan(system, { ...setting!, seed: firstSeed });
     const trial = drawPlan(system, { seed: 0, preset: 'none', operations });
-    const returned: unknown = runner.tryOut?.(trial, { system }, drawFirst);
+    const returned: unknown = runner.tryOut?.(trial, { system, deadline }, drawFirst);
     if (returned instanceof Promise) {
       returned.catch(() => undefined);
       throw new ModuleError(`the runner of ${name} has an asynchronous tryOut(); it must be synchronous.`);

@@ -180,14 +180,14 @@ function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {
 /**
  * The kinds of faults that the fastest run of a group needs for this failure, sorted. Removes kinds from its plan one
  * at a time until none can be removed. Each removal can enable others, since faults can hide each other's effects.
- * Null after an abort, and if runs cannot be repeated or take so long that this is left to `shrink`.
+ * Null once `isOver`, and if runs cannot be repeated or take so long that this is left to `shrink`.
  *
  * @param onRun called before each run
  */
 export async function necessaryFaults(
   system: System,
   { signature, fastest }: FailureGroup,
-  signal?: AbortSignal,
+  isOver?: () => boolean,
   onRun?: () => void,
 ): Promise<readonly FaultKind[] | null> {
   if (!isExact(system) || capabilitiesOf(system).isSlow) return null;
@@ -199,7 +199,7 @@ export async function necessaryFaults(
       onRun?.();
       // Gives signal handlers a chance to run.
       await setImmediate();
-      if (signal?.aborted === true) return null;
+      if (isOver?.() === true) return null;
       const plan = withoutKind(enough, spared);
       const { evidence } = await probe(system, { plan, signature: { guarantee, kind }, isControlled: false });
       if (evidence !== undefined) enough = plan;

@@ -69,6 +69,8 @@ export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'out
 
 /** A group of failures with the saved case of its fastest run. */
 export interface KeptGroup extends DiagnosedGroup {
+  /** False if its run was not repeated for a page, for example after `--max-time`. */
+  readonly hasPage?: false;
   /** Null if the file could not be written. */
   readonly caseFile: string | null;
   /** The first sentence on the page of its case; absent if that page is about another violation in the same run. */

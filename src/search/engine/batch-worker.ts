@@ -1,14 +1,17 @@
 import { workerData } from 'node:worker_threads';
 import type { PlanRequest } from '../../definition/plan.ts';
-import { loadCatalog, type Module } from '../../runners/catalog.ts';
+import { loadCatalog } from '../../runners/catalog.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { performRecallTask, type RecallOutcome, type RecallTask } from '../recall/recall-task.ts';
+import type { BatchWorkerData } from './engine.ts';
 import { runBatch, type RunOutcome } from './run-batch.ts';
 
-const { systems } = await loadCatalog(workerData as readonly Module[]);
+const { modules, deadline } = workerData as BatchWorkerData;
+const { systems } = await loadCatalog(modules);
 
 /** Entry point of a worker thread. */
 export default function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
-  return runBatch(systems, requests);
+  return runBatch(systems, hasPassed(deadline) ? [] : requests, undefined, deadline);
 }
 
 /** The entry point for a task of `recall`. */

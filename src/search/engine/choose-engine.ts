@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { System } from '../../definition/systems/system.ts';
 import type { Catalog } from '../../runners/catalog.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';
 import type { LocalEngine } from './engine.ts';
@@ -29,9 +30,17 @@ export function chooseWorkers({ workers = availableParallelism() }: EngineOption
 }
 
 /** An engine on threads of this process or, for one thread or one run, in the calling thread. */
-export function localEngine({ systems, modules }: Catalog, workers: number, runs: number): LocalEngine {
+export function localEngine(
+  { systems, modules }: Catalog,
+  workers: number,
+  runs: number,
+  deadline?: number,
+): LocalEngine {
   const threads = Math.min(workers, runs);
-  return threads > 1 ? threadEngine(modules, threads) : inPlaceEngine(systems);
+  // After the deadline, only the first run is left, which this thread may have performed as a trial.
+  return threads > 1 && !hasPassed(deadline)
+    ? threadEngine(modules, threads, deadline)
+    : inPlaceEngine(systems, undefined, deadline);
 }
 
 /** A prober for exact runs: on threads or, for one thread, in the calling thread. */

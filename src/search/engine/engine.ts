@@ -54,14 +54,14 @@ export function tuneV8ForFewRuns(): void {
 }
 
 /** An engine that runs all plans in the calling thread. With `saving`, it saves each run. */
-export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions): LocalEngine {
+export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions, deadline?: number): LocalEngine {
   return {
     width: 1,
     batchRuns: 1,
     perform: async (batch) => {
       // Gives timers and signal handlers a chance to run.
       await setImmediate();
-      return runBatch(systems, batch, saving);
+      return runBatch(systems, batch, saving, deadline);
     },
     recall: (task) => performRecallTask(systems, task),
     close: () => Promise.resolve(),
@@ -76,6 +76,11 @@ const YOUNG_GENERATION_MB = 64;
 
 const WORKER: URL = entryFile(PROGRAMS.batchWorker);
 
+export interface BatchWorkerData {
+  readonly modules: readonly Module[];
+  readonly deadline: number | undefined;
+}
+
 type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
 
 /**
@@ -83,10 +88,17 @@ type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
  * so the transfer is cheap, and results arrive early.
  *
  * @param modules the files that export the systems, as for `loadCatalog`
+ * @param deadline batches that are still waiting then return no outcome
  * @param worker the entry point of the threads
  */
-export function threadEngine(modules: readonly Module[], threads: number, worker: URL = WORKER): LocalEngine {
-  const pool = startPool(worker, modules, threads, BATCHES_A_THREAD);
+export function threadEngine(
+  modules: readonly Module[],
+  threads: number,
+  deadline?: number,
+  worker: URL = WORKER,
+): LocalEngine {
+  const data = { modules, deadline };
+  const pool = startPool(worker, data, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
   return {
     width: threads * BATCHES_A_THREAD,
@@ -96,7 +108,7 @@ export function threadEngine(modules: readonly Module[], threads: number, worker
         return await pool.run(batch);
       } catch {
         // A concurrent batch may have killed the thread, so this one runs again alone.
-        solitary ??= startPool(worker, modules, 1, 1);
+        solitary ??= startPool(worker, data, 1, 1);
         return performAlone(solitary, batch);
       }
     },
@@ -107,9 +119,9 @@ export function threadEngine(modules: readonly Module[], threads: number, worker
   };
 }
 
-function startPool(worker: URL, modules: readonly Module[], threads: number, concurrentTasksPerWorker: number): Pool {
+function startPool(worker: URL, workerData: BatchWorkerData, threads: number, concurrentTasksPerWorker: number): Pool {
   return startThreads(worker, threads, {
-    workerData: modules,
+    workerData,
     concurrentTasksPerWorker,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
   });

@@ -3,6 +3,7 @@ import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { type PlanRequest, requestOf } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
@@ -47,17 +48,19 @@ const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
  * Draws, runs and checks several plans sequentially. The outcomes are plain data, so they can be sent between threads.
  *
  * @param saving if given, each run is saved
+ * @param deadline after it, a failure is not repeated to confirm it
  */
 export async function runBatch(
   systems: readonly System[],
   requests: readonly PlanRequest[],
   saving?: SaveOptions,
+  deadline?: number,
 ): Promise<readonly RunOutcome[]> {
   const outcomes: RunOutcome[] = [];
   for (const request of requests)
     try {
       const system = systemNamed(systems, request.system);
-      const { run, result } = await runRequest(system, request, saving);
+      const { run, result } = await runRequest(system, request, saving, deadline);
       outcomes.push({
         result: {
           ...result,
@@ -75,9 +78,17 @@ export async function runBatch(
   return outcomes;
 }
 
-async function runRequest(system: System, request: PlanRequest, saving: SaveOptions | undefined): Promise<CheckedRun> {
+async function runRequest(
+  system: System,
+  request: PlanRequest,
+  saving: SaveOptions | undefined,
+  deadline: number | undefined,
+): Promise<CheckedRun> {
   const plan = drawPlan(system, request);
-  if (saving === undefined) return confirmFailure(system, withSkippedFaults(system, await runPlan(system, plan)));
+  if (saving === undefined) {
+    const checked = withSkippedFaults(system, await runPlan(system, plan));
+    return hasPassed(deadline) ? checked : confirmFailure(system, checked);
+  }
   const isLong = (plan.durationMicros ?? 0) > LONG_RUN_MICROS;
   const monitored = isLong ? system.claim.guarantees.map(({ name }) => name) : [];
   return runAndSave(system, plan, { ...saving, monitored, isDrawn: true });

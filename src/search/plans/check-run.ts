@@ -11,6 +11,8 @@ import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { whyNotAsPlanned } from './dropped-operations.ts';
+import { countErrorsWithoutFaults } from './errors-without-faults.ts';
 import { withSources } from './invariant-sources.ts';
 import type { RunResult } from './run-result.ts';
 
@@ -22,7 +24,10 @@ export interface CheckedRun {
 
 /** Checks a run against its system's claim, however it ended. */
 export function checkRun(system: System, run: Run): CheckedRun {
-  const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending, whyUntested } = run;
+  const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending } = run;
+  const { whyUntested = whyNotAsPlanned(system, run) } = run;
+  // The errors of a model are part of its design.
+  const errorsWithoutFaults = system.runner === undefined ? [] : countErrorsWithoutFaults(run.history);
   const { variant, preset, outsideFaultModel, seed, scenario } = plan;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
   const checked = withWaits(withSources(checkClaim(run.history, claimFor(system, run)), run), run);
@@ -37,6 +42,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
     ...(caveats.length > 0 && { caveats }),
     ...(faultEffects && { faultEffects }),
     ...(clientErrors && { clientErrors }),
+    ...(errorsWithoutFaults.length > 0 && { errorsWithoutFaults }),
   };
   return {
     run,

@@ -1,6 +1,7 @@
 import type { Plan } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { deadlineIn, hasPassed } from '../../support/deadline.ts';
 import { writeCase } from '../cases/case-file.ts';
 import { codeVersion } from '../cases/code-version.ts';
 import type { OpenedCase } from '../cases/recorded-case.ts';
@@ -16,6 +17,8 @@ import { findAnomaly, type Signature, signatureOf } from './signature.ts';
 
 /** The default of `maxTime` for runs that take real time. */
 const REAL_TIME_MILLIS = 600_000;
+/** The search ends this many runs before `maxTime`, since its result is run again for the case and for the page. */
+const RESERVED_RUNS = 4;
 
 /** Options of `shrinkCase`. */
 export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'> {
@@ -46,7 +49,9 @@ export async function shrinkCase(
   const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = options;
   // `AbortSignal.any` does not keep a timeout from being collected, so it must stay referenced until the end.
   const timeout = maxTime === undefined ? undefined : AbortSignal.timeout(maxTime);
-  const signal = AbortSignal.any([options.signal, ...(timeout ? [timeout] : [])]);
+  const [startedAt, deadline] = [Date.now(), deadlineIn(maxTime)];
+  const early = new AbortController();
+  const signal = AbortSignal.any([options.signal, early.signal, ...(timeout ? [timeout] : [])]);
   /** For runs that cannot be repeated: that of the smallest plan so far. */
   let failing: CheckedRun | undefined;
   const save = async (shrunk: Shrunk): Promise<ShrunkFrom | undefined> => {
@@ -78,6 +83,8 @@ export async function shrinkCase(
       ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
       async onDecision(progress, isSmaller) {
         options.onProgress(progress);
+        const runMillis = ((Date.now() - startedAt) * prober.workers) / (progress.runs + 1);
+        if (isExact(system) && hasPassed(deadline - RESERVED_RUNS * runMillis)) early.abort();
         if (!isSmaller) return;
         // A recording would take another slow run.
         if (journal && capabilitiesOf(system).isSlow)
@@ -86,7 +93,8 @@ export async function shrinkCase(
       },
     });
     if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();
-    const isOutOfTime = shrunk?.end === 'interrupted' && timeout?.aborted === true && !options.signal.aborted;
+    const isOutOfTime =
+      shrunk?.end === 'interrupted' && (early.signal.aborted || timeout?.aborted === true) && !options.signal.aborted;
     return shrunk && (await save(isOutOfTime ? { ...shrunk, end: 'budget' } : shrunk));
   } finally {
     await prober.close();

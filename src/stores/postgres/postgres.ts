@@ -1,21 +1,18 @@
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
-import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
+import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
 import { decodePostgres } from './decoder.ts';
 import type { Query } from './engine.ts';
+import { queryPostgres } from './final-query.ts';
 import { livePostgres, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
-import { queryPostgres } from './query.ts';
 import { applySchema, readSchema } from './schema.ts';
 import { serve } from './serve.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
 
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
-const NO_RACES =
-  'Races between transactions were not tested: PGlite runs one transaction at a time. ' +
-  'To test them, install PostgreSQL (apt-get install postgresql gcc).';
 
 export interface PostgresOptions extends StoreOptions {
   /**
@@ -71,11 +68,13 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
       const engine = isReal ? realPostgres(initialize) : await embeddedPostgres(directory, initialize);
       return {
         engine: engine.name,
-        caveats: isReal ? [] : [standInCaveat(engine.name, 'postgres'), NO_RACES],
         decoder: decodePostgres,
         reset: (_seed, isMigrated) => engine.reset(isMigrated && keepMigrated),
         ...(keepMigrated && { keepMigrated: () => engine.keepMigrated() }),
-        boot: (machine) => serve(machine, engine.start(machine), roles, isReal ? 0 : PGLITE_KEEP_ALIVE_MICROS),
+        boot(machine) {
+          machine.noteLimit(isReal ? 'postgres-statements' : 'pglite');
+          return serve(machine, engine.start(machine), roles, isReal ? 0 : PGLITE_KEEP_ALIVE_MICROS);
+        },
         close: () => engine.close?.(),
       };
     },

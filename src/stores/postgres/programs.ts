@@ -19,9 +19,13 @@ export function pathOf(program: string): string {
   return server === undefined ? program : join(dirname(realpathSync(server)), program);
 }
 
-/** Creates a database cluster whose superuser `postgres` needs no password. Under root, it belongs to `nobody`. */
-export function initdb(data: string): void {
+/**
+ * Creates a database cluster whose superuser `postgres` needs no password. Under root, it belongs to `nobody`.
+ *
+ * @param prefix the start of the command line
+ */
+export function initdb(data: string, prefix: readonly string[] = []): void {
   const flags = ['-A', 'trust', '-U', 'postgres', '--no-sync', '-E', 'UTF8', '--locale=C', '--wal-segsize=1'];
-  const [program = '', ...args] = [...asNobody(), pathOf('initdb'), '-D', data, ...flags];
+  const [program = '', ...args] = [...asNobody(), ...prefix, pathOf('initdb'), '-D', data, ...flags];
   execFileSync(program, args, { cwd: dirname(data), stdio: ['ignore', 'ignore', 'pipe'] });
 }

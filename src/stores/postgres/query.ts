@@ -1,7 +1,7 @@
 import { DatabaseError, serialize } from 'pg-protocol';
 import type { BackendMessage, DataRowMessage, Field, RowDescriptionMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
-import type { Querier, QueryResult } from '../../definition/nodes/node-implementation.ts';
+import type { Querier, QueryResult, QueryRows } from '../../definition/nodes/node-implementation.ts';
 import { PORT, POSTGRES } from './engine.ts';
 
 /** The classes of SQLSTATE that concern the server or other sessions, not the query. */
@@ -12,17 +12,32 @@ const BOOLEAN = 16;
 const NUMBERS = [20, 21, 23, 700, 701, 1700];
 const JSON_TYPES = [114, 3802];
 
-/** Runs a query as the superuser, on a connection of its own. */
-export const queryPostgres: Querier = (connect, sql, done) => {
+/** Yields queries, gets the rows of each, and returns the overall result. */
+export type Queries = Generator<string, QueryRows, QueryRows['rows']>;
+
+/** Runs queries in turn as the superuser, on a connection of their own. The first error ends them. */
+export function runQueries(
+  connect: Parameters<Querier>[0],
+  queries: Queries,
+  done: (result: QueryResult) => void,
+): void {
   const parser = new Parser();
   let columns: readonly Field[] | undefined;
-  const rows: Record<string, unknown>[] = [];
+  let rows: Record<string, unknown>[] = [];
   let hasAsked = false;
   let result: QueryResult | undefined;
   const finish = (outcome: QueryResult): void => {
     if (result !== undefined) return;
     connection.close();
     done((result = outcome));
+  };
+  const advance = (): void => {
+    const answer = hasAsked ? resultOf(columns, rows) : { rows };
+    if (!('rows' in answer)) return finish(answer);
+    const next = queries.next(answer.rows);
+    if (next.done === true) return finish(next.value);
+    [hasAsked, columns, rows] = [true, undefined, []];
+    connection.write(serialize.query(next.value));
   };
   const receive = (message: BackendMessage): void => {
     if (result !== undefined) return;
@@ -34,11 +49,7 @@ export const queryPostgres: Querier = (connect, sql, done) => {
       finish({ invalid: 'several of its statements return rows; use UNION ALL, or one invariant for each' });
     else if (message.name === 'rowDescription') columns = (message as RowDescriptionMessage).fields;
     else if (message.name === 'dataRow') rows.push(rowOf(columns!, (message as DataRowMessage).fields));
-    else if (message.name === 'readyForQuery' && hasAsked) finish(resultOf(columns, rows));
-    else if (message.name === 'readyForQuery') {
-      hasAsked = true;
-      connection.write(serialize.query(sql));
-    }
+    else if (message.name === 'readyForQuery') advance();
   };
   const connection = connect(PORT, {
     onData: (bytes) => parser.parse(bytes, receive),
@@ -46,7 +57,7 @@ export const queryPostgres: Querier = (connect, sql, done) => {
     onError: (code) => finish({ failure: code }),
   });
   connection.write(serialize.startup({ user: POSTGRES, database: POSTGRES }));
-};
+}
 
 function resultOf(columns: readonly Field[] | undefined, rows: readonly Record<string, unknown>[]): QueryResult {
   if (columns === undefined) return { invalid: 'it is not a statement that returns rows' };

@@ -2,12 +2,16 @@ import { serialize } from 'pg-protocol';
 import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { POSTGRES } from './engine.ts';
-import { queryPostgres } from './query.ts';
+import { type Queries, runQueries } from './query.ts';
 import { Startup } from './startup.ts';
 import { fatalError } from './wire.ts';
 
 const CANNOT_CONNECT_NOW = '57P03';
 const ignore = (): void => undefined;
+
+function* listRoles(): Queries {
+  return { rows: yield 'select rolname from pg_roles' };
+}
 
 /**
  * The front of a server that runs as a command. It accepts any user, password and database name: a user that does not
@@ -36,9 +40,9 @@ export function createRelay(connect: (handler: ConnectionHandler) => Peer): Star
     };
     if (users.has(user)) begin();
     else
-      queryPostgres(
+      runQueries(
         (_port, handler) => connect(handler),
-        'select rolname from pg_roles',
+        listRoles(),
         (result) => {
           if (isClosed) return;
           if (!('rows' in result)) {

@@ -5,15 +5,16 @@ import { serialize } from 'pg-protocol';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { LockstepServer } from '../../hosts/lockstep/lockstep-server.ts';
 import { obstacleTo, type Program, Workspace } from '../../hosts/lockstep/workspace.ts';
-import type { Peer, Session } from '../../hosts/tcp/session.ts';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
+import { compileLibrary } from '../../support/compile-c.ts';
 import { formatFlags } from '../command-store.ts';
 import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { readLockWaits } from './lock-waits.ts';
 import { initdb, pathOf } from './programs.ts';
-import { withSlowCommits } from './slow-commits.ts';
 import { messageReader, rowsOf } from './wire.ts';
+
+const PRIVATE_MEMORY = 'src/stores/postgres/private-memory.c';
 
 const SETTINGS = {
   listen_addresses: '',
@@ -47,7 +48,7 @@ export function hasRealPostgres(): boolean {
 
 /** The installed PostgreSQL in lockstep. Each run gets a copy of the initial data, and each boot a new server. */
 export function realPostgres(initialize: (query: Query) => void): PostgresEngine {
-  const workspace = new Workspace(serverProgram());
+  const workspace = new Workspace(serverProgram(), ['src/stores/postgres/pauses.c', PRIVATE_MEMORY]);
   const { program } = serverProgram();
   const version = /\d[\w.]*/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
   const data = workspace.path('data');
@@ -72,7 +73,9 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
     }
   };
 
-  initdb(data);
+  const preload = workspace.path('private-memory.so');
+  compileLibrary([PRIVATE_MEMORY], preload);
+  initdb(data, ['env', `LD_PRELOAD=${preload}`]);
   const templates = withServer((server) => {
     const query = connect(server);
     initialize(query);
@@ -102,12 +105,9 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
       server.start(isReady);
       return {
         open(peer, parameters) {
-          const begin = (receiver: Peer): Session => {
-            const session = server.open(receiver);
-            session.receive(serialize.startup(parameters));
-            return session;
-          };
-          return withSlowCommits(begin, peer, machine);
+          const session = server.open(peer);
+          session.receive(serialize.startup(parameters));
+          return session;
         },
         cancel: (request) => server.open({ write: () => undefined, close: () => undefined }).receive(request),
         lockWaits: () => readLockWaits(connect(server)),
@@ -127,6 +127,7 @@ function connect(server: LockstepServer): Query {
     if (messageReader()(reply).at(-1)?.type === 'Z') return rows;
     throw new ServiceError('a statement of the schema waits for time or input, as pg_sleep and COPY FROM STDIN do');
   };
-  ask(serialize.startup({ user: POSTGRES }));
+  // `pauses.c` spares the sessions with this name.
+  ask(serialize.startup({ user: POSTGRES, application_name: 'capcheck-internal' }));
   return (sql) => ask(serialize.query(sql));
 }

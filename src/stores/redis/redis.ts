@@ -3,7 +3,7 @@ import type { BootedStore, Machine } from '../../definition/nodes/node-implement
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
-import { ENGINES, standInCaveat, usesServer } from '../simulated/choose-engine.ts';
+import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
 import { SessionTable } from '../simulated/session-table.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
 import { PORT } from './connection.ts';
@@ -70,9 +70,11 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
       const engine = isReal ? realRedis() : await embeddedRedis(directory);
       return {
         engine: engine.name,
-        caveats: isReal ? [] : [standInCaveat(engine.name, 'redis')],
         decoder: decodeRedis,
-        boot: (machine) => boot(machine, engine, options),
+        boot(machine) {
+          if (!isReal) machine.noteLimit('embedded-redis');
+          return boot(machine, engine, options);
+        },
         close: () => engine.close?.(),
       };
     },

@@ -14,8 +14,3 @@ export function usesServer(option: string | undefined, variable: string, canRunS
   if (!ENGINES.some((engine) => engine === name)) throw new UnknownNameError(`engine in ${variable}`, name, ENGINES);
   return name === 'server';
 }
-
-/** The note on each verdict of an embedded engine. `store` is the name of its function, such as `redis`. */
-export function standInCaveat(engine: string, store: string): string {
-  return `The store was ${engine}, a substitute. Confirm the verdict on a real server, with ${store}({ engine: 'server' }).`;
-}

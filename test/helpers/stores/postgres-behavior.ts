@@ -1,6 +1,8 @@
+import type * as Net from 'node:net';
 import type * as Pg from 'pg';
 import { expect, it } from 'vitest';
 import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
+import { queryPostgres } from '../../../src/stores/postgres/final-query.ts';
 import { postgres } from '../../../src/stores/postgres/postgres.ts';
 import { during, on } from '../service-run.ts';
 import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';
@@ -70,6 +72,26 @@ export function testPostgres(db: () => PreparedNode): void {
     expect(again).toEqual(first);
     expect(first.result[0]).toBe(START_MILLIS / 1000 + 5);
     for (const i of [1, 2, 3, 4]) expect(other.result[i]).not.toEqual(first.result[i]);
+  });
+
+  it('names the tables that the query of an invariant has examined, also through views and functions', async () => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const sql = await connectPostgres(load);
+      await sql(`create table "Empty" (n int); create table unread (n int); table unread;
+        create function size() returns bigint language plpgsql as 'begin return (select count(*) from "Empty"); end';
+        create table parts (n int) partition by list (n); create view everything as table parts;
+        create table one partition of parts for values in (1); create table two partition of parts for values in (2);
+        insert into parts values (1)`);
+      const socket = (await load<typeof Net>('node:net')).connect(5432, 'db');
+      return new Promise((resolve) =>
+        queryPostgres(
+          (_, { onData }) => Object.assign(socket.on('data', onData), { close: () => socket.destroy() }),
+          'select n, size() from everything',
+          resolve,
+        ),
+      );
+    });
+    expect(result).toEqual({ rows: [{ n: 1, size: 0 }], tables: { Empty: false, parts: true } });
   });
 
   it('begins each run with the tables of the schema, also after one has dropped them', async () => {

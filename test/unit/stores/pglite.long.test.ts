@@ -17,12 +17,9 @@ describe('embedded PostgreSQL', () => {
   testPostgres(() => db);
 
   it('hides a lost update, and says so', async () => {
-    const { result } = await runClient({ db }, (load) => increment(load, 'begin'));
+    const { result, limits } = await runClient({ db }, (load) => increment(load, 'begin'));
     expect(result[0]).toBe(9);
-    expect(db.caveats).toEqual([
-      expect.stringMatching(/PGlite.*postgres\(\{ engine: 'server' \}\)/),
-      expect.stringContaining('Races between transactions were not tested'),
-    ]);
+    expect(limits).toEqual([expect.stringMatching(/PGlite.*races between them are not tested/)]);
   });
 
   it('is not blocked by the transaction of a client that has lost power', async () => {

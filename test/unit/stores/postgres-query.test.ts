@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Connection, ConnectionHandler, QueryResult } from '../../../src/definition/nodes/node-implementation.ts';
-import { queryPostgres } from '../../../src/stores/postgres/query.ts';
+import { queryPostgres } from '../../../src/stores/postgres/final-query.ts';
 import { encode } from '../../../src/stores/postgres/wire.ts';
 
 const READY = { type: 'Z', body: Buffer.from('I') };

@@ -6,7 +6,7 @@ import { describeExit } from '../../../history/text/exit.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { withInvariants } from '../invariants.ts';
-import { overallVerdict, type Verdict } from '../verdict.ts';
+import { combinedVerdict, type Verdict } from '../verdict.ts';
 import { computeAvailabilityCost } from './availability-cost.ts';
 import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
 import { declarationsFor } from './declare.ts';
@@ -30,7 +30,7 @@ export function checkClaim(
   );
   const caveats = [...(claim.caveats ?? []), ...caveatsOf(history)];
   return {
-    verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)),
+    verdict: combinedVerdict(guarantees),
     guarantees,
     tradeoffs: claim.tradeoffs.map(({ name, rate, measure }) => {
       const { example, ...counts } = measure(history);
@@ -94,8 +94,8 @@ export function declared(history: History, { cap = 'CP', operations }: CheckedCl
 }
 
 /** The result of a guarantee in a claim's report. */
-export function resultOf({ name, evidence, parameters }: Guarantee, verdict: Verdict): GuaranteeResult {
-  return { name, evidence, ...(parameters && { parameters }), verdict };
+export function resultOf({ name, evidence, parameters, isRequired }: Guarantee, verdict: Verdict): GuaranteeResult {
+  return { name, evidence, ...(parameters && { parameters }), ...(isRequired && { isRequired }), verdict };
 }
 
 /**

@@ -1,10 +1,10 @@
-import { countText, listText, partOf } from '../../../history/text/plain-text.ts';
+import { countText, listText, partOf, patternOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import type { Guarantee, Rate } from '../guarantee.ts';
-import { overallVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
+import { combinedVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
 
 /** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
-export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters'>> {
+export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters' | 'isRequired'>> {
   readonly name: string;
   readonly verdict: Verdict;
 }
@@ -91,6 +91,20 @@ export interface ErrorCount {
   readonly count: number;
 }
 
+/** The errors of one kind of operation. For a response of HTTP, `error` is like `status 500`. */
+export interface OperationErrors extends ErrorCount {
+  readonly f: string;
+}
+
+/** Adds up the counts of similar errors, most frequent first. */
+export function mergeErrors<Count extends ErrorCount & { readonly f?: string }>(
+  counts: readonly Count[],
+): readonly Count[] {
+  return [...groupBy(counts, ({ f = '', error }) => `${f} ${patternOf(error)}`).values()]
+    .map((alike) => ({ ...alike[0]!, count: alike.reduce((sum, { count }) => sum + count, 0) }))
+    .sort((a, b) => b.count - a.count);
+}
+
 /** The verdicts and measurements of one run. */
 export interface ClaimResult {
   /** The worst verdict, in the order violated, unknown, holds, vacuous. */
@@ -105,12 +119,14 @@ export interface ClaimResult {
   readonly faultEffects?: readonly FaultEffect[];
   /** For a live run: the most frequent errors of its clients. */
   readonly clientErrors?: readonly ErrorCount[];
+  /** For a test: the errors before the first fault, by operation and by HTTP status or message. */
+  readonly errorsWithoutFaults?: readonly OperationErrors[];
 }
 
 /** Restricts a result to some guarantees, and recomputes the verdict. */
 export function narrowResult(claimResult: ClaimResult, names: readonly string[]): ClaimResult {
   const guarantees = claimResult.guarantees.filter(({ name }) => names.includes(name));
-  return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
+  return { ...claimResult, guarantees, verdict: combinedVerdict(guarantees) };
 }
 
 /** The result of a run that tested nothing: what held is `vacuous`. A violation stands, whatever else went wrong. */
@@ -120,7 +136,7 @@ export function untestedResult(claimResult: ClaimResult, reason: string): ClaimR
     const { verdict, exercised } = result.verdict;
     return verdict === 'holds' ? { ...result, verdict: { verdict: 'vacuous', exercised, reason } } : result;
   });
-  return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
+  return { ...claimResult, guarantees, verdict: combinedVerdict(guarantees) };
 }
 
 /** A measure with its unit, such as `12 per hour`; undefined if it is a share or was never exercised. */

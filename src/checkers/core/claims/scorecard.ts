@@ -1,13 +1,21 @@
-import { patternOf } from '../../../history/text/plain-text.ts';
-import { type Anomaly, type Exercised, overallVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
-import type {
-  AvailabilityCost,
-  ClaimResult,
-  ErrorCount,
-  FaultEffect,
-  GuaranteeResult,
-  SkippedFault,
-  TradeoffMeasure,
+import {
+  type Anomaly,
+  combinedVerdict,
+  type Exercised,
+  overallVerdict,
+  type Verdict,
+  type VerdictKind,
+} from '../verdict.ts';
+import {
+  type AvailabilityCost,
+  type ClaimResult,
+  type ErrorCount,
+  type FaultEffect,
+  type GuaranteeResult,
+  mergeErrors,
+  type OperationErrors,
+  type SkippedFault,
+  type TradeoffMeasure,
 } from './claim-result.ts';
 
 /** The result of one run. */
@@ -33,7 +41,7 @@ export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
 }
 
 /** The combined results of many runs of one system. */
-export interface Score extends Pick<ClaimResult, 'faultEffects' | 'clientErrors'> {
+export interface Score extends Pick<ClaimResult, 'faultEffects' | 'clientErrors' | 'errorsWithoutFaults'> {
   readonly verdict: VerdictKind;
   readonly runs: number;
   readonly guarantees: readonly GuaranteeScore[];
@@ -84,7 +92,8 @@ export class ScoreTally {
   readonly #skipped = new Map<string, SkippedFault>();
   readonly #injected = new Set<string>();
   readonly #effects = new Map<string, FaultEffect>();
-  readonly #errors = new Map<string, ErrorCount>();
+  #errors: readonly ErrorCount[] = [];
+  #errorsWithoutFaults: readonly OperationErrors[] = [];
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
@@ -108,10 +117,10 @@ export class ScoreTally {
       const sum = this.#effects.get(kind) ?? { count: 0, effect };
       this.#effects.set(kind, { kind, count: sum.count + count, effect: effect === 'none' ? sum.effect : effect });
     }
-    for (const { error, count } of claimResult.clientErrors ?? []) {
-      const sum = this.#errors.get(patternOf(error)) ?? { error, count: 0 };
-      this.#errors.set(patternOf(error), { ...sum, count: sum.count + count });
-    }
+    const { clientErrors, errorsWithoutFaults } = claimResult;
+    if (clientErrors) this.#errors = mergeErrors([...this.#errors, ...clientErrors]);
+    if (errorsWithoutFaults)
+      this.#errorsWithoutFaults = mergeErrors([...this.#errorsWithoutFaults, ...errorsWithoutFaults]);
     this.#availabilityCost = addCosts(this.#availabilityCost, claimResult.availabilityCost);
   }
 
@@ -122,7 +131,7 @@ export class ScoreTally {
     );
     const skippedFaults = [...this.#skipped.values()].filter(({ kind }) => !this.#injected.has(kind));
     return {
-      verdict: overallVerdict(guarantees.map(({ verdict }) => verdict)),
+      verdict: combinedVerdict(guarantees),
       runs: this.#runs,
       guarantees,
       tradeoffs: [...this.#tradeoffs.values()],
@@ -130,7 +139,8 @@ export class ScoreTally {
       ...(caveats.length > 0 && { caveats }),
       ...(skippedFaults.length > 0 && { skippedFaults }),
       ...(this.#effects.size > 0 && { faultEffects: [...this.#effects.values()] }),
-      ...(this.#errors.size > 0 && { clientErrors: [...this.#errors.values()].sort((a, b) => b.count - a.count) }),
+      ...(this.#errors.length > 0 && { clientErrors: this.#errors }),
+      ...(this.#errorsWithoutFaults.length > 0 && { errorsWithoutFaults: this.#errorsWithoutFaults }),
     };
   }
 
@@ -151,6 +161,7 @@ class GuaranteeTally {
   readonly #runs: Record<VerdictKind, number> = { holds: 0, violated: 0, unknown: 0, vacuous: 0 };
   readonly #first = new Map<VerdictKind, CheckedSeed>();
   readonly #exercised: Record<string, number> = {};
+  readonly #reads = new Map<string, true | string>();
 
   constructor(guarantee: Omit<GuaranteeResult, 'verdict'>) {
     this.#guarantee = guarantee;
@@ -161,10 +172,16 @@ class GuaranteeTally {
     this.#runs[kind]++;
     if (!this.#first.has(kind)) this.#first.set(kind, run);
     addExercised(this.#exercised, run.verdict.exercised);
+    if ('reads' in run.verdict)
+      for (const [name, found] of Object.entries(run.verdict.reads))
+        if (found === true || !this.#reads.has(name)) this.#reads.set(name, found);
   }
 
   score(): GuaranteeScore {
-    const verdict = overallVerdict(KINDS.filter((kind) => this.#runs[kind] > 0));
+    const worst = overallVerdict(KINDS.filter((kind) => this.#runs[kind] > 0));
+    const absent =
+      worst === 'holds' || worst === 'vacuous' ? [...this.#reads.values()].find((found) => found !== true) : undefined;
+    const verdict = absent === undefined ? worst : 'vacuous';
     const first = this.#first.get(verdict);
     const undecided = (this.#first.get('unknown') ?? first)?.verdict;
     return {
@@ -174,7 +191,7 @@ class GuaranteeTally {
       exercised: { ...this.#exercised },
       firstFailingSeed: verdict === 'violated' ? first?.seed : undefined,
       anomalies: first?.verdict.verdict === 'violated' ? first.verdict.anomalies : [],
-      reason: undecided !== undefined && 'reason' in undecided ? undecided.reason : undefined,
+      reason: absent ?? (undecided !== undefined && 'reason' in undecided ? undecided.reason : undefined),
     };
   }
 }

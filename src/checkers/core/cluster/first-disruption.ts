@@ -12,6 +12,12 @@ export function firstDisruption(history: History, ...observations: readonly stri
   return Math.min(fault?.index ?? Infinity, ...observations.map((f) => history.observations(f)[0]?.index ?? Infinity));
 }
 
+/** The operations that completed before the first fault; in a run without faults, all that completed. */
+export function beforeFaults(history: History): readonly Invocation[] {
+  const end = firstDisruption(history);
+  return history.invocations.filter(({ completion }) => completion !== undefined && completion.index < end);
+}
+
 /** Whether only harmless kinds of faults were active during an operation and for some time before it. */
 export function isUndisturbed(
   history: History,

@@ -15,3 +15,9 @@ export class HttpError extends Error {
     this.status = status;
   }
 }
+
+/** The status in the message of an `HttpError`, which is all that a history has of it. */
+export function statusOf(message: string): number | undefined {
+  const status = /^[A-Z]+ \S+ returned (\d{3})\b/.exec(message)?.[1];
+  return status === undefined ? undefined : Number(status);
+}

@@ -34,6 +34,7 @@ export interface Chassis {
   readonly usedKeys: Set<number>;
   /** The names of the limits that the host has reached. */
   readonly limits: Set<string>;
+  recordsEffects: boolean;
   readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
 }
 
@@ -124,7 +125,7 @@ export class BootedMachine implements Hardware {
   log(stream: OutputStream, written: string): void {
     const text = stripVTControlCharacters(written);
     this.host.annotate('log', () => ({ stream, text }));
-    if (stream === 'stdout') this.#readEffects(text);
+    if (stream === 'stdout' && this.#chassis.recordsEffects) this.#readEffects(text);
     this.processes.recordOutput(stream, text);
     this.#chassis.onOutput?.(this.host.name, stream, text);
   }

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
 import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
 import { shownKind } from '../../../checkers/core/invariants.ts';
-import { overallVerdict } from '../../../checkers/core/verdict.ts';
+import { combinedVerdict } from '../../../checkers/core/verdict.ts';
 import { asSentence, countOf, durationText, listText, printable, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { caseCommand } from '../../command-line.ts';
@@ -170,7 +170,7 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
         <dl class="card">
           <dt>Verdict</dt>
           <dd>
-            <VerdictMark verdict={overallVerdict(view.guarantees.map(({ verdict }) => verdict.verdict))} />
+            <VerdictMark verdict={combinedVerdict(view.guarantees)} />
           </dd>
           <dt>Operations</dt>
           <dd>

@@ -9,6 +9,7 @@ import {
 import type { CapChoice } from '../../../checkers/core/claims/vocabulary.ts';
 import { words } from '../../../history/text/plain-text.ts';
 import { ExercisedList, RunCounts, Terms, VerdictMark } from '../document.tsx';
+import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
 import type { ReportView, SystemFacts } from '../report-view.ts';
 
@@ -88,11 +89,11 @@ function SystemScores({ view, system }: SystemScoresProps): VNode {
   );
 }
 
-/** The faults that were skipped, and the caveats. */
-export function ScoreNotes({ score: { skippedFaults, caveats = [] } }: { readonly score: RunsScore }): VNode {
+/** The faults that were skipped, the caveats, and the errors of clients. */
+export function ScoreNotes({ score }: { readonly score: RunsScore }): VNode {
   return (
     <>
-      {[...describeSkipped(skippedFaults), ...caveats].map((note) => (
+      {[...describeSkipped(score.skippedFaults), ...(score.caveats ?? []), ...describeClientView(score)].map((note) => (
         <p key={note}>
           <b>Note:</b> {note}
         </p>

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as yieldTurn, setTimeout as sleep } from 'node:timers/promises';
+import { PROBE } from '../../../checkers/recovery/probes.ts';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../../checkers/recovery/recovery.ts';
 import { describeError, isInvalidRequest, isRejection } from '../../../definition/clients/client-errors.ts';
 import {
@@ -16,6 +17,7 @@ import { within } from '../../../support/within.ts';
 import type { Completion, DrawnOperation, PlannedOperation } from '../../../workloads/planned-operation.ts';
 import { Random } from '../../../workloads/random.ts';
 import type { Inputs, OperationGenerator } from '../../../workloads/workload.ts';
+import { type Probe, probeOptionsOf, RecoveryProbes } from '../../recovery-probes.ts';
 import type { Journal } from './journal.ts';
 import { countingSockets } from './socket-counts.ts';
 import { WarmUp } from './warm-up.ts';
@@ -37,6 +39,7 @@ export class Clients {
   readonly #clients: readonly Client[];
   readonly #generator: OperationGenerator;
   readonly #inputs: Inputs | undefined;
+  readonly #probes: RecoveryProbes;
   readonly #setup: unknown;
   readonly #random: Random;
   readonly #paceMillis: number;
@@ -53,7 +56,14 @@ export class Clients {
     this.warmUp = new WarmUp(test.timeoutMillis);
     this.#inputs = test.workload.inputs?.();
     this.#setup = setup;
+    this.#probes = new RecoveryProbes({
+      ...probeOptionsOf(test),
+      plan: { seed, topology },
+      inputs: this.#inputs,
+      onResult: (client, result) => journal.observe(client, PROBE, result),
+    });
     const run = {
+      probes: this.#probes,
       inputs: this.#inputs,
       test,
       journal,
@@ -95,6 +105,15 @@ export class Clients {
     await Promise.all(this.#clients.map((client, i) => client.finish(this.#resolveAll(this.#generator.final(i)))));
   }
 
+  /** Tries each other kind of operation again. */
+  async probe(): Promise<void> {
+    const attempts = this.#probes.attempts(this.#setup);
+    for (let next = attempts.next(); next.done !== true;) {
+      await pauseAfter(next.value.repetition);
+      next = attempts.next(await this.#clients[next.value.client]!.probe(next.value));
+    }
+  }
+
   /** Undefined if the operation must be skipped. */
   #resolve([f, value]: DrawnOperation): Resolved | undefined {
     const operation = { id: this.#nextId++, f, value };
@@ -127,6 +146,7 @@ export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Pro
 type Resolved = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
 
 interface Shared {
+  readonly probes: RecoveryProbes;
   readonly inputs: Inputs | undefined;
   readonly test: ServiceTest;
   readonly journal: Journal;
@@ -175,9 +195,11 @@ class Client {
 
   /** @throws ServiceError if the test's client is invalid */
   async perform({ id, f, value }: Resolved, timeoutMillis: number, isFinal = false): Promise<Attempt> {
-    const { inputs, journal, warmUp, count, pending } = this.#shared;
+    const { inputs, probes, journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
-    const complete = ({ type, value: result, error, extra }: Completion, outcome: Outcome, fields = {}): Attempt => {
+    const complete = (completion: Completion, outcome: Outcome, fields = {}): Attempt => {
+      const { type, value: result, error, extra } = completion;
+      probes.completed({ client: this.#context.index, host: this.#picks[0] }, { id, f, value }, completion, isFinal);
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...extra, ...fields });
       if (type === 'ok') inputs?.succeeded({ id, f }, result);
       if (type === 'info') this.#process += count;
@@ -233,10 +255,25 @@ class Client {
         if (attempt >= MAX_INVALID_ATTEMPTS && !warmUp.hasAnswered(f) && isInvalidRequest(reason))
           throw this.#contract.invalid(`${f} never succeeded, and last threw ${describeError(reason)}`);
         if (attempt === FINAL_ATTEMPTS) return;
-        // On a busy machine, a healthy cluster can be without a leader for several seconds.
-        await sleep((attempt * RETRY_MICROS) / 1000);
+        await pauseAfter(attempt);
       }
     }
+  }
+
+  /** Performs an operation without recording it. */
+  async probe({ call: { f, value }, host }: Probe): Promise<Completion> {
+    const { timeoutMillis } = this.#shared.test;
+    [this.#picks, this.#picked] = [host === undefined ? [] : [host], 0];
+    const setup = await this.#connect(timeoutMillis);
+    if (setup?.status !== 'fulfilled') return setupFailureOf(value, setup, false);
+    const { functions } = setup.value;
+    const call = this.#contract.callOf(functions, f, value);
+    const outcome = await settle(
+      timeoutMillis,
+      countingSockets(this.#sockets, async () => call()),
+    );
+    if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
+    return this.#contract.completionOf(f, value, outcome, false);
   }
 
   async #connect(timeoutMillis: number): Promise<Outcome<Session>> {
@@ -286,6 +323,11 @@ class Client {
   async #close({ functions }: Session): Promise<void> {
     if (this.#contract.mustClose(functions, undefined)) await functions['close']!();
   }
+}
+
+/** The pauses grow, since on a busy machine a healthy cluster can be without a leader for several seconds. */
+function pauseAfter(attempts: number): Promise<void> {
+  return sleep((attempts * RETRY_MICROS) / 1000);
 }
 
 /** The outcome of an action; undefined after the timeout. The action itself continues. */

@@ -12,6 +12,7 @@ export class Journal {
   /** Set while the history is open. */
   #originNanos: number | undefined;
   #index = 0;
+  #recordsEffects = true;
   readonly #early: (() => void)[] = [];
 
   constructor(send: (report: Report) => void) {
@@ -50,7 +51,14 @@ export class Journal {
 
   /** Returns a function that takes the standard output of one process, and records its effects. */
   effectsOf(host: string): (text: string) => void {
-    return effectReader((f, value) => this.keep(host, f, value));
+    return effectReader((f, value) => {
+      if (this.#recordsEffects) this.keep(host, f, value);
+    });
+  }
+
+  /** Records no further effects. Those of recovery probes have no operation that explains them. */
+  ignoreEffects(): void {
+    this.#recordsEffects = false;
   }
 
   progress(message: string): void {

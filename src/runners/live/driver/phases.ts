@@ -13,9 +13,11 @@ import { injectFaults, withoutFixedClocks } from './nemesis.ts';
 
 /** Clients continue for this long after the heal, as in the simulation. */
 const LOAD_AFTER_HEAL_MILLIS = 500;
+/** Effects are recorded for this long after the final operations, as in the simulation. */
+const SETTLE_MILLIS = 250;
 
 /**
- * Runs a plan on a started cluster: setup, warm-up, faults, heal, recovery, final operations.
+ * Runs a plan on a started cluster: setup, warm-up, faults, heal, recovery, final operations, probes.
  *
  * @returns undefined if the run reached its end
  * @throws ServiceError for an invalid client; Error if a fault cannot be injected
@@ -71,5 +73,8 @@ export async function runPhases(
   journal.observe('nemesis', 'final', null);
   await clients.finish();
   await performQueries(test, journal);
+  await sleep(SETTLE_MILLIS);
+  journal.ignoreEffects();
+  await clients.probe();
   return undefined;
 }

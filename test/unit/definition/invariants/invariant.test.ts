@@ -109,22 +109,11 @@ test('the rows are those of its own query', () => {
   expect(() => decideRows(answer('q', { invalid: 'syntax error' }))).toThrow('its query is invalid: syntax error');
 });
 
-test('a forgotten return is an error, but an assertion with the name of a predicate is not', () => {
-  const forgetful: Check = ({ ok }) => {
-    ok('add').every(({ input }) => input === 2);
-  };
-  const asserting: Check = ({ final }) => {
-    expect(final('list')).includes(1);
-  };
-  expect(() => decide(forgetful, [add(1)])).toThrow('add "return"');
-  expect(decide(asserting, [add(1), list(1)]).verdict).toBe('holds');
-});
-
 test('a misspelled effect makes a check vacuous, also beside one that was recorded', () => {
   const check: Check = ({ effects }) => effects('mails').length <= effects('mail').length;
   expect(decide(check, [observed('a', 'effect:mail', 1)])).toMatchObject({
     verdict: 'vacuous',
-    reason: 'no process recorded the effect mails',
+    reason: expect.stringContaining('the effect "mails", which no process recorded'),
   });
 });
 

@@ -29,7 +29,9 @@ async function perform(
   function* performOnce(machine: Machine) {
     yield* machine.host.sleep(100_000);
     const operation = { id: 0, client: 'c1', phase, thinkMicros: 0, f: 'add', value: 7 };
-    completion = yield* new ServiceClient(machine, tested, {}, () => undefined).perform(operation);
+    completion = yield* new ServiceClient(machine, tested, {}, () => undefined, {
+      addClient: () => () => undefined,
+    }).perform(operation);
   }
   await runHosts({
     api: { boot: (machine) => void machine.spawn({ cwd, entry }) },

@@ -24,7 +24,9 @@ async function perform(body: string, ...operations: readonly string[]): Promise<
   const definition = { nodes: { api: node('none.js', { count: 2 }) }, workload: WORKLOAD, client: () => ({}) };
   const completions: Completion[] = [];
   function* performAll(machine: Machine) {
-    const client = new ServiceClient(machine, serviceTest(definition, file), {}, () => undefined);
+    const client = new ServiceClient(machine, serviceTest(definition, file), {}, () => undefined, {
+      addClient: () => () => undefined,
+    });
     for (const [id, f] of operations.entries())
       completions.push(yield* client.perform({ id, client: 'c1', phase: 'chaos', thinkMicros: 0, f, value: 7 }));
   }

@@ -124,6 +124,16 @@ test('the first seed stands for the trial run only if it works, and is not run t
   expect(seedsRun([OK], planOf(0, 'check', 'other'))).toEqual([1, 0, 2]);
 });
 
+test('an error of the first seed is kept, and no trial run follows it after the deadline', () => {
+  const shop = serviceTest({ nodes: {}, workload: healthCheck(), client: () => ({}) }, 'shop.ts');
+  let runs = 0;
+  const trial = new Trial(shop, () => {
+    throw new Error(`error of run ${++runs}`);
+  });
+  trial.check({ seed: 0 } as Plan, { seed: 1 } as Plan, 0);
+  expect(() => trial.run({ seed: 1 } as Plan, {})).toThrow('error of run 1');
+});
+
 test('the scorecard shows each caveat once, and the reason for a vacuous result', () => {
   const history = historyOf(
     [['check', null, 'ok']],

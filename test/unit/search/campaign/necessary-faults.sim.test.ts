@@ -59,6 +59,6 @@ test('an abort between two runs ends the diagnosis without a result', async () =
   const onRun = (): void => {
     if (++runs === 2) controller.abort();
   };
-  expect(await necessaryFaults(systemNamed('dynamo'), group, controller.signal, onRun)).toBeNull();
+  expect(await necessaryFaults(systemNamed('dynamo'), group, () => controller.signal.aborted, onRun)).toBeNull();
   expect(runs).toBe(2);
 });

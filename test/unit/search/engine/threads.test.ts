@@ -13,7 +13,7 @@ test('a run that kills its thread is broken, and those queued with it complete',
   const requests = Array.from({ length: 12 }, (_, i): PlanRequest => {
     return { system: 'dynamo', variant: null, seed: i, preset: 'none', outsideFaultModel: null, operations: 10 };
   });
-  const engine = threadEngine([], 2, DEADLY);
+  const engine = threadEngine([], 2, undefined, DEADLY);
   const outcomes: RunOutcome[] = [];
   const { signal } = new AbortController();
   await runCampaign(requests, { engine, signal, onOutcome: (outcome) => outcomes.push(outcome) });

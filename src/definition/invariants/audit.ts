@@ -1,0 +1,121 @@
+import { isPromise } from 'node:util/types';
+
+/** Proxies are slow, and a check over pairs of operations has read all its fields long before this. */
+const MAX_READS = 200_000;
+const OUT_OF_READS = new Error('the audit has ended');
+const IDENTIFIER = /^[A-Za-z_]\w*$/;
+/** `JSON.stringify` and assertion libraries look for these on any object. */
+const PROTOCOLS = new Set(['toJSON', 'then', 'href', 'asymmetricMatch', 'nodeType', 'inspect']);
+const MAX_FIELDS_SHOWN = 8;
+
+/** Values that have the same shape, such as all outputs of one operation. */
+export interface Origin {
+  /** Completes "no …", as in `output of list`. */
+  readonly noun: string;
+  readonly values: () => readonly unknown[];
+  /** The fields of these values that have an origin of their own. */
+  readonly parts?: Readonly<Record<string, Origin>>;
+}
+
+/** A field that a check has read, at some depth in the values of an origin. */
+interface FieldRead {
+  readonly origin: Origin;
+  readonly depth: number;
+  readonly name: string;
+  isFound: boolean;
+}
+
+/**
+ * Watches a second call of a check that has given its result, to find out whether that result means anything. The first
+ * call gets plain values, since not all code accepts proxies.
+ */
+export class Audit {
+  /** Whether a callback of `forEach` has returned `false` or a promise. */
+  hasLostResult = false;
+  /** The origins with an empty value whose items the check has tried to examine. */
+  readonly emptyLists: Set<string> = new Set();
+  readonly #fields = new Map<string, FieldRead>();
+  readonly #proxies = new WeakMap<object, object>();
+  /** The strings in the data. If one is used as a key, the check looks it up in a dictionary. */
+  readonly #texts = new Set<string>();
+  #reads = 0;
+
+  /** Calls a check whose values come from `watch`. */
+  run(check: () => unknown): void {
+    try {
+      if (this.#reads < MAX_READS) check();
+    } catch {
+      // The first call has decided the result, and the reads so far still count.
+    }
+  }
+
+  watch<T>(value: T, origin: Origin, depth = 0): T {
+    if (typeof value === 'string') this.#texts.add(value);
+    if (typeof value !== 'object' || value === null) return value;
+    if (!this.#proxies.has(value)) {
+      const proxy = new Proxy(value, {
+        get: (target, key) => this.#read(target, key, origin, depth),
+        ownKeys: (target) => {
+          for (const key of Object.keys(target)) this.#texts.add(key);
+          return Reflect.ownKeys(target);
+        },
+      });
+      // Sorting a list stores the proxies of its items in it.
+      this.#proxies.set(value, proxy).set(proxy, proxy);
+    }
+    return this.#proxies.get(value) as T;
+  }
+
+  /** The fields that the check has read, each with a description if no value has it. */
+  fields(): readonly { readonly key: string; readonly name: string; readonly absence: string | undefined }[] {
+    return [...this.#fields]
+      .filter(([, { name }]) => !this.#texts.has(name))
+      .map(([key, read]) => ({ key, name: read.name, absence: read.isFound ? undefined : describeAbsence(read) }));
+  }
+
+  #read(target: object, key: string | symbol, origin: Origin, depth: number): unknown {
+    if (++this.#reads > MAX_READS) throw OUT_OF_READS;
+    const value: unknown = Reflect.get(target, key);
+    if (Array.isArray(target) && typeof value === 'function') {
+      if (depth === 0 && target.length === 0 && key !== 'constructor') this.emptyLists.add(origin.noun);
+      if (key === 'forEach') return this.#forEachOf(this.watch(target, origin));
+    }
+    if (typeof key === 'symbol' || typeof value === 'function') return value;
+    if (IDENTIFIER.test(key) && !PROTOCOLS.has(key)) {
+      const id = `${origin.noun}, depth ${depth}, ${withoutNumbers(key)}`;
+      if (!this.#fields.has(id)) this.#fields.set(id, { origin, depth, name: key, isFound: false });
+      this.#fields.get(id)!.isFound ||= key in target;
+    }
+    const part = origin.parts?.[key];
+    return part === undefined ? this.watch(value, origin, depth + 1) : this.watch(value, part);
+  }
+
+  #forEachOf(list: readonly unknown[]): (visit: (...args: unknown[]) => unknown) => void {
+    return (visit) => {
+      for (const [i, item] of list.entries()) {
+        const result = visit(item, i, list);
+        if (isPromise(result)) result.catch(() => undefined);
+        this.hasLostResult ||= result === false || isPromise(result);
+      }
+    };
+  }
+}
+
+/** Keys such as `user7` are those of a dictionary, which need not have each of them. */
+function withoutNumbers(name: string): string {
+  return name.replaceAll(/\d+/g, '#');
+}
+
+/** Undefined if some value has the field, even one that the check did not read. */
+function describeAbsence({ origin, depth, name }: FieldRead): string | undefined {
+  let level = origin.values().filter(isObject);
+  for (let i = 0; i < depth; i++) level = level.flatMap((value) => Object.values(value).filter(isObject));
+  const known = [...new Set(level.flatMap((value) => (Array.isArray(value) ? [] : Object.keys(value))))];
+  if (known.some((other) => withoutNumbers(other) === withoutNumbers(name))) return undefined;
+  const shown = [...known.slice(0, MAX_FIELDS_SHOWN), ...(known.length > MAX_FIELDS_SHOWN ? ['…'] : [])];
+  return `the field "${name}", which no ${origin.noun} has${known.length === 0 ? '' : ` (found: ${shown.join(', ')})`}`;
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}

@@ -1,0 +1,69 @@
+import { channel } from 'node:diagnostics_channel';
+import { realpathSync } from 'node:fs';
+import { relative } from 'node:path';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { ModuleError } from '../../support/module-error.ts';
+
+/** A channel also reaches another copy of this package, from which a test file may import. */
+const DEFINITIONS = channel('capcheck:guarantee');
+
+interface Definition {
+  readonly name: string;
+  /** As `file:line`. */
+  readonly place: string | undefined;
+}
+
+/** A module, with the invariants and models that were defined while it was loaded. */
+interface Loaded {
+  readonly exports: Readonly<Record<string, unknown>>;
+  readonly definitions: readonly Definition[];
+}
+
+/** To be called for each guarantee that a user defines. */
+export function announce(name: string, place: string | undefined): void {
+  DEFINITIONS.publish({ name, place });
+}
+
+export async function watchDefinitions(load: () => Promise<Loaded['exports']>): Promise<Loaded> {
+  const definitions: Definition[] = [];
+  const add = (definition: unknown): void => void definitions.push(definition as Definition);
+  DEFINITIONS.subscribe(add);
+  try {
+    return { exports: await load(), definitions };
+  } finally {
+    DEFINITIONS.unsubscribe(add);
+  }
+}
+
+/**
+ * @param used the guarantees of all tests and systems of the file
+ * @throws ModuleError if the file defines or exports another one. One from an imported module may belong to other files,
+ *   so it counts only if this file checks nothing else.
+ */
+export function refuseUnusedGuarantees(
+  file: string,
+  { exports, definitions }: Loaded,
+  used: readonly Guarantee[],
+): void {
+  const checksNothing = used.every(({ name }) => name === RECOVERY.name);
+  const isOwn = ({ place }: Definition): boolean => place?.startsWith(`${relative('.', realpathSync(file))}:`) === true;
+  const exported = Object.values(exports)
+    .flat()
+    .filter(isGuarantee)
+    .map(({ name }) => ({ name, place: file }));
+  const unused = [...definitions.filter((one) => checksNothing || isOwn(one)), ...exported].find(({ name }) =>
+    used.every((one) => one.name !== name),
+  );
+  if (unused !== undefined)
+    throw new ModuleError(
+      `${unused.place ?? file}: the guarantee ${unused.name} would never be checked; add it to the "guarantees" of an exported test, or remove it.`,
+    );
+  if (checksNothing && typeof exports['guarantees'] === 'function')
+    throw new ModuleError(`${file}: the export "guarantees" would never be checked; pass it to defineTest.`);
+}
+
+function isGuarantee(value: unknown): value is Guarantee {
+  const { check, promise } = Object(value) as Partial<Guarantee>;
+  return typeof check === 'function' && typeof promise === 'string';
+}

@@ -1,0 +1,68 @@
+import type { Holds, Reads, Vacuous } from '../../checkers/core/verdict.ts';
+import type { QueryRows } from '../nodes/node-implementation.ts';
+import type { Audit } from './audit.ts';
+import type { Source } from './invariant-context.ts';
+import { outputNoun } from './origins.ts';
+
+/** What the calls of a check did in a run that it passed. */
+interface Pass {
+  /** The invariant with its place, as the subject of a sentence. */
+  readonly subject: string;
+  readonly evaluations: number;
+  /** Whether some call returned `true` or made an assertion. */
+  readonly hasDecided: boolean;
+  readonly sources: readonly Source[];
+  readonly audit: Audit;
+  readonly answer: QueryRows | undefined;
+  readonly optional: readonly string[];
+}
+
+/** The verdict of a check that has passed: `vacuous` if it could not have failed for lack of data or of an assertion. */
+export function verdictOfPass(pass: Pass): Holds | Vacuous {
+  const reads = readsOf(pass);
+  const exercised = { evaluations: pass.evaluations };
+  const problem = whyUntested(pass);
+  const reason = Object.values(reads).find((found) => found !== true) ?? (problem && `${pass.subject} ${problem}`);
+  return reason === undefined
+    ? { verdict: 'holds', exercised, reads }
+    : { verdict: 'vacuous', exercised, reads, reason };
+}
+
+const allow = (name: string): string => `if that is expected, add { optional: ['${name}'] }`;
+
+function readsOf({ subject, sources, audit, answer, optional }: Pass): Reads {
+  const effects = sources
+    .filter(({ kind }) => kind === 'effects')
+    .map(({ name, entries }) => ({
+      key: `effect ${name}`,
+      name,
+      absence: entries.length > 0 ? undefined : `the effect "${name}", which no process recorded`,
+    }));
+  const tables = Object.entries(answer?.tables ?? {}).map(([name, hasRows]) => ({
+    key: `table ${name}`,
+    name,
+    absence: hasRows ? undefined : `the table "${name}", which has no committed row`,
+  }));
+  return Object.fromEntries(
+    [...effects, ...tables, ...audit.fields()]
+      .filter(({ name }) => !optional.includes(name))
+      .map(({ key, name, absence }) => [key, absence === undefined || `${subject} reads ${absence}; ${allow(name)}`]),
+  );
+}
+
+function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): string | undefined {
+  if (answer !== undefined && !sources.some(({ kind }) => kind === 'rows')) return 'did not read "rows"';
+  const scansNothing =
+    answer?.rows.length === 0 && answer.tables !== undefined && Object.keys(answer.tables).length === 0;
+  if (scansNothing && !optional.includes('rows'))
+    return `has a query that scans no table and returns no row; ${allow('rows')}`;
+  const isEmpty = ({ kind, name, entries }: Source): boolean =>
+    !optional.includes(name) && (entries.length === 0 || (kind === 'final' && audit.emptyLists.has(outputNoun(name))));
+  const [first] = sources;
+  if (first === undefined) return 'read no operation, effect or row';
+  if (sources.every(isEmpty))
+    return `read only empty lists, such as ${first.kind}('${first.name}'); ${allow(first.name)}`;
+  return hasDecided
+    ? undefined
+    : 'returned nothing, and made no assertion of node:assert; return its condition, or end it with "return true"';
+}

@@ -1,0 +1,182 @@
+import { hasOnlyReads } from '../checkers/availability/answers.ts';
+import type { ProbeResult } from '../checkers/recovery/probes.ts';
+import { FINAL_ATTEMPTS, isAnswer } from '../checkers/recovery/recovery.ts';
+import { statusOf } from '../definition/clients/http/http-error.ts';
+import type { Plan } from '../definition/plan.ts';
+import type { ServiceTest } from '../definition/tests/test.ts';
+import type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
+import { Random } from '../workloads/random.ts';
+import type { Inputs, OperationGenerator, Workload } from '../workloads/workload.ts';
+
+/** A rejection may come before the part that is broken, so one does not suffice. */
+const REJECTIONS_IN_A_ROW = 3;
+/** A kind of operation is not probed if this many draws do not give it. */
+const MAX_DRAWS = 10_000;
+const MIN_SKIPPED_DRAWS = 1_000;
+
+type Call = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
+
+/** A way to reach the service: a client by its number from 0, and the host that it picks first, if any. */
+export interface Route {
+  readonly client: number;
+  readonly host: string | undefined;
+}
+
+/** One attempt. The runner performs it, and passes its completion to the generator. */
+export interface Probe extends Route {
+  readonly call: Call;
+  /** For the first attempt of each repetition, before which the runner pauses: the number of that repetition. */
+  readonly repetition: number;
+}
+
+interface Target extends Route {
+  readonly f: string;
+  readonly kind: string;
+  failures: number;
+}
+
+export interface ProbeOptions {
+  readonly workload: Workload;
+  readonly plan: Pick<Plan, 'seed' | 'topology'>;
+  /** Those of the run. */
+  readonly inputs: Inputs | undefined;
+  /** Clients that pick no host are bound to one of this many in turn. */
+  readonly homes: number;
+  /** Whether only the declared reasons are rejections. Clients of a built-in workload may use their own words. */
+  readonly hasExactRejections: boolean;
+  /** Records the result of a probe for a client. */
+  readonly onResult: (client: string, result: ProbeResult) => void;
+}
+
+/** The options that follow from a test of services. */
+export function probeOptionsOf({
+  workload,
+  nodes,
+}: ServiceTest): Pick<ProbeOptions, 'workload' | 'homes' | 'hasExactRejections'> {
+  const homes = Math.max(...Object.values(nodes).map(({ count }) => count));
+  // No built-in workload has `inputs`.
+  return { workload, homes, hasExactRejections: workload.inputs !== undefined };
+}
+
+/**
+ * Decides which operations to try after the final ones, which are usually reads: each kind that has succeeded in the run,
+ * on each route on which it has. It performs no I/O, so all runners share it.
+ *
+ * Probes are recorded as observations and not as operations, since a write after the final reads would look lost.
+ */
+export class RecoveryProbes {
+  readonly #options: ProbeOptions;
+  /** In the order of their first success, so that an operation follows those whose results it needs. */
+  readonly #targets = new Map<string, Target>();
+  /** The clients whose latest final operation had no answer. */
+  readonly #unanswered = new Set<number>();
+  readonly #working = new Set<string>();
+  readonly #generator: OperationGenerator;
+  /** Has only the results of probes. Those of the run may be used up, like orders that are all paid. */
+  readonly #freshInputs: Inputs | undefined;
+  #nextId = 0;
+
+  constructor(options: ProbeOptions) {
+    this.#options = options;
+    this.#generator = options.workload.generator(new Random(`probes/${options.plan.seed}`));
+    this.#freshInputs = options.workload.inputs?.();
+  }
+
+  /** To be called for each operation of the run. */
+  completed(route: Route, call: Call, { type }: Completion, isFinal: boolean): void {
+    const { workload, homes } = this.#options;
+    const kind = this.#kindOf(call);
+    const key = `${kind} ${route.host ?? route.client % homes}`;
+    this.#nextId = Math.max(this.#nextId, call.id + 1);
+    if (!isFinal) {
+      if (type === 'ok') this.#targets.set(key, { ...route, f: call.f, kind, failures: 0 });
+      return;
+    }
+    if (isAnswer(type, workload.operations[call.f]!)) this.#unanswered.delete(route.client);
+    else this.#unanswered.add(route.client);
+    if (type !== 'ok') return;
+    this.#targets.delete(key);
+    this.#working.add(kind);
+  }
+
+  /** @param setup the result of the test's `setup` */
+  *attempts(setup: unknown): Generator<Probe, void, Completion> {
+    if (this.#unanswered.size > 0 || this.#targets.size === 0) return;
+    this.#skipUsedValues();
+    for (let round = 0; this.#targets.size > 0; round++) {
+      let repetition = round;
+      for (const [key, target] of this.#targets) {
+        if (yield* this.#probe(target, setup, repetition)) this.#targets.delete(key);
+        repetition = 0;
+      }
+    }
+  }
+
+  /** Returns whether the target is decided. */
+  *#probe(target: Target, setup: unknown, repetition: number): Generator<Probe, boolean, Completion> {
+    const { client, host, f, kind } = target;
+    for (let rejections = 0; rejections < REJECTIONS_IN_A_ROW; rejections++) {
+      const call = this.#draw(target, setup);
+      if (call === undefined) return true;
+      const completion = yield { client, host, call, repetition: rejections === 0 ? repetition : 0 };
+      const { type, value, error = '', extra } = completion;
+      if (type === 'ok') {
+        this.#freshInputs?.succeeded(call, value);
+        this.#working.add(kind);
+        break;
+      }
+      const isRefusal = type === 'fail' && extra?.['sent'] !== false;
+      // A host that has become a standby refuses what another one now performs.
+      if (isRefusal && (this.#isRejection(f, error) || this.#working.has(kind))) continue;
+      if (++target.failures < FINAL_ATTEMPTS) return false;
+      return this.#decide(target, isRefusal || (statusOf(error) ?? 500) < 500 ? 'refused' : 'failed', error);
+    }
+    return this.#decide(target, 'answered');
+  }
+
+  #decide({ client, host, f, failures }: Target, outcome: ProbeResult['outcome'], error?: string): true {
+    const { plan, onResult } = this.#options;
+    onResult(plan.topology.clients[client]!.name, {
+      f,
+      ...(host && { host }),
+      outcome,
+      failures,
+      ...(error && { error }),
+    });
+    return true;
+  }
+
+  #isRejection(f: string, error: string): boolean {
+    const { rejections = [] } = this.#options.workload.operations[f]!;
+    return this.#options.hasExactRejections ? rejections.includes(error) : rejections.length > 0;
+  }
+
+  /** Transactions that only read have the same `f` as those that write. */
+  #kindOf({ f, value }: Call): string {
+    const { readSteps } = this.#options.workload.operations[f]!;
+    return readSteps !== undefined && hasOnlyReads(value, readSteps) ? `read-only ${f}` : f;
+  }
+
+  /** A generator may count its keys and values, and a service may fail on a duplicate. */
+  #skipUsedValues(): void {
+    const clients = this.#options.plan.topology.clients.length;
+    this.#nextId = Math.max(MIN_SKIPPED_DRAWS, 2 * this.#nextId);
+    for (let id = 0; id < this.#nextId; id++) this.#generator.next(id, id % clients);
+  }
+
+  /** Each attempt is a new operation, since a write need not be safe to repeat. */
+  #draw({ client, kind, failures }: Target, setup: unknown): Call | undefined {
+    const { inputs } = this.#options;
+    for (let draws = 0; draws < MAX_DRAWS; draws++) {
+      const id = this.#nextId++;
+      const [f, value] = this.#generator.next(id, client);
+      const call = { id, f, value };
+      if (this.#kindOf(call) !== kind) continue;
+      if (inputs === undefined) return call;
+      const fresh = failures % 2 === 0 ? this.#freshInputs!.resolve(call, setup) : undefined;
+      const input = fresh ?? inputs.resolve(call, setup);
+      if (input !== undefined) return { ...call, ...input };
+    }
+    return undefined;
+  }
+}

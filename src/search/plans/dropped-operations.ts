@@ -1,0 +1,28 @@
+import type { Run } from '../../definition/run.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
+import { partOf } from '../../history/text/plain-text.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+
+/**
+ * Why the history from a user's runner is not a run of its plan; undefined if it has an invocation for each planned
+ * operation. Their clients and their order are left to the runner, and it may add others.
+ */
+export function whyNotAsPlanned(
+  { claim, hasComputedInputs }: System,
+  { plan, history, isSimulated, ending }: Run,
+): string | undefined {
+  if (isSimulated || ending !== undefined || plan.operations.length === 0) return undefined;
+  const keyOf = ({ f, value }: Pick<PlannedOperation, 'f' | 'value'>): string =>
+    hasComputedInputs === true || claim.operations[f]?.access === 'read' ? f : `${f} ${stringifyJson(value ?? null)}`;
+  const invoked = groupBy(history.invocations, ({ invoke }) => keyOf(invoke));
+  const dropped = [...groupBy(plan.operations, keyOf)].flatMap(([key, planned]) =>
+    planned.slice(invoked.get(key)?.length ?? 0),
+  );
+  if (dropped.length === 0) return undefined;
+  return (
+    `the runner did not perform ${partOf(dropped.length, plan.operations.length, 'planned operation')}, such as ${keyOf(dropped[0]!)}; ` +
+    'invoke each with its planned value, and record one that cannot be sent as "fail"'
+  );
+}
