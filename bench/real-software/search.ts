@@ -45,7 +45,8 @@ export async function search(entry: Entry, installation: Installation, capcheck:
     if (broken.length > 0) console.log(`  broken: ${JSON.stringify(broken[0])}`);
     // Recovery is vacuous for a workload without final operations.
     const own = guarantees.filter(({ name }) => name !== 'recovery');
-    const isTested = own.length > 0 && own.every((guarantee) => guarantee.runs.holds > 0);
+    const isTested =
+      own.length > 0 && own.every((guarantee) => guarantee.verdict !== 'vacuous' && guarantee.runs.holds > 0);
     return { verdict: isTested && broken.length === 0 ? 'holds' : 'untested', ...cost };
   }
 

@@ -1,5 +1,8 @@
 import assert from 'node:assert';
 import { channel } from 'node:diagnostics_channel';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { JitiOptions } from 'jiti';
 
 /** A channel also reaches another copy of this package, from which a test file may import. */
 const USES = channel('capcheck:assertion');
@@ -8,21 +11,34 @@ const USES = channel('capcheck:assertion');
  * Transpiled code reads an import at each use, so getters see every assertion. Wrapping the functions would put the
  * wrapper's source into their messages.
  */
-function observed(real: (value: unknown) => void): object {
+function observed(real: object): object {
   const exports = Object.entries({ ...real, default: real }).map(([name, value]) => {
     const get = (): unknown => (USES.publish(name), value);
     return [name, { get, enumerable: true }] as const;
   });
-  return Object.defineProperties(real.bind(undefined), { ...Object.fromEntries(exports), __esModule: { value: true } });
+  return Object.defineProperties({}, { ...Object.fromEntries(exports), __esModule: { value: true } });
 }
 
-/** The modules that a test file gets in place of `node:assert`, by specifier. */
-export function assertionModules(): Record<string, object> {
-  const [legacy, strict] = [observed(assert), observed(assert.strict)];
-  return { assert: legacy, 'node:assert': legacy, 'assert/strict': strict, 'node:assert/strict': strict };
+/** Jiti never replaces a built-in module, so this plugin of Babel gives it another name. */
+const RENAME_IMPORTS = {
+  visitor: {
+    ImportDeclaration({ node: { source } }: { node: { source: { value: string } } }): void {
+      source.value = source.value.replace(/^(?:node:)?(assert(?:\/strict)?)$/, 'capcheck:$1');
+    },
+  },
+};
+
+/** The options of jiti with which `watchAssertions` sees the assertions of the loaded code. */
+export function assertionOptions(): JitiOptions {
+  return {
+    virtualModules: { 'capcheck:assert': observed(assert), 'capcheck:assert/strict': observed(assert.strict) },
+    transformOptions: { babel: { plugins: [RENAME_IMPORTS] } },
+    // The keys of jiti's cache do not cover plugins, so it cannot be shared with other users of jiti.
+    fsCache: join(tmpdir(), `jiti-capcheck-${process.getuid?.() ?? 0}`),
+  };
 }
 
-/** Calls a function, and reports whether it has used one of the `assertionModules`. */
+/** Calls a function, and reports whether it has used `node:assert`. */
 export function watchAssertions<T>(action: () => T): { readonly result: T; readonly hasAsserted: boolean } {
   let hasAsserted = false;
   const onUse = (): void => void (hasAsserted = true);

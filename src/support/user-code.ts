@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { assertionModules } from './assertions.ts';
+import { assertionOptions } from './assertions.ts';
 import { createJiti } from './jiti.ts';
 import { ModuleError } from './module-error.ts';
 import { entryFile, publicEntries } from './package-files.ts';
@@ -23,12 +23,12 @@ export async function importFile(path: string): Promise<Readonly<Record<string, 
     Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),
   );
   try {
-    const loader = createJiti(import.meta.url, { alias, interopDefault: false, virtualModules: assertionModules() });
+    const loader = createJiti(import.meta.url, { alias, interopDefault: false, ...assertionOptions() });
     const code = readFileSync(path, 'utf8');
     const imported = importedValues(code);
     if (imported.length > 0) requireExports(await loader.import('capcheck'), imported);
     if (!/\.m?js$/.test(path) || !IMPORT_OF_ASSERT.test(code)) return await loader.import(resolve(path));
-    // Otherwise Node itself would load the file, without the virtual modules.
+    // Otherwise Node itself would load the file, and its assertions would not be seen.
     const options = { filename: resolve(path), async: true, forceTranspile: true };
     return (await loader.evalModule(code, options)) as Record<string, unknown>;
   } catch (error) {

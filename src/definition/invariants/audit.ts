@@ -4,8 +4,8 @@ import { isPromise } from 'node:util/types';
 const MAX_READS = 200_000;
 const OUT_OF_READS = new Error('the audit has ended');
 const IDENTIFIER = /^[A-Za-z_]\w*$/;
-/** `JSON.stringify` and assertion libraries look for these on any object. */
-const PROTOCOLS = new Set(['toJSON', 'then', 'href', 'asymmetricMatch', 'nodeType', 'inspect']);
+/** Stack frames of code that looks for fields such as `toJSON` and `size` on any object. */
+const GENERIC_READER = /[( ]node:|JSON\.stringify|node_modules[\\/](@?vitest|@?jest|chai|deep-eql|expect|loupe)/;
 const MAX_FIELDS_SHOWN = 8;
 
 /** Values that have the same shape, such as all outputs of one operation. */
@@ -22,8 +22,11 @@ interface FieldRead {
   readonly origin: Origin;
   readonly depth: number;
   readonly name: string;
-  isFound: boolean;
+  /** Also true if its absence is harmless. */
+  readonly isFound: boolean;
 }
+
+type Trap = (target: object, key: string | symbol) => unknown;
 
 /**
  * Watches a second call of a check that has given its result, to find out whether that result means anything. The first
@@ -53,8 +56,13 @@ export class Audit {
     if (typeof value === 'string') this.#texts.add(value);
     if (typeof value !== 'object' || value === null) return value;
     if (!this.#proxies.has(value)) {
+      const get = (target: object, key: string | symbol): unknown => {
+        if (typeof key === 'string' && IDENTIFIER.test(key) && typeof Reflect.get(target, key) !== 'function')
+          this.#noteField({ origin, depth, name: key, isFound: key in target }, get);
+        return this.#read(target, key, origin, depth);
+      };
       const proxy = new Proxy(value, {
-        get: (target, key) => this.#read(target, key, origin, depth),
+        get,
         ownKeys: (target) => {
           for (const key of Object.keys(target)) this.#texts.add(key);
           return Reflect.ownKeys(target);
@@ -73,6 +81,12 @@ export class Audit {
       .map(([key, read]) => ({ key, name: read.name, absence: read.isFound ? undefined : describeAbsence(read) }));
   }
 
+  #noteField(read: FieldRead, trap: Trap): void {
+    const id = `${read.origin.noun}, depth ${read.depth}, ${withoutNumbers(read.name)}`;
+    if (read.isFound) this.#fields.set(id, read);
+    else if (!this.#fields.has(id)) this.#fields.set(id, { ...read, isFound: GENERIC_READER.test(callerOf(trap)) });
+  }
+
   #read(target: object, key: string | symbol, origin: Origin, depth: number): unknown {
     if (++this.#reads > MAX_READS) throw OUT_OF_READS;
     const value: unknown = Reflect.get(target, key);
@@ -81,11 +95,6 @@ export class Audit {
       if (key === 'forEach') return this.#forEachOf(this.watch(target, origin));
     }
     if (typeof key === 'symbol' || typeof value === 'function') return value;
-    if (IDENTIFIER.test(key) && !PROTOCOLS.has(key)) {
-      const id = `${origin.noun}, depth ${depth}, ${withoutNumbers(key)}`;
-      if (!this.#fields.has(id)) this.#fields.set(id, { origin, depth, name: key, isFound: false });
-      this.#fields.get(id)!.isFound ||= key in target;
-    }
     const part = origin.parts?.[key];
     return part === undefined ? this.watch(value, origin, depth + 1) : this.watch(value, part);
   }
@@ -99,6 +108,12 @@ export class Audit {
       }
     };
   }
+}
+
+function callerOf(trap: Trap): string {
+  const holder = { stack: '' };
+  Error.captureStackTrace(holder, trap);
+  return holder.stack.split('\n')[1] ?? '';
 }
 
 /** Keys such as `user7` are those of a dictionary, which need not have each of them. */

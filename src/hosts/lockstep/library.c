@@ -76,9 +76,9 @@ static void wait_for_turn(int64_t deadline) {
   sigprocmask(SIG_SETMASK, &before, 0);
 }
 
-void sleep_in_lockstep(int64_t micros) {
+void sleep_in_lockstep(int64_t micros, const volatile sig_atomic_t *is_interrupted) {
   int64_t deadline = table->monotonic + micros;
-  while (table->monotonic < deadline) wait_for_turn(deadline);
+  while (table->monotonic < deadline && !*is_interrupted) wait_for_turn(deadline);
 }
 
 int epoll_wait(int epoll, struct epoll_event *events, int size, int millis) {

@@ -15,6 +15,7 @@ enum { STATEMENTS_PER_PAUSE = 8, COMMITS_PER_PAUSE = 4, MAX_PAUSE_MICROS = 4000 
 enum { MAX_PAUSES_PER_REQUEST = 3 };
 enum { XACT_EVENT_PRE_COMMIT = 5 };
 
+extern volatile sig_atomic_t ProcDiePending;
 extern char *application_name;
 extern void (*ExecutorStart_hook)(void *query, int flags);
 void standard_ExecutorStart(void *query, int flags);
@@ -32,7 +33,7 @@ static void maybe_pause(uint32_t one_in) {
   uint32_t draw;
   if (pauses == MAX_PAUSES_PER_REQUEST || getrandom(&draw, sizeof draw, 0) < 0 || draw % one_in != 0) return;
   pauses++;
-  sleep_in_lockstep(draw / one_in % MAX_PAUSE_MICROS);
+  sleep_in_lockstep(draw / one_in % MAX_PAUSE_MICROS, &ProcDiePending);
 }
 
 static void on_statement(void *query, int flags) {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
 import { type Score, scoreRuns } from '../../../../src/checkers/core/claims/scorecard.ts';
@@ -66,6 +67,8 @@ test.each<[string, Check, InvariantOptions?]>([
   ['a test with "in"', ({ final }) => final('list').every((one) => !('password' in one))],
   ['a key from the data', ({ ok, final }) => ok('open').every(({ input }) => !final('list')[0].limits[input.owner])],
   ['JSON', ({ final }) => JSON.stringify(final('list')).includes('daily')],
+  ['a deep comparison', ({ final }) => isDeepStrictEqual(final('list')[1].limits, {})],
+  ['expect', ({ final }) => (expect(final('list')[0].limits).toEqual({ daily: 5 }), true)],
   ['a clone', ({ final }) => structuredClone(final('list')).length === 2],
   ['the identity of items', ({ final }) => final('list').every((one, i) => final('list').indexOf(one) === i || one.x)],
 ])('an invariant with %s holds', (_, check, options) => {
