@@ -139,7 +139,8 @@ test('each limit of sockets is noted when a program reaches it', async () => {
     'message-batch': `s = connect(); ctypes.CDLL(None).sendmmsg(s.fileno(), ctypes.create_string_buffer(128), 2, 0)`,
     backlog: `listener.listen(1); connect()`,
     'socket-option': `option(socket(), IPPROTO_TCP, TCP_CORK)`,
-    'socket-reuse': `s = socket(); s.setblocking(False); [s.connect_ex(('', 81)) for _ in range(3)]`,
+    'socket-reuse': `s = socket(); s.connect_ex(('', 81)); s.listen()`,
+    'second-connect': `s = socket(); s.setblocking(False); [s.connect_ex(('', 81)) for _ in range(3)]`,
     multicast: `udp.sendto(b'x', ('239.0.0.1', 80))`,
     'udp-shared-port': `option(socket(type=SOCK_DGRAM), SOL_SOCKET, SO_REUSEPORT).bind(('', 80))`,
     'udp-cork': `udp.sendto(b'x', MSG_MORE, ('10.0.0.2', 80))`,
@@ -154,8 +155,16 @@ test('each limit of sockets is noted when a program reaches it', async () => {
     connect = lambda: create_connection(('127.0.0.1', 80))
     option = lambda s, level, name, value=1: s.setsockopt(level, name, value) or s
     for code in ${JSON.stringify(Object.values(triggers))}: outcome(lambda: exec(code, globals()))`);
-  const names = Object.keys(triggers).sort();
+  const names = [...Object.keys(triggers), 'threads'].sort();
   expect((await runHosts({ a })).notes).toEqual(names.map((name) => describeLimit(name, ['a'])));
+});
+
+test('the lookup of an unknown name fails at once', async () => {
+  const a = python(`
+    start = time.time()
+    try: socket.getaddrinfo('nowhere.example', 80)
+    except socket.gaierror as error: print(error.errno == socket.EAI_NONAME, round(time.time() - start))`);
+  expect(await runHosts({ a })).toMatchObject({ output: { a: ['True 0'] }, notes: [] });
 });
 
 test('a UDP socket that only finds the address of its host gives no note', async () => {

@@ -10,6 +10,8 @@ beforeEach((context) => requireHosts(context, '/usr/bin/python3'));
 
 const folder = join(import.meta.dirname, '../fixtures/sockets');
 const PYTHON = ['/usr/bin/python3', '-SB'];
+const once = (args: string) => command(['sh', '-c', `${PYTHON.join(' ')} ${args}; exec sleep 99`]);
+const PEERS = { a: once('peers.py server'), b: once('peers.py client a') };
 
 test('binding, connecting, options, signals and Unix sockets', async () => {
   const program = { argv: [...PYTHON, 'one_host.py'], folder };
@@ -25,7 +27,12 @@ test('flow control, flags, closes and datagrams, within a host and between two',
   expect(real.end, real.output).toBe('exit code 0');
   expect(linesOf((await runSimulated(program)).output)).toEqual(linesOf(real.output));
 
-  const peer = (role: string) => command(['sh', '-c', `${PYTHON.join(' ')} peers.py ${role}; exec sleep 99`]);
-  const { output } = await runHosts({ a: peer('server'), b: peer('client a') }, { folder });
+  const { output } = await runHosts(PEERS, { folder });
   expect(Object.values(output).flat().sort()).toEqual(linesOf(real.output));
+});
+
+test('these programs repeat exactly, also when they are interrupted', async () => {
+  const nodes = { ...PEERS, c: once('one_host.py') };
+  const { log } = await runHosts(nodes, { folder });
+  expect((await runHosts(nodes, { folder, isInterrupted: true })).log).toEqual(log);
 });

@@ -20,7 +20,11 @@ export const NETWORK_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'it can be read back, but has no effect',
   },
   'urgent-data': { feature: 'MSG_OOB on a TCP socket', difference: 'urgent data arrives as ordinary data' },
-  'socket-reuse': unsupported('a TCP socket again after a failed non-blocking connect or a disconnect'),
+  'socket-reuse': unsupported('connect to disconnect a TCP socket, or listen on one that was used before'),
+  'second-connect': {
+    feature: 'a TCP socket again after a failed non-blocking connect',
+    difference: 'it leaves its epoll sets, and copies of its descriptor cannot be polled',
+  },
   'message-batch': {
     feature: 'recvmmsg without MSG_WAITFORONE, or a batch of messages on a TCP socket',
     difference: 'the call may return after the first message',

@@ -107,7 +107,7 @@ static void receive_error(Socket *socket, int error) {
   else remove_connection(socket);
 }
 
-// Returns false if the socket has lost its far end, which it can get only once.
+// Returns false for a descriptor that has lost its far end.
 bool open_far_end(Socket *socket, int copy) {
   if (socket->far_end) return true;
   if (connect_to_name(copy, GATEWAY) < 0) return false;

@@ -40,6 +40,7 @@ void remove_closed_listeners(void) {
 // Returns 0 or a negative error number.
 int start_listening(Socket *socket, int copy, unsigned backlog) {
   socket->backlog = backlog < MAX_BACKLOG ? backlog : MAX_BACKLOG;
+  if (socket->state == CLOSED) report_limit("socket-reuse");
   if (socket->state != UNUSED) return socket->state == LISTENING ? 0 : -EINVAL;
   if (has_port_conflict(socket)) return -EADDRINUSE;
   if (listen(copy, MAX_BACKLOG) < 0) return report_limit("socket-reuse"), -EINVAL;

@@ -63,6 +63,12 @@ void occupy_port(Socket *socket) {
   *bucket = socket;
 }
 
+void release_port(Socket *socket) {
+  Socket **link = &buckets[socket->local.port % BUCKETS];
+  while (*link && *link != socket) link = &(*link)->next_on_port;
+  if (*link) *link = socket->next_on_port;
+}
+
 // Returns 0 if all are taken.
 static uint16_t find_free_port(bool is_for_connect) {
   for (int i = 0; i < EPHEMERAL_PORTS; i++) {

@@ -13,5 +13,6 @@ bool covers(const Socket *, Endpoint);
 bool has_port_conflict(const Socket *);
 bool is_duplicate_connection(const Socket *);
 void occupy_port(Socket *);
+void release_port(Socket *);
 bool take_port(Socket *, bool is_for_connect);
 void forget_ports(void);

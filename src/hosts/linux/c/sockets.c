@@ -14,6 +14,7 @@
 #include "readiness.h"
 #include "scheduler.h"
 #include "socket-options.h"
+#include "socket-renewal.h"
 #include "status.h"
 #include "tracee.h"
 #include "transfer.h"
@@ -34,7 +35,7 @@ static Socket **slot_of(int copy) {
 }
 
 // Returns NULL for any other kind of file.
-Socket *tcp_socket_of(int copy) { return *slot_of(copy); }
+static Socket *tcp_socket_of(int copy) { return *slot_of(copy); }
 
 // Lends a handler our copy of the call's first argument, and its TCP socket or NULL.
 void with_socket(Thread *thread, void (*handle)(Thread *, int copy, Socket *)) {
@@ -45,17 +46,24 @@ void with_socket(Thread *thread, void (*handle)(Thread *, int copy, Socket *)) {
   close(copy);
 }
 
+// Makes the thread open the Unix socket that stands for a TCP socket. Returns the result of that call.
+int open_descriptor(Thread *thread, int type, Socket *socket) {
+  int fd = execute(thread, SYS_socket, (Register[ARGUMENTS]){AF_UNIX, type});
+  if (fd < 0) return fd;
+  int copy = copy_descriptor(thread->process, fd);
+  *slot_of(copy) = socket;
+  close(copy);
+  return fd;
+}
+
 PROTOTYPE(socket, int domain, int type, int protocol);
 
 static void open_tcp(Thread *thread) {
   static int last_id;
   struct socket_args args = socket_args(thread);
   if (!has_family(args.domain)) return;
-  int64_t fd = execute(thread, SYS_socket, (Register[ARGUMENTS]){AF_UNIX, args.type});
-  if (fd < 0) return;
-  int copy = copy_descriptor(thread->process, fd);
-  Socket *socket = *slot_of(copy) = calloc(1, sizeof *socket);
-  close(copy);
+  Socket *socket = calloc(1, sizeof *socket);
+  if (open_descriptor(thread, args.type, socket) < 0) return free(socket);
   socket->id = ++last_id;
   socket->family = args.domain;
   socket->bound = socket->local = wildcard_of(args.domain);
@@ -184,6 +192,7 @@ static int conclude_connect(Socket *socket, int copy) {
   socket->connect = NO_CONNECT;
   if (socket->state != REFUSED) return 0;
   socket->state = UNUSED;
+  if (!socket->far_end) socket->renewal.step = READ_FLAGS;
   return socket->error ? -take_error(socket, copy) : -ECONNABORTED;
 }
 
@@ -206,6 +215,7 @@ static void connect_tcp(Thread *thread, int copy, Socket *socket, const SocketNa
     if (socket->state != UNUSED) report_limit("socket-reuse");
     return answer(thread, socket->state == UNUSED ? 0 : -EOPNOTSUPP);
   }
+  if (socket->renewal.step != NO_RENEWAL) return renew_socket(thread, copy, socket);
   if (socket->connect == NO_CONNECT) {
     if (socket->state != UNUSED) return answer(thread, -EISCONN);
     socket->connect = may_wait ? BLOCKING_CONNECT : BACKGROUND_CONNECT;

@@ -15,6 +15,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
+// See socket-renewal.c.
+typedef struct {
+  enum { NO_RENEWAL, READ_FLAGS, OPEN_SPARE, MOVE_SPARE, CLOSE_SPARE } step;
+  int flags, spare;
+} Renewal;
+
 typedef struct Socket {
   // In the list of listeners, or that of sockets with a far end.
   struct Socket *next;
@@ -48,9 +54,10 @@ typedef struct Socket {
   int far_end;
   uint32_t events;
   int tokens, filler;
+  Renewal renewal;
 } Socket;
 
 extern const Call socket_calls[];
 
-Socket *tcp_socket_of(int copy);
+int open_descriptor(Thread *, int type, Socket *);
 void with_socket(Thread *, void (*handle)(Thread *, int copy, Socket *));

@@ -23,6 +23,9 @@ enum { DNS_PORT = 53, MAX_CONTROL_BYTES = 1 << 16, MAX_IPV4_DATA = 65507 };
 // With this flag, the kernel checks the arguments and the route, but sends nothing.
 enum { MSG_PROBE = 0x10 };
 
+// 192.0.2.53, as in the host's /etc/resolv.conf.
+#define NAME_SERVER UINT32_C(0xc0000235)
+
 bool is_udp(int copy) { return kernel_option(copy, SOL_SOCKET, SO_PROTOCOL) == IPPROTO_UDP; }
 
 void open_udp(Thread *thread) {
@@ -70,7 +73,8 @@ static int prepare_to_reach(int copy, Endpoint peer) {
   if (is_ipv4(peer) && !is_local(peer) && !is_group(peer)) {
     if (is_ipv4(local) && is_loopback(local)) return -EINVAL;
     // A resolver would wait for a name server outside the test.
-    if (peer.port == DNS_PORT && (ipv4_of(peer) ^ own_address()) & IN_CLASSB_NET) return -ENETUNREACH;
+    if (peer.port == DNS_PORT && ipv4_of(peer) != NAME_SERVER && (ipv4_of(peer) ^ own_address()) & IN_CLASSB_NET)
+      return -ENETUNREACH;
   }
   if (local.port) return local.port;
   return bind_udp(copy, &name) < 0 ? -EAGAIN : prepare_to_reach(copy, peer);
@@ -79,6 +83,14 @@ static int prepare_to_reach(int copy, Endpoint peer) {
 int connect_udp(int copy, const SocketName *name) {
   int port = name->any.sa_family == AF_UNSPEC ? 0 : prepare_to_reach(copy, endpoint_of(name));
   return port < 0 ? port : connect(copy, &name->any, name->length) < 0 ? -errno : 0;
+}
+
+// All names are in /etc/hosts, so the name server returns each query with the answer that its name does not exist.
+static void answer_query(Message message, char *query) {
+  enum { IS_RESPONSE = 0x80, HAS_RECURSION = 0x80, NO_SUCH_NAME = 3 };
+  query[2] |= IS_RESPONSE;
+  query[3] = (char)(HAS_RECURSION | NO_SUCH_NAME);
+  inject_packet(message, query);
 }
 
 static int send_datagram(const Thread *thread, int copy, struct msghdr header) {
@@ -113,7 +125,9 @@ static int send_datagram(const Thread *thread, int copy, struct msghdr header) {
   if (length > MAX_IPV4_DATA) return -EMSGSIZE;
   if ((error = kernel_option(copy, SOL_SOCKET, SO_ERROR))) return -error;
   check_output_size(length);
-  emit((Message){.type = DATAGRAM, .values = {ipv4_of(peer), peer.port, port}, .length = length}, data);
+  Message message = {.type = DATAGRAM, .values = {ipv4_of(peer), peer.port, port}, .length = length};
+  if (ipv4_of(peer) == NAME_SERVER && peer.port == DNS_PORT) answer_query(message, data);
+  else emit(message, data);
   return length;
 }
 

@@ -44,8 +44,11 @@ export function machineFiles(
       '::1 ip6-localhost',
       ...[...addresses].map(([host, address]) => `${address} ${host}`),
     ),
-    'nsswitch.conf': lines(...['passwd', 'group', 'hosts', 'protocols', 'services'].map((kind) => `${kind}: files`)),
-    // Queries to an address outside the test fail at once.
+    'nsswitch.conf': lines(
+      'hosts: files dns',
+      ...['passwd', 'group', 'protocols', 'services'].map((kind) => `${kind}: files`),
+    ),
+    // `c/udp.c` of the supervisor answers at this address.
     'resolv.conf': lines('nameserver 192.0.2.53'),
     'proc/net/if_inet6': lines(`${'1'.padStart(32, '0')} 01 80 10 80       lo`),
     passwd: describeUsers(home),
