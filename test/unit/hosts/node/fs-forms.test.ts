@@ -55,7 +55,7 @@ const SNIPPETS = {
   signals: `const signal = AbortSignal.abort(), controller = new AbortController();
     const late = promises.writeFile('late', 'x', { signal: controller.signal });
     controller.abort();
-    return each(() => late, () => read('late'), () => promises.writeFile('early', 'x', { signal }), () => read('early'),
+    return each(() => late, () => fs.existsSync('late'), () => promises.writeFile('early', 'x', { signal }), () => read('early'),
       () => new Promise((resolve) => fs.readFile('late', { signal }, (error) => resolve(error.name))));`,
   'the steps of writeFile': `const buffer = Buffer.from('old'), writing = promises.writeFile('reused', buffer);
     buffer.write('new');
