@@ -54,7 +54,7 @@ const SUBJECTS: Readonly<Record<string, Nodes>> = {
 
 /** Programs that cannot run, each with a part of its error. */
 const REFUSED: Readonly<Record<string, string>> = {
-  bcrypt: 'a native add-on cannot be simulated',
+  bcrypt: 'bcrypt is a native add-on',
   grpc: 'http2.createServer cannot be simulated',
   'pino-transport': 'worker_threads.Worker cannot be simulated',
 };

@@ -31,7 +31,7 @@ interface Log {
   damagedFrom: number;
 }
 
-/** What a sync covers: a whole log by its name, or its first records. */
+/** The reach of a sync: a whole log by its name, or its first records. */
 export type SyncScope = string | { readonly log: string; readonly length: number };
 
 /** The records on a disk at one time, by log. */

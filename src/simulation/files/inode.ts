@@ -1,7 +1,7 @@
 /** A number for an inode of the simulated disk, and the original path for one of the base. */
 export type InodeId = number | string;
 
-/** What `chmod`, `chown` and `utimes` set. */
+/** The fields that `chmod`, `chown` and `utimes` set. */
 export type Attributes = Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'accessedMicros' | 'modifiedMicros'>>;
 
 export type FileChange =

@@ -41,7 +41,7 @@ export const TIME_PATCHES: readonly Patch[] = [
   ...LOCAL_TIME_PATCHES,
   patchMethod(RealDate, 'now', nowMs),
   {
-    owner: Event.prototype as object,
+    owner: Event.prototype,
     apply: () =>
       Object.defineProperty(Event.prototype, 'timeStamp', {
         get(this: Event): unknown {

@@ -12,7 +12,7 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 
 type Callback = (...args: unknown[]) => void;
 
-/** What the timers of a process share. */
+/** The state that the timers of a process share. */
 interface Loop {
   readonly process: ProcessContext;
   /** The timeouts that were converted to numbers, by number. */

@@ -4,7 +4,7 @@ import { countOf } from '../../../../history/text/plain-text.ts';
 import { File, type Inode } from '../../../../simulation/files/inode.ts';
 import type { Hardware, ProcessContext } from '../../process/context.ts';
 
-/** What a volume has at some paths. */
+/** The inodes of a volume at some paths. */
 export type Contents = ReadonlyMap<string, Inode | undefined>;
 
 function shown(path: string, folder: string): string {

@@ -1,4 +1,4 @@
-// What a host has before its first write: the real files, without anything that differs between two checkouts.
+// The files of a host before its first write: the real ones, without anything that differs between two checkouts.
 import realFs from 'node:fs';
 import { basename, dirname, resolve, sep } from 'node:path';
 import { EPOCH_MICROS } from '../../../../simulation/clock.ts';

@@ -81,9 +81,7 @@ export class StepRunner {
 
   promise<T>(steps: Steps<T>): Promise<T> {
     return new Promise((resolve, reject) =>
-      this.start(steps, (outcome) =>
-        'error' in outcome ? reject(outcome.error as Error) : resolve(outcome.value as T),
-      ),
+      this.start(steps, (outcome) => ('error' in outcome ? reject(outcome.error) : resolve(outcome.value as T))),
     );
   }
 
@@ -112,9 +110,10 @@ export class StepRunner {
     if ('sleepMillis' in next)
       return void this.#process.after(1000 * next.sleepMillis, () => done({ value: undefined }));
     const value = 'awaited' in next ? next.awaited : Promise.all(next.concurrently.map((steps) => this.promise(steps)));
+    const settle = (outcome: Outcome): void => this.#process.invoke(() => done(outcome));
     Promise.resolve(value).then(
-      (result) => this.#process.invoke(() => done({ value: result })),
-      (error: unknown) => this.#process.invoke(() => done({ error })),
+      (result) => settle({ value: result }),
+      (error: unknown) => settle({ error }),
     );
   }
 

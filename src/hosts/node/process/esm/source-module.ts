@@ -3,7 +3,7 @@ import { codedError } from '../../platform/node-errors.ts';
 import { type Binding, ModuleRecord, type Resolution, type Resolving } from './module-record.ts';
 import type { Imported, ModuleInterface, ModuleRequest } from './translate.ts';
 
-/** What the translated code of a module calls before its first statement. */
+/** The translated code of a module calls this before its first statement. */
 export type Declare = (variables: readonly Binding[], setImports: (imports: readonly Binding[]) => void) => void;
 
 interface Source {
