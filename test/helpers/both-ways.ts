@@ -24,7 +24,7 @@ export type BothResults = Readonly<Record<'real' | 'simulated', readonly unknown
  *
  * @param program a CommonJS module that exports `async (input, index) => result`, and prints nothing to stdout
  */
-export async function runBothWays(
+async function runBothWays(
   program: string,
   inputs: readonly unknown[],
   { seed = 1, files = {} }: Options = {},

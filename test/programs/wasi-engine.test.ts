@@ -6,6 +6,7 @@ import { buildGoPackage } from '../../src/hosts/wasi/build-go-package.ts';
 import { patchGoModule } from '../../src/hosts/wasi/patch-go-module.ts';
 import { openWasiEngine, type WasiLimits } from '../../src/hosts/wasi/wasi-engine.ts';
 import { WasmBinary } from '../../src/hosts/wasi/wasm-binary.ts';
+import type { SyncScope } from '../../src/simulation/disk.ts';
 import * as packageFiles from '../../src/support/package-files.ts';
 import { requireTools } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -52,9 +53,12 @@ class TestDisk implements ProgramDisk {
     return (this.#logs.get(log) ?? []) as T[];
   }
 
-  sync(...logs: readonly string[]): { isDone(): boolean } {
+  sync(...scopes: readonly SyncScope[]): { isDone(): boolean } {
     this.finishSync = () => {
-      for (const log of logs) this.#durable.set(log, this.read(log));
+      for (const scope of scopes) {
+        const { log, length } = typeof scope === 'string' ? { log: scope, length: Infinity } : scope;
+        this.#durable.set(log, this.read(log).slice(0, length));
+      }
       this.finishSync = undefined;
     };
     return { isDone: () => this.finishSync === undefined };

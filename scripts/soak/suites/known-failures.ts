@@ -20,4 +20,12 @@ export const KNOWN_FAILURES: readonly KnownFailures[] = [
     reason: 'Threads switch only at system calls, and this one must be preempted while it counts.',
     tests: { 'cpython/test_threading': ['InterruptMainTests.test_can_interrupt_tight_loops'] },
   },
+  {
+    reason: 'The test expects one write to arrive in one piece, and the simulation splits some on purpose.',
+    tests: {
+      'libraries/on-finished': ['CONNECT method', 'Upgrade request'].map(
+        (kind) => `test/test.js: onFinished(req, listener) when ${kind} should fire when called after finish`,
+      ),
+    },
+  },
 ];
