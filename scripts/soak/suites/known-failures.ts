@@ -7,6 +7,21 @@ interface KnownFailures {
 /** Every outside test that passes natively, but not in the simulation. */
 export const KNOWN_FAILURES: readonly KnownFailures[] = [
   {
+    reason: 'A socket that connects again after a failure leaves its epoll set, with a note.',
+    tests: { 'cpython/test_asyncio.test_sock_lowlevel': ['EPollEventLoopTests.test_sock_client_connect_racing'] },
+  },
+  {
+    reason: 'Hosts lack VSOCK and Multipath TCP, like a kernel that is built without them.',
+    tests: {
+      'cpython/test_socket': ['BasicVSOCKTest.testCreateSocket', 'BasicVSOCKTest.testSocketBufferSize'],
+      'go/net': ['TestMultiPathTCP'],
+    },
+  },
+  {
+    reason: 'splice refuses sockets. Go then copies the data itself, but the test checks which way it took.',
+    tests: { 'go/net': ['TestSplice'] },
+  },
+  {
     reason: 'Pseudoterminals are refused with a note, since the kernel moves their data in real time.',
     tests: {
       'cpython/test_os': ['FDInheritanceTests.test_openpty'],

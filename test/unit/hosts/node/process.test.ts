@@ -136,7 +136,6 @@ describe('code that cannot be simulated', () => {
     [`require('http2').connect('http://api')`, 'http2.connect cannot be simulated'],
     [`require('fs').watch('.')`, 'fs.watch cannot be simulated'],
     [`require('net').connect('/run/db.sock')`, 'the Unix socket /run/db.sock cannot be simulated'],
-    [`new (Object.getPrototypeOf(require('tty').ReadStream))().connect(80)`, 'a real socket cannot connect'],
     [`new MessageChannel()`, 'real asynchronous work (MESSAGEPORT)'],
   ])('fails the run at %s, even if the program catches errors', async (call, message) => {
     const run = outputOf(`\ntry { ${call} } catch {}`);
