@@ -51,7 +51,7 @@ void isolate(uint32_t address, const char *name, const Mounts *mounts) {
   host_address = address;
   umask(022);
   enter_namespaces();
-  prctl(PR_SET_NAME, "init");
+  prctl(PR_SET_NAME, "capcheck");
   mount_files(mounts);
   require(sethostname(name, strlen(name)), "set the host name ", name);
   // A new namespace may inherit the setting of the machine.

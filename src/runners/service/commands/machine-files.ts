@@ -57,8 +57,8 @@ export function machineFiles(
     'proc/mounts': mounts,
     'proc/loadavg': lines('0.00 0.00 0.00 1/1 1'),
     // Those of the supervisor. Other processes show their real ones.
-    'proc/self/cmdline': 'init\0',
-    'proc/self/comm': lines('init'),
+    'proc/self/cmdline': 'capcheck\0',
+    'proc/self/comm': lines('capcheck'),
     'proc/self/mounts': mounts,
     'proc/self/statm': lines('16384 16384 0 0 0 0 0'),
     'sys/devices/system/cpu/online': processors,
