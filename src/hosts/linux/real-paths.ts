@@ -2,7 +2,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 
 const TEMPORARY = '(?:/tmp|/var/tmp|/dev/shm)';
-const TEMPORARY_PATH = new RegExp(`(?<![\\w./-])${TEMPORARY}/[^:,\\s'"]+`, 'g');
+const TEMPORARY_PATH = new RegExp(`(?<![\\w./-])${TEMPORARY}/[^:,;&|()<>\\s'"]+`, 'g');
 const TEMPORARY_ENTRY = new RegExp(`^${TEMPORARY}/[^/]+`);
 /** A host has its own version of these, or of something inside them. */
 const REPLACED = new RegExp(`^(?:${TEMPORARY}|/|/var|/etc|/dev|/(?:run|proc|sys)(?:/.*)?)$`);
