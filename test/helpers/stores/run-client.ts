@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { implementationOf, type NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
 import type { Machine, PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
 import { packageFile } from '../../../src/support/package-files.ts';
-import { runHosts, type RunOptions } from '../service-run.ts';
+import { runHosts, type RunOptions, type ServiceRun } from '../service-run.ts';
 
 const ROOT = fileURLToPath(packageFile(''));
 
@@ -21,7 +21,7 @@ export async function runClient<T>(
   stores: Readonly<Record<string, PreparedNode>>,
   client: (load: Load) => Promise<T>,
   options: RunOptions = {},
-): Promise<{ readonly result: T; readonly digest: string; readonly waits: readonly string[] }> {
+): Promise<{ readonly result: T } & Pick<ServiceRun, 'digest' | 'waits' | 'limits'>> {
   let outcome: PromiseSettledResult<T> | undefined;
   const boot = (machine: Machine): void =>
     void machine.spawn({
@@ -31,10 +31,10 @@ export async function runClient<T>(
       },
     });
   for (const store of Object.values(stores)) store.reset?.(options.seed ?? 1, false);
-  const { digest, output, waits } = await runHosts({ ...stores, app: { boot } }, options);
+  const { digest, output, waits, limits } = await runHosts({ ...stores, app: { boot } }, options);
   if (outcome === undefined) throw new Error(`the client did not finish:\n${output['app']?.join('\n')}`);
   if (outcome.status === 'rejected') throw outcome.reason;
-  return { result: outcome.value, digest, waits };
+  return { result: outcome.value, digest, waits, limits };
 }
 
 /** Waits in a simulated process until the given time of the run. */
