@@ -8,8 +8,10 @@ import type { Completion, PlannedOperation } from '../workloads/planned-operatio
 import { Random } from '../workloads/random.ts';
 import type { Inputs, OperationGenerator, Workload } from '../workloads/workload.ts';
 
-/** A rejection may come before the part that is broken, so one does not suffice. */
-const REJECTIONS_IN_A_ROW = 3;
+/** One answer does not suffice: it may be an early rejection, or concern a shard that works. Each failure adds one. */
+const ANSWERS_IN_A_ROW = 3;
+/** Failures between successes may come from the dead connections in the pools of several workers. */
+const MAX_SCATTERED_FAILURES = 5 * FINAL_ATTEMPTS;
 /** A kind of operation is not probed if this many draws do not give it. */
 const MAX_DRAWS = 10_000;
 const MIN_SKIPPED_DRAWS = 1_000;
@@ -33,6 +35,7 @@ interface Target extends Route {
   readonly f: string;
   readonly kind: string;
   failures: number;
+  successes: number;
 }
 
 export interface ProbeOptions {
@@ -89,7 +92,7 @@ export class RecoveryProbes {
     const key = `${kind} ${route.host ?? route.client % homes}`;
     this.#nextId = Math.max(this.#nextId, call.id + 1);
     if (!isFinal) {
-      if (type === 'ok') this.#targets.set(key, { ...route, f: call.f, kind, failures: 0 });
+      if (type === 'ok') this.#targets.set(key, { ...route, f: call.f, kind, failures: 0, successes: 0 });
       return;
     }
     if (isAnswer(type, workload.operations[call.f]!)) this.#unanswered.delete(route.client);
@@ -104,7 +107,7 @@ export class RecoveryProbes {
     if (this.#unanswered.size > 0 || this.#targets.size === 0) return;
     this.#skipUsedValues();
     for (let round = 0; this.#targets.size > 0; round++) {
-      let repetition = round;
+      let repetition = round < FINAL_ATTEMPTS ? round : 0;
       for (const [key, target] of this.#targets) {
         if (yield* this.#probe(target, setup, repetition)) this.#targets.delete(key);
         repetition = 0;
@@ -115,21 +118,26 @@ export class RecoveryProbes {
   /** Returns whether the target is decided. */
   *#probe(target: Target, setup: unknown, repetition: number): Generator<Probe, boolean, Completion> {
     const { client, host, f, kind } = target;
-    for (let rejections = 0; rejections < REJECTIONS_IN_A_ROW; rejections++) {
+    for (let answers = 0; answers < ANSWERS_IN_A_ROW + Math.min(target.failures, FINAL_ATTEMPTS); answers++) {
       const call = this.#draw(target, setup);
       if (call === undefined) return true;
-      const completion = yield { client, host, call, repetition: rejections === 0 ? repetition : 0 };
-      const { type, value, error = '', extra } = completion;
+      const {
+        type,
+        value,
+        error = '',
+        extra,
+      } = yield { client, host, call, repetition: answers === 0 ? repetition : 0 };
       if (type === 'ok') {
         this.#freshInputs?.succeeded(call, value);
         this.#working.add(kind);
-        break;
+        target.successes++;
+        continue;
       }
-      const isRefusal = type === 'fail' && extra?.['sent'] !== false;
-      // A host that has become a standby refuses what another one now performs.
-      if (isRefusal && (this.#isRejection(f, error) || this.#working.has(kind))) continue;
-      if (++target.failures < FINAL_ATTEMPTS) return false;
-      return this.#decide(target, isRefusal || (statusOf(error) ?? 500) < 500 ? 'refused' : 'failed', error);
+      const isRefusal = (type === 'fail' && extra?.['sent'] !== false) || (statusOf(error) ?? 500) < 500;
+      // If the operation works, a refusal concerns its input, or comes from a host that has become a standby.
+      if (isRefusal && (this.#working.has(kind) || (type === 'fail' && this.#isRejection(f, error)))) continue;
+      if (++target.failures < (target.successes > 0 ? MAX_SCATTERED_FAILURES : FINAL_ATTEMPTS)) return false;
+      return this.#decide(target, isRefusal ? 'refused' : target.successes > 0 ? 'unreliable' : 'failed', error);
     }
     return this.#decide(target, 'answered');
   }
@@ -165,7 +173,7 @@ export class RecoveryProbes {
   }
 
   /** Each attempt is a new operation, since a write need not be safe to repeat. */
-  #draw({ client, kind, failures }: Target, setup: unknown): Call | undefined {
+  #draw({ client, kind, failures, successes }: Target, setup: unknown): Call | undefined {
     const { inputs } = this.#options;
     for (let draws = 0; draws < MAX_DRAWS; draws++) {
       const id = this.#nextId++;
@@ -173,7 +181,7 @@ export class RecoveryProbes {
       const call = { id, f, value };
       if (this.#kindOf(call) !== kind) continue;
       if (inputs === undefined) return call;
-      const fresh = failures % 2 === 0 ? this.#freshInputs!.resolve(call, setup) : undefined;
+      const fresh = successes > 0 || failures % 2 === 0 ? this.#freshInputs!.resolve(call, setup) : undefined;
       const input = fresh ?? inputs.resolve(call, setup);
       if (input !== undefined) return { ...call, ...input };
     }

@@ -76,7 +76,7 @@ export interface LevelFindings {
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
 /**
- * The fields, effects and tables that a check has read: each is `true` if the run has it, and otherwise a sentence about
+ * The fields, effects, tables and results of callbacks that a check has read: each is `true` if the run has it, and otherwise a sentence about
  * its absence. If no run has one of them, the guarantee is vacuous, even if it held in runs that did not read it.
  */
 export type Reads = Readonly<Record<string, true | string>>;

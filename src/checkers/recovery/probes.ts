@@ -1,7 +1,8 @@
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { patternOf } from '../../history/text/plain-text.ts';
-import { cite, sentence } from '../../history/text/sentence.ts';
+import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import type { ObservationDeclaration } from '../../history/text/vocabulary.ts';
 import { beforeFaults } from '../core/cluster/first-disruption.ts';
 import type { Anomaly } from '../core/verdict.ts';
 
@@ -13,8 +14,8 @@ export interface ProbeResult {
   readonly f: string;
   /** The host that the client picked, if it picks one. */
   readonly host?: string;
-  /** `refused`: the service replied, but only with refusals that the workload does not declare. */
-  readonly outcome: 'answered' | 'refused' | 'failed';
+  /** `refused`: only for reasons that the workload does not declare. `unreliable`: successes and errors kept alternating. */
+  readonly outcome: 'answered' | 'refused' | 'unreliable' | 'failed';
   /** The number of attempts without an answer. */
   readonly failures: number;
   /** The error of the last of those. */
@@ -35,32 +36,59 @@ export function checkProbes(history: History): ProbeFindings {
         invoke.f === f && typeof completion!.error === 'string' && patternOf(completion!.error) === patternOf(error),
     );
   const answered = probes.filter(({ outcome }) => outcome === 'answered');
-  const refused = probes.find((probe) => probe.outcome === 'refused' && !isRegular(probe));
+  const doubtful = probes.find((probe) => ['refused', 'unreliable'].includes(probe.outcome) && !isRegular(probe));
   return {
     answered: answered.length,
     anomalies: probes
       .filter(({ outcome }) => outcome === 'failed')
       .map((probe) =>
         describeFailure(
+          history,
           probe,
-          answered.some(({ f, host }) => f === probe.f && host !== probe.host),
+          answered.some(
+            ({ f, host, entry }) => f === probe.f && (host ?? entry.process) !== (probe.host ?? probe.entry.process),
+          ),
         ),
       ),
-    whyUnknown:
-      refused &&
-      `after the faults, ${refused.f} was only refused, last with "${refused.error}". The service did not recover, ` +
-        'unless that is a regular answer: then throw Refused with a reason from the "rejections" of the operation',
+    whyUnknown: doubtful && describeDoubt(doubtful),
   };
 }
 
+function describeDoubt({ f, outcome, failures, error }: ProbeResult): string {
+  const problem = outcome === 'refused' ? 'was only refused' : `failed ${failures} times between its successes`;
+  return (
+    `after the faults, ${f} ${problem}, last with "${error}". The service did not fully recover, unless that is a ` +
+    'regular answer: then throw Refused with a reason from the "rejections" of the operation'
+  );
+}
+
+/** The declaration of the observation, for pages. */
+export const PROBE_OBSERVATION: ObservationDeclaration = {
+  describe(value) {
+    const { f, host, outcome, failures } = value as ProbeResult;
+    const result = outcome === 'answered' ? 'it is answered' : `${failures} attempts fail`;
+    return `tries ${f} again${host === undefined ? '' : ` on ${host}`}: ${result}`;
+  },
+};
+
+/** The last success of an operation, and the next attempt. */
+function describeLastSuccess(history: History, f: string): Sentence {
+  const all = history.of(f);
+  const last = all.findLastIndex(({ outcome }) => outcome === 'ok');
+  const [success, next] = [all[last], all[last + 1]];
+  if (success === undefined) return sentence``;
+  return sentence` Its last success was ${success}${next === undefined ? sentence`` : sentence`; then ${next} ${cite.outcome(next)}`}.`;
+}
+
 function describeFailure(
+  history: History,
   { f, host, failures, error = '', entry }: ProbeResult & { readonly entry: Operation },
   worksElsewhere: boolean,
 ): Anomaly {
   const where = host === undefined ? sentence`` : sentence` on ${cite.node(host)}`;
   const advice = worksElsewhere
-    ? sentence` Another host answers it. If this one is a standby, the client must throw Refused or find the active one.`
-    : sentence``;
+    ? sentence` It works elsewhere. If this host is a standby, the client must throw Refused or find the active one.`
+    : describeLastSuccess(history, f);
   return {
     kind: 'no-recovery',
     headline: sentence`The operation ${f} no longer worked${where} after the faults had ended.`,

@@ -1,4 +1,5 @@
-import { isPromise } from 'node:util/types';
+import { isPlainObject } from '../../history/canonical.ts';
+import { Callbacks } from './callbacks.ts';
 
 /** Proxies are slow, and a check over pairs of operations has read all its fields long before this. */
 const MAX_READS = 200_000;
@@ -33,8 +34,7 @@ type Trap = (target: object, key: string | symbol) => unknown;
  * call gets plain values, since not all code accepts proxies.
  */
 export class Audit {
-  /** Whether a callback of `forEach` has returned `false` or a promise. */
-  hasLostResult = false;
+  readonly callbacks: Callbacks = new Callbacks();
   /** The origins with an empty value whose items the check has tried to examine. */
   readonly emptyLists: Set<string> = new Set();
   readonly #fields = new Map<string, FieldRead>();
@@ -42,21 +42,25 @@ export class Audit {
   /** The strings in the data. If one is used as a key, the check looks it up in a dictionary. */
   readonly #texts = new Set<string>();
   #reads = 0;
+  #isRunning = false;
 
   /** Calls a check whose values come from `watch`. */
   run(check: () => unknown): void {
+    this.#isRunning = true;
     try {
       if (this.#reads < MAX_READS) check();
     } catch {
       // The first call has decided the result, and the reads so far still count.
     }
+    this.#isRunning = false;
   }
 
   watch<T>(value: T, origin: Origin, depth = 0): T {
     if (typeof value === 'string') this.#texts.add(value);
-    if (typeof value !== 'object' || value === null) return value;
+    if (!Array.isArray(value) && !isPlainObject(value)) return value;
     if (!this.#proxies.has(value)) {
       const get = (target: object, key: string | symbol): unknown => {
+        if (!this.#isRunning) return Reflect.get(target, key);
         if (typeof key === 'string' && IDENTIFIER.test(key) && typeof Reflect.get(target, key) !== 'function')
           this.#noteField({ origin, depth, name: key, isFound: key in target }, get);
         return this.#read(target, key, origin, depth);
@@ -90,23 +94,30 @@ export class Audit {
   #read(target: object, key: string | symbol, origin: Origin, depth: number): unknown {
     if (++this.#reads > MAX_READS) throw OUT_OF_READS;
     const value: unknown = Reflect.get(target, key);
-    if (Array.isArray(target) && typeof value === 'function') {
-      if (depth === 0 && target.length === 0 && key !== 'constructor') this.emptyLists.add(origin.noun);
-      if (key === 'forEach') return this.#forEachOf(this.watch(target, origin));
+    if (value === undefined) this.callbacks.undefinedReads++;
+    if (Array.isArray(target) && typeof value === 'function' && key !== 'constructor') {
+      if (depth === 0 && target.length === 0) this.emptyLists.add(origin.noun);
+      if (typeof key === 'string') return (...args: unknown[]) => this.#call(target, key, origin, args);
     }
     if (typeof key === 'symbol' || typeof value === 'function') return value;
     const part = origin.parts?.[key];
     return part === undefined ? this.watch(value, origin, depth + 1) : this.watch(value, part);
   }
 
-  #forEachOf(list: readonly unknown[]): (visit: (...args: unknown[]) => unknown) => void {
-    return (visit) => {
-      for (const [i, item] of list.entries()) {
-        const result = visit(item, i, list);
-        if (isPromise(result)) result.catch(() => undefined);
-        this.hasLostResult ||= result === false || isPromise(result);
-      }
-    };
+  /** Calls a method of a list. If it returns a new list, that is watched too. */
+  #call(list: unknown[], method: string, origin: Origin, args: readonly unknown[]): unknown {
+    const watched = args.map((arg) =>
+      typeof arg === 'function' ? this.callbacks.watch(method, list, arg as () => unknown) : arg,
+    );
+    const result: unknown = Reflect.apply(
+      Reflect.get(list, method) as () => unknown,
+      this.watch(list, origin),
+      watched,
+    );
+    if (result === undefined) this.callbacks.undefinedReads++;
+    return Array.isArray(result)
+      ? this.watch(result, { noun: `result of ${method}()`, values: () => [result] })
+      : result;
   }
 }
 
@@ -128,7 +139,7 @@ function describeAbsence({ origin, depth, name }: FieldRead): string | undefined
   const known = [...new Set(level.flatMap((value) => (Array.isArray(value) ? [] : Object.keys(value))))];
   if (known.some((other) => withoutNumbers(other) === withoutNumbers(name))) return undefined;
   const shown = [...known.slice(0, MAX_FIELDS_SHOWN), ...(known.length > MAX_FIELDS_SHOWN ? ['…'] : [])];
-  return `the field "${name}", which no ${origin.noun} has${known.length === 0 ? '' : ` (found: ${shown.join(', ')})`}`;
+  return `the field "${name}", which no ${origin.noun} has there${known.length === 0 ? '' : ` (found: ${shown.join(', ')})`}`;
 }
 
 function isObject(value: unknown): value is object {

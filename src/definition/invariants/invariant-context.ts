@@ -84,6 +84,8 @@ export class Reading {
   missing: string | undefined;
   readonly #history: History;
   readonly #view: View;
+  /** An operation is the same object in `ok` and in `possible`. */
+  readonly #items = new Map<Invocation | Operation, object>();
   readonly #values = new Map<string, unknown>();
 
   constructor(history: History, view: View) {
@@ -131,7 +133,8 @@ export class Reading {
   ): unknown {
     const items = this.#once(kind, name, () => {
       const entries = select();
-      return [entries, new Map(entries.map((entry, position) => [present(entry), position]))];
+      for (const entry of entries) if (!this.#items.has(entry)) this.#items.set(entry, present(entry));
+      return [entries, new Map(entries.map((entry, position) => [this.#items.get(entry), position]))];
     }) as ReadonlyMap<unknown, number>;
     const source = this.sources.get(`${kind} ${name}`)!;
     // Each call gets its own list, which it may sort.

@@ -140,10 +140,7 @@ function decide({ name, check, query, optional, place }: Subject, history: Histo
     sources.push(...reading.sources.values());
     hasDecided ||= result === 'failed' || evaluation.hasDecided === true;
   }
-  if (audit.hasLostResult)
-    throw invalid(
-      'a callback of forEach returned false or a promise, which forEach ignores; use every() or a for loop',
-    );
+  if (audit.callbacks.lostResult !== undefined) throw invalid(audit.callbacks.lostResult);
   return verdictOfPass({
     subject: describe(),
     evaluations: rounds,

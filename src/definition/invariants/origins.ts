@@ -1,8 +1,11 @@
 import type { History } from '../../history/history.ts';
 import type { Audit, Origin } from './audit.ts';
-import { type InvariantContext, operationsNamed } from './invariant-context.ts';
+import { type InvariantContext, operationsNamed, type Source } from './invariant-context.ts';
 
-export const outputNoun = (name: string): string => `output of ${name}`;
+/** The noun of the origin from which a function of the context takes its result. */
+export function nounOf(kind: Source['kind'], name: string): string {
+  return kind === 'final' ? `output of ${name}` : `item of ${kind}('${name}')`;
+}
 
 /** The same context, with values that report their reads to an audit. */
 export function audited(context: InvariantContext, history: History, audit: Audit): InvariantContext {
@@ -11,7 +14,7 @@ export function audited(context: InvariantContext, history: History, audit: Audi
     values: () => operationsNamed(history, name).map(({ invoke }) => invoke.value),
   });
   const outputs = (name: string): Origin => ({
-    noun: outputNoun(name),
+    noun: nounOf('final', name),
     values: () =>
       operationsNamed(history, name).flatMap(({ outcome, completion }) =>
         outcome === 'ok' ? [completion!.value] : [],
@@ -19,12 +22,12 @@ export function audited(context: InvariantContext, history: History, audit: Audi
   });
   const whole = <T>(value: T, noun: string, parts: Origin['parts'] = {}): T =>
     audit.watch(value, { noun, values: () => [value], parts });
-  const operations = <T>(list: T, name: string): T =>
-    whole(list, 'operation', { input: inputs(name), output: outputs(name) });
+  const operations = <T>(list: T, kind: Source['kind'], name: string): T =>
+    whole(list, nounOf(kind, name), { input: inputs(name), output: outputs(name) });
   return {
-    ok: (name) => operations(context.ok(name), name),
-    possible: (name) => operations(context.possible(name), name),
-    failed: (name) => operations(context.failed(name), name),
+    ok: (name) => operations(context.ok(name), 'ok', name),
+    possible: (name) => operations(context.possible(name), 'possible', name),
+    failed: (name) => operations(context.failed(name), 'failed', name),
     final: (name) => audit.watch(context.final(name), outputs(name)),
     effects: (name) =>
       whole(context.effects(name), 'effect', {

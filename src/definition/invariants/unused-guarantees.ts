@@ -59,8 +59,6 @@ export function refuseUnusedGuarantees(
     throw new ModuleError(
       `${unused.place ?? file}: the guarantee ${unused.name} would never be checked; add it to the "guarantees" of an exported test, or remove it.`,
     );
-  if (checksNothing && typeof exports['guarantees'] === 'function')
-    throw new ModuleError(`${file}: the export "guarantees" would never be checked; pass it to defineTest.`);
 }
 
 function isGuarantee(value: unknown): value is Guarantee {

@@ -1,8 +1,11 @@
 import type { Holds, Reads, Vacuous } from '../../checkers/core/verdict.ts';
+import { clipped } from '../../history/text/plain-text.ts';
 import type { QueryRows } from '../nodes/node-implementation.ts';
 import type { Audit } from './audit.ts';
 import type { Source } from './invariant-context.ts';
-import { outputNoun } from './origins.ts';
+import { nounOf } from './origins.ts';
+
+const MAX_CALL_LENGTH = 80;
 
 /** What the calls of a check did in a run that it passed. */
 interface Pass {
@@ -43,11 +46,15 @@ function readsOf({ subject, sources, audit, answer, optional }: Pass): Reads {
     name,
     absence: hasRows ? undefined : `the table "${name}", which has no committed row`,
   }));
-  return Object.fromEntries(
-    [...effects, ...tables, ...audit.fields()]
-      .filter(({ name }) => !optional.includes(name))
-      .map(({ key, name, absence }) => [key, absence === undefined || `${subject} reads ${absence}; ${allow(name)}`]),
-  );
+  const data = [...effects, ...tables, ...audit.fields()]
+    .filter(({ name }) => !optional.includes(name))
+    .map(({ key, name, absence }) => [key, absence === undefined || `${subject} reads ${absence}; ${allow(name)}`]);
+  const predicates = [...audit.callbacks.predicates].map(([call, hasResult]) => [
+    call,
+    hasResult ||
+      `${subject} has a callback that never returns a result: ${clipped(call.replaceAll(/\s+/g, ' '), MAX_CALL_LENGTH)}; return true or false`,
+  ]);
+  return Object.fromEntries([...data, ...predicates]) as Reads;
 }
 
 function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): string | undefined {
@@ -56,12 +63,16 @@ function whyUntested({ hasDecided, sources, audit, answer, optional }: Pass): st
     answer?.rows.length === 0 && answer.tables !== undefined && Object.keys(answer.tables).length === 0;
   if (scansNothing && !optional.includes('rows'))
     return `has a query that scans no table and returns no row; ${allow('rows')}`;
+  // That no operation failed, or that a final list is empty, is a finding, unless the check asks about its items.
   const isEmpty = ({ kind, name, entries }: Source): boolean =>
-    !optional.includes(name) && (entries.length === 0 || (kind === 'final' && audit.emptyLists.has(outputNoun(name))));
+    kind === 'final' || kind === 'failed' ? audit.emptyLists.has(nounOf(kind, name)) : entries.length === 0;
   const [first] = sources;
   if (first === undefined) return 'read no operation, effect or row';
-  if (sources.every(isEmpty))
+  const mayBeEmpty = sources.some(({ name }) => optional.includes(name || 'rows'));
+  if (!mayBeEmpty && sources.every(isEmpty))
     return `read only empty lists, such as ${first.kind}('${first.name}'); ${allow(first.name)}`;
+  if (!mayBeEmpty && audit.callbacks.isEveryEmpty === true)
+    return `called every() only on empty lists; ${allow(first.name || 'rows')}`;
   return hasDecided
     ? undefined
     : 'returned nothing, and made no assertion of node:assert; return its condition, or end it with "return true"';

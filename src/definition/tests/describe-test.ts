@@ -1,6 +1,7 @@
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { withoutUnsentEffects } from '../../checkers/core/operations/unsent-requests.ts';
-import { required, unlessUntested } from '../../checkers/core/untested.ts';
+import { required, unlessUntested, vacuousIf } from '../../checkers/core/untested.ts';
+import { PROBE, PROBE_OBSERVATION } from '../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
 import type { Workload } from '../../workloads/workload.ts';
@@ -16,6 +17,8 @@ export type TestBasics = Required<
   Pick<System, 'expectedVerdict' | 'hasUpgrade'>;
 
 const DEFAULT_OPERATIONS = 120;
+const NO_GUARANTEES =
+  'no result is checked, since the test has no "guarantees"; add some, or an empty list to check only recovery';
 
 /** The fields of `defineSystem` that all runners share. `build` only checks that a plan has the test's nodes. */
 export function describeTest(test: Test): TestBasics {
@@ -64,9 +67,12 @@ function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly G
 }
 
 /** The workload of a test of services with all its guarantees: the workload's, the test's own, and `RECOVERY`. */
-export function withAllGuarantees({ workload, guarantees, singleRequests }: ServiceTest): Workload {
+export function withAllGuarantees({ workload, guarantees, statesGuarantees, singleRequests }: ServiceTest): Workload {
+  const observations = { ...workload.observations, [PROBE]: PROBE_OBSERVATION };
+  if (workload.guarantees.length === 0 && !statesGuarantees)
+    return { ...workload, observations, guarantees: [vacuousIf(RECOVERY, () => NO_GUARANTEES)] };
   const others = guaranteesOf(workload, guarantees)
     .filter(({ name }) => name !== RECOVERY.name)
     .map((guarantee) => withoutUnsentEffects(guarantee, singleRequests));
-  return { ...workload, guarantees: unlessUntested(others, [RECOVERY]) };
+  return { ...workload, observations, guarantees: unlessUntested(others, [RECOVERY]) };
 }

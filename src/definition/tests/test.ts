@@ -33,6 +33,8 @@ type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'tim
 export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestContent, Defaulted>>, TestOrigin {
   /** Whether the test or a flag gives `clients`. */
   readonly hasFixedClients: boolean;
+  /** Whether the test gives `guarantees`, even as an empty list. */
+  readonly statesGuarantees: boolean;
 }
 
 /** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */

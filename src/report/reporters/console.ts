@@ -19,7 +19,10 @@ export function reportOnConsole(
 ): string {
   const { systems, failures, canary, report } = summary;
   const scorecards = systems.map((system) => formatScore(headingOf(system), system.score));
-  const overview = systems.flatMap((system) => summarize(system, summary));
+  const overview = systems.flatMap((system) => [
+    ...summarize(system, summary),
+    ...(isVerbose ? [] : notesOf(system.score)),
+  ]);
   const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
   const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary);
   const lines = [
@@ -81,7 +84,7 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
       .map(({ name, runs }) => `  ${name} ${paintVerdict(kind)} in ${count(runs[kind], 'run')}`),
   );
   const heading = `${nameOf(system)}: ${result} (${scopeOf(system, MAX_PRESETS)})`;
-  return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : []), ...notesOf(score)];
+  return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
 }
 
 /** For each system, its most frequent kind of failure among those that have a page of their own. */

@@ -7,7 +7,7 @@ import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /**
  * Why the history from a user's runner is not a run of its plan; undefined if it has an invocation for each planned
- * operation. Their clients and their order are left to the runner, and it may add others.
+ * operation. The runner may add others and choose their processes, but must keep the order of each client.
  */
 export function whyNotAsPlanned(
   { claim, hasComputedInputs }: System,
@@ -20,9 +20,18 @@ export function whyNotAsPlanned(
   const dropped = [...groupBy(plan.operations, keyOf)].flatMap(([key, planned]) =>
     planned.slice(invoked.get(key)?.length ?? 0),
   );
-  if (dropped.length === 0) return undefined;
+  if (dropped.length === 0) {
+    const keys = history.invocations.map(({ invoke }) => keyOf(invoke));
+    const [client] =
+      [...groupBy(plan.operations, (one) => one.client)].find(([, own]) => !isSubsequence(own.map(keyOf), keys)) ?? [];
+    return client && `the runner did not perform the operations of ${client} in their planned order`;
+  }
   return (
     `the runner did not perform ${partOf(dropped.length, plan.operations.length, 'planned operation')}, such as ${keyOf(dropped[0]!)}; ` +
     'invoke each with its planned value, and record one that cannot be sent as "fail"'
   );
+}
+
+function isSubsequence(wanted: readonly string[], all: readonly string[]): boolean {
+  return all.reduce((found, key) => found + Number(key === wanted[found]), 0) === wanted.length;
 }

@@ -56,6 +56,8 @@ test.each<[string, string, Workload, Service]>([
   ['violated', 'writes fail', set(), () => ERROR],
   ['holds', 'each host has ten dead connections', set(), (_, count) => (count < 20 ? ERROR : OK)],
   ['violated', 'writes fail on one host', set(), ({ host }) => (host === 'api2' ? ERROR : OK)],
+  ['unknown', 'one of two shards fails', set(), (_, count) => (count % 2 ? ERROR : OK)],
+  ['holds', 'many dead connections lie between live ones', set(), (_, count) => (count % 2 && count < 80 ? ERROR : OK)],
   ['holds', 'a standby refuses them', set(), ({ host }) => (host === 'api1' ? refusal('standby') : OK)],
   ['unknown', 'all hosts refuse them', set(), () => refusal('read-only')],
   ['violated', 'they cannot be sent', set(), () => ({ ...refusal('ECONNREFUSED'), extra: { sent: false } })],

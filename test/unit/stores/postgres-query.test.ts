@@ -1,12 +1,16 @@
 import { expect, test } from 'vitest';
 import type { Connection, ConnectionHandler, QueryResult } from '../../../src/definition/nodes/node-implementation.ts';
-import { queryPostgres } from '../../../src/stores/postgres/final-query.ts';
+import { type Queries, runQueries } from '../../../src/stores/postgres/query.ts';
 import { encode } from '../../../src/stores/postgres/wire.ts';
 
 const READY = { type: 'Z', body: Buffer.from('I') };
 /** A RowDescription with the text column `x`: the count, the name, and 18 bytes of attributes. */
 const COLUMNS = { type: 'T', body: Buffer.concat([Buffer.from([0, 1]), Buffer.from('x\0'), Buffer.alloc(18)]) };
 const ROW = { type: 'D', body: Buffer.from([0, 1, 0, 0, 0, 1, ...Buffer.from('a')]) };
+
+function* select(): Queries {
+  return { rows: yield 'select' };
+}
 
 test.each([
   ['one statement', [COLUMNS, ROW], { rows: [{ x: 'a' }] }],
@@ -18,7 +22,7 @@ test.each([
     handlers.push(handler);
     return { write: () => undefined, close: () => undefined } as unknown as Connection;
   };
-  queryPostgres(connect, 'select', (result) => results.push(result));
+  runQueries(connect, select(), (result) => results.push(result));
   handlers[0]!.onData(encode(READY, ...reply, READY));
   expect(results).toEqual([expected]);
 });

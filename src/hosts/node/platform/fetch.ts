@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import type { ProcessContext } from '../process/context.ts';
 
+/** A service that uses a class which this version of Node lacks must fail in the simulation too. */
 const CLASSES = [
   'Headers',
   'Request',
@@ -12,7 +13,7 @@ const CLASSES = [
   'MessageEvent',
   'CloseEvent',
   'EventSource',
-];
+].filter((name) => name in globalThis);
 
 type Undici = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 

@@ -69,7 +69,7 @@ function serverLanes({ citations }: CaseView): readonly Lane[] {
   }
   return [...lanes]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, items]) => ({ name: name, detail: 'server', items }));
+    .map(([name, items]) => ({ name: name, detail: /^c\d+$/.test(name) ? 'client' : 'server', items }));
 }
 
 /** The client of a process with its local server, such as `c3 (at n3)`. */

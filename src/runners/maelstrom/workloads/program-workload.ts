@@ -1,6 +1,7 @@
 import { availabilityTarget } from '../../../checkers/availability/availability-target.ts';
 import type { Tradeoff } from '../../../checkers/core/guarantee.ts';
 import { unlessUntested } from '../../../checkers/core/untested.ts';
+import { PROBE, PROBE_OBSERVATION } from '../../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../../checkers/recovery/recovery.ts';
 import type { OperationMessages } from '../../../definition/tests/test-definition.ts';
 import type { Host } from '../../../simulation/host.ts';
@@ -63,7 +64,7 @@ export function programWorkload(definition: ProgramWorkloadDefinition): ProgramW
     workload: {
       ...workload,
       guarantees: unlessUntested(workload.guarantees, general),
-      observations: { ...workload.observations, [MESSAGE_COUNTS]: {} },
+      observations: { ...workload.observations, [MESSAGE_COUNTS]: {}, [PROBE]: PROBE_OBSERVATION },
     },
     tradeoffs: [...MESSAGE_STATISTICS, ...tradeoffs],
     setup,

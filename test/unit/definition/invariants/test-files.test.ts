@@ -25,7 +25,6 @@ test.each([
   ['const model = linearizableModel({ initial: {}, operations: {} });', USED, 'the guarantee linearizable-model'],
   ["export { shared } from './shared.ts';", USED, 'the guarantee shared'],
   ["import './shared.ts';", '[]', 'shared.ts:1: the guarantee shared'],
-  ['export const guarantees = () => [];', '[]', 'the export "guarantees"'],
 ])('a test file with %s is refused', async (code, guarantees, subject) => {
   await expect(load(code, guarantees)).rejects.toThrow(`${subject} would never be checked`);
 });

@@ -30,7 +30,7 @@ const answer = (tables: object, ...rows: object[]) => observed('db', 'final-quer
 
 test.each<[string, Check]>([
   [
-    '"balanse", which no output of list has (found: balance, limits, closedAt)',
+    '"balanse", which no output of list has there (found: balance, limits, closedAt)',
     ({ final }) => !final('list').some((one) => one.balanse < 0),
   ],
   [
@@ -51,6 +51,22 @@ test.each<[string, Check]>([
   ['"id", which no input of open has', ({ ok }) => ok('open').every(({ input }) => input.id !== 1)],
   ['"to", which no effect has', ({ effects }) => effects('mail').every((one) => Reflect.get(one, 'to') !== 'ada')],
   ['"too", which no value of the effect mail has', ({ effects }) => effects('mail').every(({ value }) => !value.too)],
+  ['"lenght", which no result of filter() has', ({ ok }) => !Reflect.get(ok('open').filter(Boolean), 'lenght')],
+  [
+    '"balanse", which no result of map() has',
+    ({ final }) =>
+      !final('list')
+        .map((one) => ({ ...one }))
+        .some((one) => one.balanse < 0),
+  ],
+  ['never returns a result: some(', ({ final }) => !final('list').some(({ balance }) => void (balance < 0))],
+  [
+    'every() only on empty lists',
+    ({ final }) =>
+      final('list')
+        .filter(({ balance }) => balance > 9)
+        .every(() => false),
+  ],
   ['returned nothing', ({ final }) => void final('list').every(({ balance }) => balance > 0)],
   ["only empty lists, such as failed('open')", ({ failed }) => failed('open').every(() => false)],
 ])('a test does not pass: %s', (reason, check) => {
@@ -66,6 +82,13 @@ test.each<[string, Check, InvariantOptions?]>([
   ['an optional effect', ({ effects }) => effects('alarm').length === 0, { optional: ['alarm'] }],
   ['a test with "in"', ({ final }) => final('list').every((one) => !('password' in one))],
   ['a key from the data', ({ ok, final }) => ok('open').every(({ input }) => !final('list')[0].limits[input.owner])],
+  ['a count of failures', ({ failed }) => failed('open').length === 0],
+  ['one operation in two lists', ({ ok, possible }) => ok('open').every((one) => possible('open').includes(one))],
+  [
+    'a predicate that finds nothing',
+    ({ ok, final }) => !ok('open').some(() => final('list').find(({ balance }) => balance > 9)),
+  ],
+  ['one empty list of two', ({ ok, failed }) => ok('open').every(Boolean) && failed('open').every(Boolean)],
   ['JSON', ({ final }) => JSON.stringify(final('list')).includes('daily')],
   ['a deep comparison', ({ final }) => isDeepStrictEqual(final('list')[1].limits, {})],
   ['expect', ({ final }) => (expect(final('list')[0].limits).toEqual({ daily: 5 }), true)],
@@ -97,8 +120,10 @@ test('a violation names an absent field', () => {
 test.each<[string, () => unknown]>([
   ['false', () => false],
   ['a promise', () => Promise.resolve()],
-])('returning %s to forEach is an error, even if the check returns true', (_, visit) => {
-  expect(() => score(({ ok }) => (ok('open').forEach(visit), true), [[]])).toThrow('which forEach ignores');
+])('returning %s to forEach is an error, even if the check returns true', (result, visit) => {
+  expect(() => score(({ ok }) => (ok('open').map(Boolean).forEach(visit), true), [[]])).toThrow(
+    `forEach returned ${result}`,
+  );
 });
 
 test.each<[string, object, string[]]>([

@@ -73,6 +73,12 @@ test('recovery alone does not make a run pass', () => {
   expect(verdicts).toMatchObject([{ verdict: 'vacuous' }, { verdict: 'vacuous' }]);
 });
 
+test('a test without any guarantee does not pass', () => {
+  expect(verdictsOf({ ...healthCheck(), guarantees: [] }, [OK], FINAL)).toMatchObject([
+    { verdict: 'vacuous', reason: expect.stringContaining('no "guarantees"') },
+  ]);
+});
+
 test('a kind of operation that never succeeds makes a pass vacuous, but hides no violation', () => {
   const workload = { ...healthCheck(), operations: { ...healthCheck().operations, ...counter().operations } };
   const reads = ['timeout', '404', '404'].map((error): Call => ['read', null, 'info', error]);
