@@ -4,7 +4,7 @@ const PREDICATE_METHODS = new Set(['every', 'some', 'filter', 'find', 'findIndex
 
 type Callback = (...args: unknown[]) => unknown;
 
-/** What the callbacks that a check passes to the methods of its lists have returned. */
+/** Watches the results of the callbacks that a check passes to the methods of its lists. */
 export class Callbacks {
   /** Describes a result that its method cannot use. */
   lostResult: string | undefined;

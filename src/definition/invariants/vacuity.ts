@@ -7,7 +7,7 @@ import { nounOf } from './origins.ts';
 
 const MAX_CALL_LENGTH = 80;
 
-/** What the calls of a check did in a run that it passed. */
+/** The record of a check's calls in a run that it passed. */
 interface Pass {
   /** The invariant with its place, as the subject of a sentence. */
   readonly subject: string;

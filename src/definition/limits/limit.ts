@@ -1,8 +1,8 @@
 /** A known difference between the simulation and the software that it imitates, which can change a verdict. */
 export interface Limit {
-  /** What a program uses. It completes "api uses …". */
+  /** A noun that completes "api uses …". */
   readonly feature: string;
-  /** What is different, as a clause in lower case without a period. */
+  /** A clause in lower case without a period. */
   readonly difference: string;
   /** Set if the program gets an error. The note is then also part of its output, since it may fail to start. */
   readonly fails?: true;
