@@ -1,0 +1,23 @@
+import type { Call, CallReply } from '../../history/call.ts';
+
+/**
+ * A call that has not reached its server. It is held, with all later ones of its connection, until one of its methods is
+ * called. In the simulation, that may happen in an event of any host.
+ */
+export interface HeldCall {
+  readonly call: Call;
+  /** Passes it on. `onEnd` is called once: with the reply, or without one if the connection ends first. */
+  forward(onEnd: (reply: CallReply | undefined) => void): void;
+  /** Like `forward`, but the connection is reset in place of the reply. */
+  loseReply(onEnd: (reply: CallReply | undefined) => void): void;
+  /** Resets the connection at both ends, so that the call never arrives. */
+  lose(): void;
+}
+
+/** The calls between the servers of a run. Those of the test's clients and hooks are not among them. */
+export interface CallSource {
+  /** Gives all further calls to a function. Until then, they pass at once. */
+  intercept(onCall: (held: HeldCall) => void): void;
+  /** The servers that have received traffic from another server which could not be split into calls. */
+  readonly opaqueHosts: readonly string[];
+}

@@ -1,0 +1,44 @@
+/**
+ * `write`: it may change data; so does every call whose effect is unknown, such as a script or a POST. `wait`: it may block
+ * until there is work, as `BLPOP`. `other`: it touches no data, as `SET`, `SAVEPOINT`, `PING` or `SELECT 1`.
+ */
+export type CallKind = 'read' | 'write' | 'wait' | 'begin' | 'commit' | 'rollback' | 'other';
+
+/** One request between two nodes: an SQL statement, a Redis command or an HTTP request. Plain data. */
+export interface Call {
+  /** Host names. */
+  readonly from: string;
+  readonly to: string;
+  /** Unique in a run. */
+  readonly connection: number;
+  /**
+   * The request without its data, so equal in all runs: `UPDATE orders SET total = ? WHERE id = ?`, `HSET order:*`,
+   * `POST /orders/*`. A commit is named by the writes of its transaction.
+   */
+  readonly name: string;
+  /** The request with its data, on one line of limited length. */
+  readonly text: string;
+  readonly kind: CallKind;
+  /**
+   * The tables on which its result or effect depends, without schema or quotes; for Redis, patterns of keys. The table of an
+   * update, a deletion or an upsert is among them, but not that of a plain insert.
+   */
+  readonly reads: readonly string[];
+  /** The tables that it may change; empty if they are unknown. For a commit, those of its transaction. */
+  readonly writes: readonly string[];
+  /** Set if it takes an explicit lock, as `FOR UPDATE` or an advisory lock, or watches a key. */
+  readonly locks?: true;
+  /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
+  readonly transaction?: number;
+  /** The file and line that sent it, if they are known. The path is relative to the test file. */
+  readonly source?: string;
+}
+
+/** The answer to a call. Plain data. */
+export interface CallReply {
+  /** One short line: the command tag with the first rows, a status with the start of the body, or an error. */
+  readonly text: string;
+  readonly isError?: true;
+  /** The number of rows that it returned or changed, if the protocol says so. */
+  readonly rows?: number;
+}
