@@ -1,6 +1,7 @@
 import type { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { StoreSessions } from '../../simulation/operating-system.ts';
+import type { Protocol } from '../calls/protocol.ts';
 import type { LiveRole } from './live-role.ts';
 
 /** The content of a `NodeDefinition`: how its hosts are simulated, and how they run live. */
@@ -21,6 +22,8 @@ export interface NodeImplementation {
   readonly isLibrary?: true;
   /** Set for a store that answers the `sql` of invariants. */
   readonly query?: Querier;
+  /** Splits the traffic to this node into calls, and makes it readable on pages. Default: HTTP/1. */
+  readonly protocol?: Protocol;
   /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
   readonly hasSessions?: true;
   /** Set for a program that the fault `shutdown` can hit: the time between SIGTERM and the kill. */

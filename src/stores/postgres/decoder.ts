@@ -2,7 +2,7 @@ import { DatabaseError } from 'pg-protocol';
 import type * as Backend from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import type { Decoder } from '../../definition/nodes/node-implementation.ts';
-import { abbreviate, MAX_LINE_LENGTH, quote } from '../simulated/abbreviate.ts';
+import { abbreviate, MAX_LINE_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 import { asksForEncryption, type Message, messageReader, parametersOf, readerOf, sqlOf, stringsOf } from './wire.ts';
 
 const MAX_ROWS = 3;

@@ -1,4 +1,4 @@
-import { abbreviate } from '../simulated/abbreviate.ts';
+import { abbreviate } from '../../definition/calls/abbreviate.ts';
 import type { Rows } from './wire.ts';
 
 const MAX_SQL_LENGTH = 160;

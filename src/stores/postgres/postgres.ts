@@ -7,6 +7,7 @@ import type { Query } from './engine.ts';
 import { queryPostgres } from './final-query.ts';
 import { livePostgres, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
+import { postgresProtocol } from './protocol.ts';
 import { applySchema, readSchema } from './schema.ts';
 import { serve } from './serve.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
@@ -51,6 +52,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     count: options.count ?? 1,
     isStore: true,
     query: queryPostgres,
+    protocol: postgresProtocol,
     hasSessions: true,
     live: livePostgres(schema, options),
   };

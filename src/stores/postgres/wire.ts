@@ -18,6 +18,19 @@ export function asksForEncryption({ type, body }: Message): boolean {
   return type === '' && body.length === 4 && [REQUEST.ssl, REQUEST.gss].some((code) => code === body.readInt32BE());
 }
 
+/** Returns undefined if the message is incomplete. */
+export function messageAt(input: Buffer, offset: number, typeLength: number = 1): Message | undefined {
+  const start = offset + typeLength;
+  if (input.length < start + 4) return undefined;
+  const end = start + Math.max(4, input.readInt32BE(start));
+  if (input.length < end) return undefined;
+  return { type: typeLength === 0 ? '' : String.fromCharCode(input[offset]!), body: input.subarray(start + 4, end) };
+}
+
+export function sizeOf({ type, body }: Message): number {
+  return type.length + 4 + body.length;
+}
+
 /**
  * Returns a function that takes the bytes of one direction of a connection, and returns the completed messages.
  *
@@ -31,12 +44,9 @@ export function messageReader({ fromStartup = false }: { fromStartup?: boolean }
   return (bytes) => {
     const messages: Message[] = [];
     rest = Buffer.concat([rest, bytes]);
-    while (rest.length >= typeLength + 4) {
-      const end = typeLength + Math.max(4, rest.readInt32BE(typeLength));
-      if (rest.length < end) break;
-      const message = { type: rest.toString('latin1', 0, typeLength), body: rest.subarray(typeLength + 4, end) };
+    for (let message; (message = messageAt(rest, 0, typeLength)) !== undefined;) {
       messages.push(message);
-      rest = rest.subarray(end);
+      rest = rest.subarray(sizeOf(message));
       if (!asksForEncryption(message)) typeLength = 1;
     }
     return messages;

@@ -1,6 +1,6 @@
 // redis-parser reads only RESP2, and current clients speak RESP3.
 import type { Decoder } from '../../definition/nodes/node-implementation.ts';
-import { abbreviate, MAX_LINE_LENGTH, quote } from '../simulated/abbreviate.ts';
+import { abbreviate, MAX_LINE_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 
 /** A value of RESP2 or RESP3. */
 export interface Value {

@@ -1,0 +1,206 @@
+import type { Call, CallReply } from '../../history/call.ts';
+import type { HeldCall } from './interceptor.ts';
+import type { ClientPart, Protocol, Request } from './protocol.ts';
+import { Splitter } from './splitter.ts';
+import { Transactions } from './transactions.ts';
+
+/** The I/O of a connection. Its functions are also called from the methods of a `HeldCall`. */
+export interface Transport {
+  toServer(bytes: Buffer): void;
+  toClient(bytes: Buffer): void;
+  endToServer(): void;
+  endToClient(): void;
+  /** Aborts the connection at both ends. */
+  reset(): void;
+}
+
+/** The services of the layer to one of its connections. */
+interface Owner {
+  readonly nextTransaction: () => number;
+  onCall(held: HeldCall): void;
+  onOpaque(): void;
+}
+
+type Identity = Pick<Call, 'from' | 'to' | 'connection'>;
+
+interface Forwarded {
+  readonly request: Request;
+  readonly onEnd: (reply: CallReply | undefined) => void;
+}
+
+/** One connection of a `CallLayer`. It keeps the buffers that it gets, so the caller must not reuse them. */
+export class CallConnection {
+  readonly #identity: Identity;
+  readonly #transport: Transport;
+  readonly #owner: Owner;
+  readonly #splitter: Splitter;
+  readonly #transactions: Transactions;
+  readonly #unanswered: Forwarded[] = [];
+  /** Parts that arrive together leave together. */
+  readonly #output = { toServer: [] as Buffer[], toClient: [] as Buffer[] };
+  /** For each write of the client with unread bytes, its source and the offset of its end. */
+  readonly #sources: { readonly source: string | undefined; readonly end: number }[] = [];
+  #readBytes = 0;
+  #held: Request | undefined = undefined;
+  /** The request in place of whose reply the connection is reset. */
+  #doomed: Request | undefined = undefined;
+  #flush: ClientPart['flush'] = undefined;
+  #client: 'open' | 'ending' | 'ended' = 'open';
+  #server: 'open' | 'ending' | 'ended' = 'open';
+  #isClosed = false;
+  #isAdvancing = false;
+
+  constructor(identity: Identity, protocol: Protocol, transport: Transport, owner: Owner) {
+    this.#identity = identity;
+    this.#transport = transport;
+    this.#owner = owner;
+    this.#splitter = new Splitter(protocol);
+    this.#transactions = new Transactions(owner.nextTransaction);
+  }
+
+  /** @param source see `Call.source` */
+  fromClient(bytes: Buffer, source?: string): void {
+    if (this.#isClosed) return;
+    this.#splitter.client.push(bytes);
+    this.#sources.push({ source, end: this.#readBytes + this.#splitter.client.length });
+    this.#advance();
+  }
+
+  fromServer(bytes: Buffer): void {
+    if (this.#isClosed) return;
+    this.#splitter.server.push(bytes);
+    this.#advance();
+  }
+
+  /** The end of the stream waits behind held calls. */
+  endFromClient(): void {
+    if (this.#client === 'open') this.#client = 'ending';
+    this.#advance();
+  }
+
+  endFromServer(): void {
+    if (this.#server === 'open') this.#server = 'ending';
+    this.#advance();
+  }
+
+  /** The connection is gone. The transport gets no further calls. */
+  close(): void {
+    this.#isClosed = true;
+    this.#advance();
+  }
+
+  /** Does all that is possible now. Callbacks may call back, so each step reads the state anew. */
+  #advance(): void {
+    if (this.#isAdvancing) return;
+    this.#isAdvancing = true;
+    try {
+      while (this.#endCall() || (!this.#isClosed && this.#move()));
+    } finally {
+      this.#isAdvancing = false;
+    }
+    if (this.#splitter.isOpaque) this.#owner.onOpaque();
+  }
+
+  #move(): boolean {
+    return this.#readClient() || this.#readServer() || this.#write() || this.#endStream();
+  }
+
+  #endCall(): boolean {
+    const first = this.#unanswered[0];
+    const mayGetReply = !this.#isClosed && this.#server !== 'ended' && !this.#splitter.isOpaque;
+    if (first === undefined || (first.request.reply === undefined && mayGetReply)) return false;
+    this.#unanswered.shift();
+    if (first.request === this.#doomed) this.#reset();
+    first.onEnd(first.request.reply);
+    return true;
+  }
+
+  #readClient(): boolean {
+    const next = this.#held === undefined && this.#splitter.nextOfClient();
+    if (!next) return false;
+    const [part, bytes] = next;
+    while (this.#sources[0]!.end <= this.#readBytes) this.#sources.shift();
+    this.#readBytes += bytes.length;
+    const pass = (): void => {
+      this.#output.toServer.push(bytes);
+      this.#flush = part.flush;
+    };
+    this.#held = part.request;
+    if (part.request === undefined) pass();
+    else if (this.#doomed === undefined) this.#owner.onCall(this.#hold(part.request, pass));
+    return true;
+  }
+
+  #hold(request: Request, pass: () => void): HeldCall {
+    const { name, text, kind, reads, writes, locks, source = this.#sources[0]!.source } = request;
+    const call = { ...this.#identity, name, text, kind, reads, writes, ...(locks && { locks }) };
+    const release = (action: () => void): void => {
+      if (this.#held !== request) throw new Error(`the call "${name}" was released twice`);
+      this.#held = undefined;
+      action();
+      this.#advance();
+    };
+    const send = (onEnd: Forwarded['onEnd'], losesReply: boolean): void => {
+      if (losesReply) this.#doomed = request;
+      this.#unanswered.push({ request, onEnd });
+      pass();
+    };
+    return {
+      call: Object.assign(call, source !== undefined && { source }, this.#transactions.add(request)),
+      forward: (onEnd) => release(() => send(onEnd, false)),
+      loseReply: (onEnd) => release(() => send(onEnd, true)),
+      lose: () => release(() => this.#reset()),
+    };
+  }
+
+  #readServer(): boolean {
+    const next = this.#splitter.nextOfServer();
+    if (next === undefined) return false;
+    const [{ isInterim, isInTransaction }, bytes] = next;
+    if (isInterim || !this.#isLosingReply) this.#output.toClient.push(bytes);
+    // The server's word is out of date if further requests are on their way.
+    if (isInTransaction !== undefined && !this.#held && this.#unanswered.every(({ request }) => request.reply))
+      this.#transactions.setOpen(isInTransaction);
+    return true;
+  }
+
+  get #isLosingReply(): boolean {
+    return this.#doomed !== undefined && this.#unanswered[0]?.request === this.#doomed;
+  }
+
+  #write(): boolean {
+    if (this.#held !== undefined && this.#flush !== undefined) {
+      this.#output.toServer.push(this.#flush);
+      this.#flush = undefined;
+    }
+    const direction = this.#output.toServer.length > 0 ? 'toServer' : 'toClient';
+    const parts = this.#output[direction].splice(0);
+    if (parts.length > 0) this.#transport[direction](parts.length === 1 ? parts[0]! : Buffer.concat(parts));
+    return parts.length > 0;
+  }
+
+  /** Passes on the end of a stream, after any incomplete message. */
+  #endStream(): boolean {
+    const { client, server } = this.#splitter;
+    if (this.#server === 'ending') {
+      this.#server = 'ended';
+      this.#splitter.end();
+      if (this.#doomed !== undefined) return true;
+      if (server.length > 0) this.#transport.toClient(server.take());
+      this.#transport.endToClient();
+      return true;
+    }
+    if (this.#client !== 'ending' || this.#held !== undefined) return false;
+    this.#client = 'ended';
+    if (client.length > 0) this.#transport.toServer(client.take());
+    this.#transport.endToServer();
+    return true;
+  }
+
+  #reset(): void {
+    while (!this.#isClosed && this.#write());
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#transport.reset();
+  }
+}

@@ -1,0 +1,50 @@
+import type { Call } from '../../history/call.ts';
+import { hostsOf, type Test } from '../tests/test.ts';
+import { CallConnection, type Transport } from './call-connection.ts';
+import { httpProtocol } from './http-protocol.ts';
+import type { CallSource, HeldCall } from './interceptor.ts';
+
+/** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
+export class CallLayer implements CallSource {
+  readonly #nodes: Test['nodes'];
+  /** By host. */
+  readonly #roles: ReadonlyMap<string, string>;
+  readonly #opaqueHosts = new Set<string>();
+  #onCall: ((held: HeldCall) => void) | undefined = undefined;
+  #connections = 0;
+  #transactions = 0;
+
+  constructor(test: Pick<Test, 'nodes'>) {
+    this.#nodes = test.nodes;
+    this.#roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
+  }
+
+  get opaqueHosts(): readonly string[] {
+    return [...this.#opaqueHosts].sort();
+  }
+
+  get isIntercepting(): boolean {
+    return this.#onCall !== undefined;
+  }
+
+  intercept(onCall: (held: HeldCall) => void): void {
+    this.#onCall = onCall;
+  }
+
+  /** Whether the traffic between two hosts consists of calls: they are different servers, and not of one store. */
+  covers(from: string, to: string): boolean {
+    const [sender, receiver] = [this.#roles.get(from), this.#roles.get(to)];
+    if (sender === undefined || receiver === undefined || from === to) return false;
+    return sender !== receiver || !this.#nodes[sender]!.isStore;
+  }
+
+  /** Call it before the first byte of a connection. */
+  open({ from, to }: Pick<Call, 'from' | 'to'>, transport: Transport): CallConnection {
+    const { protocol = httpProtocol } = this.#nodes[this.#roles.get(to)!]!;
+    return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {
+      nextTransaction: () => ++this.#transactions,
+      onCall: (held) => (this.#onCall ? this.#onCall(held) : held.forward(() => undefined)),
+      onOpaque: () => void this.#opaqueHosts.add(to),
+    });
+  }
+}

@@ -1,0 +1,117 @@
+// Parsers of HTTP do not say at which byte a message ends, which is all that is needed here.
+import { abbreviate, describeBytes, MAX_CALL_LENGTH, MAX_LINE_LENGTH } from './abbreviate.ts';
+import { HttpBody } from './http-body.ts';
+import { isIdentifier } from './identifiers.ts';
+import type { ClientPart, Conversation, Protocol, Request, ServerPart } from './protocol.ts';
+
+const READ_METHODS = ['GET', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY', 'SEARCH', 'PROPFIND', 'REPORT'];
+const WRITE_METHODS = 'POST PUT PATCH DELETE CONNECT PURGE COPY MOVE MKCOL PROPPATCH LOCK UNLOCK'.split(' ');
+const REQUEST_STARTS = [...READ_METHODS, ...WRITE_METHODS].map((method) => `${method} `);
+const REQUEST_LINE = /^(\S+) (\S+) HTTP\/1\.[01]\r?\n/;
+const STATUS_LINE = /^HTTP\/1\.[01] ((\d{3}).*)\r?\n/;
+const MAX_HEAD_BYTES = 65_536;
+
+/** HTTP/1. After an upgrade, the traffic is unknown. */
+export const httpProtocol: Protocol = () => new HttpConversation();
+
+interface Response {
+  readonly status: string;
+  readonly body: HttpBody;
+  /** The first bytes of the body. */
+  start: Buffer;
+}
+
+class HttpConversation implements Conversation {
+  readonly #unanswered: Request[] = [];
+  #requestBody = new HttpBody(0);
+  #response: Response | undefined = undefined;
+  #isUpgraded = false;
+
+  readClient(input: Buffer): ClientPart | undefined {
+    if (this.#isUpgraded) throw new Error('no longer HTTP');
+    if (!this.#requestBody.isComplete) {
+      const { length, content } = this.#requestBody.read(input, 0);
+      return length === 0 ? undefined : { length, text: describeBytes(content) || 'end of body' };
+    }
+    const head = readHead(input, REQUEST_STARTS, REQUEST_LINE);
+    if (head === undefined) return undefined;
+    const size = bodyLengthOf(head) ?? 0;
+    // The text should show the body, but the sender of a stream or of an expectation may wait for the server.
+    const shown = size === 'chunked' || /^expect:/im.test(head) ? 0 : Math.min(size, MAX_CALL_LENGTH);
+    if (input.length < head.length + shown) return undefined;
+    this.#requestBody = new HttpBody(size);
+    const { length, content } = this.#requestBody.read(input, head.length);
+    const [, method = '', target = ''] = REQUEST_LINE.exec(head)!;
+    const request: Request = {
+      name: `${method} ${routeOf(target)}`,
+      text: abbreviate(`${method} ${target} ${describeBytes(content)}`, MAX_CALL_LENGTH),
+      kind: READ_METHODS.includes(method) ? 'read' : 'write',
+      reads: [],
+      writes: [],
+    };
+    this.#unanswered.push(request);
+    return { length, request };
+  }
+
+  readServer(input: Buffer): ServerPart | undefined {
+    if (this.#isUpgraded) throw new Error('no longer HTTP');
+    if (this.#response !== undefined) return this.#readBody(this.#response, input, 0);
+    const head = readHead(input, ['HTTP/1.'], STATUS_LINE);
+    if (head === undefined) return undefined;
+    const [, status = '', code = ''] = STATUS_LINE.exec(head)!;
+    const method = this.#unanswered[0]?.name.split(' ')[0];
+    this.#isUpgraded = code === '101' || (method === 'CONNECT' && code.startsWith('2'));
+    if (code.startsWith('1') && !this.#isUpgraded) return { length: head.length, text: status, isInterim: true };
+    const isEmpty = this.#isUpgraded || method === 'HEAD' || code === '204' || code === '304';
+    const body = new HttpBody(isEmpty ? 0 : (bodyLengthOf(head) ?? Infinity));
+    this.#response = { status, body, start: Buffer.alloc(0) };
+    // A stream of events has no end to wait for.
+    if (/^content-type:\s*text\/event-stream/im.test(head)) this.#answer(this.#response);
+    return this.#readBody(this.#response, input, head.length);
+  }
+
+  end(): void {
+    if (this.#response?.body.endsWithConnection) this.#answer(this.#response);
+  }
+
+  #readBody(response: Response, input: Buffer, offset: number): ServerPart | undefined {
+    const { length, content } = response.body.read(input, offset);
+    if (length === 0) return undefined;
+    if (response.start.length < MAX_CALL_LENGTH) response.start = Buffer.concat([response.start, content]);
+    if (response.body.isComplete) {
+      this.#answer(response);
+      this.#unanswered.shift();
+      this.#response = undefined;
+    }
+    return { length, text: `${offset > 0 ? response.status : ''} ${describeBytes(content)}`.trim() || 'end of body' };
+  }
+
+  #answer({ status, start }: Response): void {
+    const request = this.#unanswered[0];
+    // A server may send 408 on an idle connection.
+    if (request === undefined) return;
+    const text = abbreviate(`${status} ${describeBytes(start)}`, MAX_LINE_LENGTH);
+    request.reply ??= { text, ...(/^[45]/.test(status) && { isError: true }) };
+  }
+}
+
+/** Returns undefined if the head is incomplete. Throws as early as possible, since another protocol may send no more. */
+function readHead(input: Buffer, starts: readonly string[], firstLine: RegExp): string | undefined {
+  const text = input.toString('latin1', 0, MAX_HEAD_BYTES);
+  const isPossible = text.includes('\n')
+    ? firstLine.test(text)
+    : starts.some((start) => text.startsWith(start) || start.startsWith(text));
+  const end = /\n\r?\n/.exec(text);
+  if (!isPossible || (end === null && text.length === MAX_HEAD_BYTES)) throw new Error('not HTTP');
+  return end === null ? undefined : text.slice(0, end.index + end[0].length);
+}
+
+function bodyLengthOf(head: string): number | 'chunked' | undefined {
+  if (/^transfer-encoding:.*chunked/im.test(head)) return 'chunked';
+  const length = /^content-length:\s*(\d+)/im.exec(head);
+  return length === null ? undefined : Number(length[1]);
+}
+
+function routeOf(target: string): string {
+  return target.replace(/^\w+:\/\/[^/]*|[?#].*/g, '').replaceAll(/[^/]+/g, (part) => (isIdentifier(part) ? '*' : part));
+}

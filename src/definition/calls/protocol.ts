@@ -1,0 +1,43 @@
+import type { Call, CallReply } from '../../history/call.ts';
+
+/** Creates the reader of one connection. */
+export type Protocol = () => Conversation;
+
+/**
+ * Finds the messages in both directions of a connection. Each method gets the unread bytes of its direction, and returns
+ * their first part, or undefined if it needs more bytes of either direction. It throws for bytes of another protocol.
+ */
+export interface Conversation {
+  readClient(input: Buffer): ClientPart | undefined;
+  readServer(input: Buffer): ServerPart | undefined;
+  /** The server has ended its direction, which may complete a reply. */
+  end?(): void;
+}
+
+export interface Part {
+  readonly length: number;
+  /** A line for pages. That of a request is its own text. */
+  readonly text?: string | undefined;
+}
+
+export interface ClientPart extends Part {
+  /** Absent for bytes that start no call, such as a handshake or the rest of a body. */
+  readonly request?: Request;
+  /** Bytes that make the server send its reply to this part without waiting for the next one. */
+  readonly flush?: Buffer;
+}
+
+export interface ServerPart extends Part {
+  /** Set if the client needs this part to complete its request, as with `100 Continue`. */
+  readonly isInterim?: boolean;
+  /** Whether the session is now in a transaction, if this part says so. */
+  readonly isInTransaction?: boolean | undefined;
+}
+
+/** A call, as far as its own bytes describe it. */
+export interface Request extends Omit<Call, 'from' | 'to' | 'connection' | 'transaction'> {
+  /** Whether a transaction is open after it, unless it fails. Absent if it neither begins nor ends one. */
+  readonly leavesTransactionOpen?: boolean;
+  /** The conversation sets it when it reads the end of the reply, or knows that none will come. */
+  reply?: CallReply;
+}

@@ -1,0 +1,39 @@
+import { abbreviate, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
+import type { CallReply } from '../../history/call.ts';
+
+const MAX_ROWS = 3;
+
+/** Collects the reply to a query, which has one result for each of its statements. */
+export class SqlReply {
+  /** The number of rows in the current result so far. */
+  rowCount = 0;
+  #rows: string[] = [];
+  readonly #lines: string[] = [];
+  #total: number | undefined = undefined;
+  #error: string | undefined = undefined;
+
+  /** @param show called only for the first rows */
+  addRow(show: () => readonly string[]): void {
+    if (this.rowCount <= MAX_ROWS) this.#rows.push(this.rowCount < MAX_ROWS ? `(${show().join(', ')})` : '…');
+    this.rowCount++;
+  }
+
+  /** Ends a result, and returns its line. */
+  endResult(tag: string, rows: number | undefined): string {
+    const line = abbreviate(this.rowCount === 0 ? tag : `${tag}: ${this.#rows.join(', ')}`, MAX_LINE_LENGTH);
+    if (rows !== undefined) this.#total = (this.#total ?? 0) + rows;
+    [this.#rows, this.rowCount] = [[], 0];
+    this.#lines.push(line);
+    return line;
+  }
+
+  fail(error: string): void {
+    this.#error ??= error;
+  }
+
+  summary(): CallReply {
+    const text = abbreviate(this.#error ?? this.#lines.join('; '), MAX_LINE_LENGTH);
+    if (this.#error !== undefined) return { text, isError: true };
+    return this.#total === undefined ? { text } : { text, rows: this.#total };
+  }
+}

@@ -1,0 +1,110 @@
+import type { Request } from '../../definition/calls/protocol.ts';
+import type { CallKind } from '../../history/call.ts';
+import { callsUnknownFunction } from './functions.ts';
+import { tablesOf } from './tables.ts';
+import { type Dialect, keywords, type Token, tokenize } from './tokens.ts';
+import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
+
+/** Drivers that put values into the SQL send ever new texts. */
+const MAX_CACHED_CHARACTERS = 4_000_000;
+const QUERIES = keywords('select with values table ( declare copy explain set');
+const WITHOUT_DATA = keywords(`
+  show reset discard use savepoint release prepare deallocate close move listen unlisten notify unlock describe desc
+  analyze vacuum checkpoint flush kill xa`);
+const LOCK_FUNCTION = /^(?:pg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?|get_lock)$/i;
+const SOURCE_TAG = /\b(?:file|source_location|line)[=:]'?([^',*\s]+)/;
+
+interface Analysis {
+  readonly facts: Omit<Request, 'text'>;
+  readonly show: (values: readonly string[]) => string;
+}
+
+type Statement = Pick<Request, 'name' | 'kind' | 'reads' | 'writes'> & { readonly locks: boolean };
+
+const caches = { postgres: new Map<string, Analysis>(), mysql: new Map<string, Analysis>() };
+let cachedCharacters = 0;
+
+/**
+ * Describes a query, which may consist of several statements.
+ *
+ * @param values its parameters as they are shown
+ */
+export function sqlRequest(sql: string, dialect: Dialect, values: readonly string[] = []): Request {
+  let analysis = caches[dialect].get(sql);
+  if (analysis === undefined) {
+    if ((cachedCharacters += sql.length) > MAX_CACHED_CHARACTERS) {
+      for (const cache of Object.values(caches)) cache.clear();
+      cachedCharacters = sql.length;
+    }
+    caches[dialect].set(sql, (analysis = analyze(sql, dialect)));
+  }
+  return { text: analysis.show(values) || analysis.facts.name, ...analysis.facts };
+}
+
+function analyze(sql: string, dialect: Dialect): Analysis {
+  const { tokens, comments } = tokenize(sql, dialect);
+  const groups: Token[][] = [[]];
+  for (const token of tokens)
+    if (token.key === ';') groups.push([]);
+    else groups.at(-1)!.push(token);
+  const statements = groups.filter(({ length }) => length > 0).map((group) => describeStatement(group, dialect));
+  const bounds = statements.filter(({ kind }) => kind === 'begin' || kind === 'commit' || kind === 'rollback');
+  const [first, last] = [bounds[0], bounds.at(-1)];
+  const leavesTransactionOpen = last && (last.kind === 'begin' || / and chain/i.test(last.name));
+  const strongest = (['write', 'read'] as const).find((kind) => statements.some((one) => one.kind === kind));
+  const endsEarlier = first?.kind === 'commit' || (first?.kind === 'rollback' && strongest === undefined);
+  const source = sourceIn(comments);
+  return {
+    facts: {
+      name: [...new Set(statements.map(({ name }) => name))].join('; ') || '(empty query)',
+      kind: endsEarlier ? first.kind : (strongest ?? (leavesTransactionOpen ? 'begin' : 'other')),
+      reads: [...new Set(statements.flatMap(({ reads }) => reads))],
+      writes: [...new Set(statements.flatMap(({ writes }) => writes))],
+      ...(statements.some(({ locks }) => locks) && { locks: true }),
+      ...(leavesTransactionOpen !== undefined && { leavesTransactionOpen }),
+      ...(source !== undefined && { source }),
+    },
+    show: templateOf(tokens),
+  };
+}
+
+function describeStatement(tokens: readonly Token[], dialect: Dialect): Statement {
+  const name = nameOf(withShortColumnLists(tokens));
+  const verb = tokens[0]!.key;
+  const control = controlKindOf(tokens) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
+  if (control !== undefined) return { name, kind: control, reads: [], writes: [], locks: false };
+  // Sequelize inserts through a temporary function, which it creates and calls in one query.
+  const body = verb === 'DO' || verb === 'CREATE' ? tokens.find(({ text }) => /^\$\w*\$/.test(text)) : undefined;
+  const code = body === undefined ? tokens : tokenize(body.text.replaceAll(/^\$\w*\$|\$\w*\$$/g, ''), dialect).tokens;
+  const { reads, writes } = tablesOf(code, dialect);
+  const locks = verb === 'LOCK' || code.some((_, i) => locksAt(code, i));
+  const isQuery = verb === 'LOCK' || verb === 'FETCH' || (QUERIES.has(verb) && !callsUnknownFunction(tokens));
+  const kind =
+    !isQuery || writes.length > 0 ? 'write' : reads.length > 0 || locks || verb === 'FETCH' ? 'read' : 'other';
+  return { name, kind, reads, writes, locks };
+}
+
+function controlKindOf(tokens: readonly Token[]): CallKind | undefined {
+  const start = tokens
+    .slice(0, 3)
+    .map(({ key }) => `${key} `)
+    .join('');
+  if (/^(?:BEGIN (?!NOT )|START TRANSACTION |XA (?:START|BEGIN) )/.test(start)) return 'begin';
+  if (/^(?:(?:XA )?COMMIT|END(?! IF| LOOP)|PREPARE TRANSACTION) /.test(start)) return 'commit';
+  if (/^(?:(?:XA )?ROLLBACK|ABORT) /.test(start)) return start.includes(' TO ') ? 'other' : 'rollback';
+  return undefined;
+}
+
+function locksAt(tokens: readonly Token[], i: number): boolean {
+  const [{ key, text }, next = ''] = [tokens[i]!, tokens[i + 1]?.key];
+  if (key === 'FOR') return /^(?:UPDATE|SHARE|NO|KEY)$/.test(next);
+  return (key === 'SHARE' && next === 'MODE') || (next === '(' && LOCK_FUNCTION.test(text));
+}
+
+/** The file and line in a comment of sqlcommenter or of Rails. */
+function sourceIn(comments: readonly string[]): string | undefined {
+  const tag = SOURCE_TAG.exec(comments.join(' '))?.[1];
+  // Drivers with %s placeholders double the percent signs.
+  const decoded = tag && new URLSearchParams(`=${tag.replaceAll('%%', '%')}`).get('');
+  return /^.+?\.\w+(?::\d+|$)/.exec(decoded ?? '')?.[0];
+}

@@ -1,0 +1,99 @@
+import { type Dialect, keywords, type Token } from './tokens.ts';
+
+/** How a clause uses its tables. A `change` also depends on their rows. */
+type Use = 'read' | 'insert' | 'change';
+
+/** The state within one pair of parentheses. */
+interface Scope {
+  /** Set within a list of tables. */
+  use?: Use | undefined;
+  expectsTable?: boolean;
+  /** The last keyword that began a statement. Without one, FROM belongs to a function such as EXTRACT. */
+  verb?: string;
+}
+
+const VERBS = keywords('select insert replace update delete merge load');
+const MODIFIERS = keywords('only lateral table into ignore low_priority high_priority delayed if not exists');
+const QUERY_STARTS = keywords('select with');
+const LIST_ENDS = keywords('where group order having limit union intersect except returning set values when ;');
+/** After these, UPDATE, DELETE and INSERT name no table. */
+const BEFORE_ACTIONS = keywords('for key do on');
+
+/** The tables in some statements. It may also return other names, such as those of common table expressions. */
+export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: string[]; writes: string[] } {
+  const [reads, writes] = [new Set<string>(), new Set<string>()];
+  const scopes: Scope[] = [{}];
+  const isUpsert = tokens.some(
+    ({ key }, i) => key === 'IGNORE' || ((key === 'CONFLICT' || key === 'DUPLICATE') && tokens[i - 1]?.key === 'ON'),
+  );
+  for (const [i, token] of tokens.entries()) {
+    const { key, type } = token;
+    const [scope, next] = [scopes.at(-1)!, tokens[i + 1]?.key];
+    if (key === '(' || key === '[' || key === 'CASE') {
+      scopes.push(scope.expectsTable ? { use: scope.use, expectsTable: true } : {});
+      scope.expectsTable = false;
+    } else if (key === ')' || key === ']' || (key === 'END' && !scope.use))
+      scopes.length = Math.max(1, scopes.length - 1);
+    else if (scope.expectsTable && !QUERY_STARTS.has(key) && !(VERBS.has(key) && next === 'FROM')) {
+      if (key === '.' || next === '.' || MODIFIERS.has(key)) continue;
+      scope.expectsTable = false;
+      if (key === 'SET' || (key === 'VALUES' && next === '(')) scope.use = undefined;
+      const isName = type === 'word' || type === 'quoted' || token.text.startsWith('"');
+      if (!isName || scope.use === undefined || (scope.use === 'read' && next === '(' && scope.verb)) continue;
+      if (scope.use !== 'insert' || isUpsert) reads.add(nameOf(token, dialect));
+      if (scope.use !== 'read') writes.add(nameOf(token, dialect));
+    } else if (key !== '') {
+      const use = useAfter(tokens, i, scope, dialect);
+      const isVerb = VERBS.has(key) && (next !== '(' || key === 'SELECT' || key === 'UPDATE');
+      const endsList = isVerb || (LIST_ENDS.has(key) && tokens[i - 1]?.key !== 'FOR');
+      if (isVerb) scope.verb = key;
+      if (use !== undefined || endsList) scope.use = use;
+      scope.expectsTable = use !== undefined;
+    }
+  }
+  return { reads: [...reads], writes: [...writes] };
+}
+
+/** The use of the table that follows a token, if one does. */
+function useAfter(tokens: readonly Token[], i: number, { use, verb }: Scope, dialect: Dialect): Use | undefined {
+  const [previous, next] = [tokens[i - 1]?.key, tokens[i + 1]?.key];
+  const isFirst = previous === undefined || previous === ';';
+  switch (tokens[i]!.key) {
+    case ',':
+    case 'STRAIGHT_JOIN':
+      return use;
+    case 'JOIN':
+      return use ?? 'read';
+    case 'FROM':
+      if (verb === undefined || previous === 'DISTINCT') return undefined;
+      return verb === 'DELETE' ? 'change' : 'read';
+    case 'USING':
+      if (verb !== 'DELETE' && verb !== 'MERGE') return undefined;
+      return dialect === 'mysql' ? 'change' : 'read';
+    case 'UPDATE':
+      return BEFORE_ACTIONS.has(previous) || next === 'FROM' || next === ',' ? undefined : 'change';
+    case 'INSERT':
+      return isFirst ? 'insert' : undefined;
+    case 'INTO':
+      return verb === 'MERGE' || verb === 'REPLACE' ? 'change' : 'insert';
+    case 'REPLACE':
+    case 'TRUNCATE':
+      return isFirst ? 'change' : undefined;
+    case 'COPY':
+      if (!isFirst || next === '(') return undefined;
+      return tokens.some(({ key }) => key === 'TO') ? 'read' : 'insert';
+    case 'LOCK':
+      return isFirst && next !== 'TABLES' ? 'read' : undefined;
+    case 'TABLES':
+      return previous === 'LOCK' ? 'read' : undefined;
+    case 'TABLE':
+      return /^(?:CREATE|ALTER|DROP|RENAME)$/.test(tokens[0]!.key) ? 'change' : 'read';
+    default:
+      return undefined;
+  }
+}
+
+function nameOf({ type, text }: Token, dialect: Dialect): string {
+  if (type !== 'word') return text.slice(1, -1).replaceAll(text[0]!.repeat(2), text[0]!);
+  return dialect === 'postgres' ? text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase()) : text;
+}
