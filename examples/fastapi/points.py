@@ -6,7 +6,7 @@ from redis.asyncio import Redis
 
 ADD_ONCE = "if redis.call('SADD', KEYS[1], ARGV[1]) == 1 then redis.call('INCRBY', KEYS[2], ARGV[2]) end"
 app = FastAPI()
-redis = Redis(host="redis", socket_timeout=1)
+redis = Redis.from_url(os.environ["REDIS_URL"], socket_timeout=1)
 
 
 @app.post("/points")

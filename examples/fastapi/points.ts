@@ -4,10 +4,11 @@
 //   npx capcheck run examples/fastapi/points.ts --variant fixed
 import { command, defineTest, http, node, redis, workloads } from 'capcheck';
 
-const uvicorn = ['uvicorn', '--host', '0.0.0.0', 'points:app'];
+const uvicorn = ['uvicorn', '--host', '0.0.0.0', '--port', '8000', 'points:app'];
+const env = { REDIS_URL: 'redis://redis' };
 
 export const buggy = defineTest({
-  nodes: { redis: redis(), api: command(uvicorn), gateway: node('./gateway.js') },
+  nodes: { redis: redis(), api: command(uvicorn, { env }), gateway: node('./gateway.js') },
   workload: workloads.counter(),
   operations: 40,
   client: () => ({
@@ -19,5 +20,5 @@ export default buggy;
 
 export const fixed = defineTest({
   ...buggy.definition,
-  nodes: { ...buggy.definition.nodes, api: command(uvicorn, { env: { DEDUPLICATE: '1' } }) },
+  nodes: { ...buggy.definition.nodes, api: command(uvicorn, { env: { ...env, DEDUPLICATE: '1' } }) },
 });

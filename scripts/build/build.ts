@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
 import { STORE_NAMES, storeEntry } from '../../src/stores/catalogue.ts';
-import { packageFile, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
+import { packageFile, PRELOAD, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
 import { bundleClient } from './bundle-client.ts';
 import { TSC } from './compilers.ts';
 
@@ -29,7 +29,7 @@ function removeOutputs(pattern: RegExp): void {
 }
 
 async function bundle(): Promise<void> {
-  removeOutputs(/\.(js|map)$/);
+  removeOutputs(/\.(c?js|map)$/);
   const common = { absWorkingDir: ROOT, outbase: 'src', outdir: DIST, format: 'esm', platform: 'node' } as const;
   const { command, ...programs } = PROGRAMS;
   await build({ ...common, entryPoints: [sourceOf(command)] });
@@ -38,6 +38,8 @@ async function bundle(): Promise<void> {
   const runsOnNodes = (entry: string): boolean =>
     entry === 'api/runtime' || entry.startsWith('hosts/guest/') || entry === PROGRAMS.tlsFront;
   await build({ ...common, entryPoints: entries.filter(runsOnNodes).map(sourceOf), bundle: true, target: 'node20' });
+  const commonJs = { format: 'cjs', outExtension: { '.js': '.cjs' } } as const;
+  await build({ ...common, ...commonJs, entryPoints: [sourceOf(PRELOAD)], bundle: true, target: 'node16' });
   await build({
     ...common,
     entryPoints: entries.filter((entry) => !runsOnNodes(entry)).map(sourceOf),

@@ -1,11 +1,30 @@
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from './jiti.ts';
 
-/** On Debian, only root has `ip`, `nft` and similar programs on the PATH. */
-export const SEARCH_PATH: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
+/** On Debian, only root has `ip`, `nft` and similar programs on the PATH. On macOS, an editor's PATH may lack Homebrew. */
+export const SEARCH_PATH: string = [
+  ...[process.env['PATH'] ?? '', '/usr/sbin', '/sbin'],
+  ...(process.platform === 'darwin' ? homebrewFolders() : []),
+].join(':');
+
+/** Homebrew does not link the programs of versioned packages, such as `postgresql@17`. */
+function homebrewFolders(): readonly string[] {
+  return ['/opt/homebrew', '/usr/local'].flatMap((prefix) => [
+    join(prefix, 'bin'),
+    ...versionedPrograms(join(prefix, 'opt'), /^(postgresql|mariadb|redis)@/),
+  ]);
+}
+
+/** The `bin` of each matching entry of a folder, with the newest version first. */
+export function versionedPrograms(folder: string, pattern: RegExp): readonly string[] {
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => pattern.test(name))
+    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+    .map((name) => join(folder, name, 'bin'));
+}
 
 /** Whether there is a program with this name, or a file at this path from `directory`. A path may name a library, which is not executable. */
 export function hasProgram(name: string, directory = '.'): boolean {
@@ -76,22 +95,38 @@ export function importPackage<Module>(name: string): Promise<Module> {
 /** Privileges of this process: `root` on the machine, root only `inside` a user namespace, or a normal `user`. */
 export function rights(): 'root' | 'inside' | 'user' {
   if (process.getuid?.() !== 0) return 'user';
-  const [, , length] = readFileSync('/proc/self/uid_map', 'utf8').trim().split(/\s+/);
-  return length === '4294967295' ? 'root' : 'inside';
+  return userRanges()[0]?.count === ALL_USERS ? 'root' : 'inside';
+}
+
+const ALL_USERS = 2 ** 32 - 1;
+
+/** The ids that exist in the user namespace of this process. */
+function userRanges(): readonly { readonly first: number; readonly count: number }[] {
+  const map = existsSync('/proc/self/uid_map') ? readFileSync('/proc/self/uid_map', 'utf8') : `0 0 ${ALL_USERS}`;
+  return [...map.matchAll(/(\d+) +\d+ +(\d+)/g)].map(([, first, count]) => ({
+    first: Number(first),
+    count: Number(count),
+  }));
 }
 
 /** Id of the user and group `nobody`, which is the same on every Linux. */
 export const NOBODY = 65_534;
 
+/** Whether this process is root, and can give files and processes to `nobody`, as it also can in a rootless container. */
+export function canBecomeNobody(): boolean {
+  return process.getuid?.() === 0 && userRanges().some(({ first, count }) => first <= NOBODY && NOBODY < first + count);
+}
+
 /** Prefix of the command line for a program that refuses to run as root. */
 export function asNobody(): readonly string[] {
-  const as: Readonly<Record<ReturnType<typeof rights>, readonly string[]>> = {
-    root: ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'],
-    // This namespace has no other user. A nested one maps the same user to another id.
-    inside: ['unshare', '--user', `--map-user=${NOBODY}`, `--map-group=${NOBODY}`],
-    user: [],
-  };
-  return as[rights()];
+  if (canBecomeNobody()) return ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
+  // This namespace has no other user. A nested one maps the same user to another id.
+  return rights() === 'inside' ? ['unshare', '--user', `--map-user=${NOBODY}`, `--map-group=${NOBODY}`] : [];
+}
+
+/** Like `asNobody`, for a whole command line. Where it can, it uses options of `spawn` in place of a tool of Linux. */
+export function spawnAsNobody(argv: readonly string[]): { argv: readonly string[]; uid?: number; gid?: number } {
+  return canBecomeNobody() ? { argv, uid: NOBODY, gid: NOBODY } : { argv: [...asNobody(), ...argv] };
 }
 
 /**

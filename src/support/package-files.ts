@@ -24,6 +24,9 @@ export const PROGRAMS = {
   determinismJob: 'search/determinism/job-process',
 } as const;
 
+/** The module that live Node processes load behind proxies. It is built as one CommonJS file, for `--require`. */
+export const PRELOAD = 'runners/live/proxies/preload';
+
 /** The folder of the running code: `dist` or `src`. */
 export const CODE_ROOT: URL = new URL('../', import.meta.url);
 

@@ -1,5 +1,5 @@
-import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { execFile, spawn, spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { findPackage } from './machine.ts';
@@ -10,6 +10,22 @@ import { findPackage } from './machine.ts';
  */
 export function endWithThisProcess(signal: NodeJS.Signals = 'SIGKILL'): readonly string[] {
   return ['setpriv', '--pdeathsig', signal, 'sh', '-c', '[ "$PPID" = "$0" ] && exec "$@"', String(process.pid)];
+}
+
+/**
+ * Like `endWithThisProcess`, on any Unix: a shell kills these processes when this one ends, which closes the shell's input.
+ * Returns a function that cancels it.
+ *
+ * @param pids negative for process groups
+ * @param warning a signal that they get a second before the kill
+ */
+export function killAfterThisProcess(pids: readonly number[], warning?: NodeJS.Signals): () => void {
+  const send = (signal: string): string => `kill -s ${signal.replace('SIG', '')} -- "$@"`;
+  const steps = ['read -r _ && exit', ...(warning ? [send(warning), send('CONT'), 'sleep 1'] : []), send('KILL')];
+  const args = ['-c', steps.join('; '), 'sh', ...pids.map(String)];
+  const { stdin } = spawn('/bin/sh', args, { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  stdin.on('error', () => undefined);
+  return () => void stdin.end('\n');
 }
 
 /** The command line that runs a JavaScript or TypeScript file with this Node, and lets it import these others. */
@@ -37,12 +53,30 @@ export function forEachLine(input: Readable, listener: (line: string) => void): 
   createInterface({ input, crlfDelay: Infinity }).on('line', (line) => line !== '' && listener(line));
 }
 
-/** The ids of a process and all its descendants. */
+/** The ids of a process and all its descendants; only its own on a machine with neither /proc nor `ps`. */
 export function treeOf(pid: number): readonly number[] {
+  return existsSync(`/proc/self/task/${process.pid}/children`) ? treeFromProc(pid) : treeFromPs(pid);
+}
+
+export function treeFromPs(root: number): readonly number[] {
+  const { stdout } = spawnSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' });
+  const rows = [...(stdout ?? '').matchAll(/(\d+) +(\d+)/g)];
+  const tree = new Set([root]);
+  for (const known of tree) for (const [, pid, parent] of rows) if (Number(parent) === known) tree.add(Number(pid));
+  return [...tree];
+}
+
+function treeFromProc(pid: number): readonly number[] {
   const threads = unlessExited(() => readdirSync(`/proc/${pid}/task`));
   if (threads === undefined) return [];
   const children = threads.map((id) => unlessExited(() => readFileSync(`/proc/${pid}/task/${id}/children`, 'utf8')));
-  return [pid, ...(children.join(' ').match(/\d+/g) ?? []).flatMap((child) => treeOf(Number(child)))];
+  return [pid, ...(children.join(' ').match(/\d+/g) ?? []).flatMap((child) => treeFromProc(Number(child)))];
+}
+
+/** The processes whose environment has this text, including those that have lost their parents. Empty without /proc. */
+export function processesWith(text: string): readonly number[] {
+  const pids = (existsSync('/proc') ? readdirSync('/proc') : []).map(Number).filter(Number.isInteger);
+  return pids.filter((pid) => unlessExited(() => readFileSync(`/proc/${pid}/environ`))?.includes(text) === true);
 }
 
 /** The result of an access to another process; undefined if that has exited. */

@@ -1,21 +1,21 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, type TestContext, test } from 'vitest';
 import { loadTests } from '../../src/definition/tests/load-test.ts';
-import { missingFor, usesProxies } from '../../src/runners/live/doctor.ts';
+import { missingFor } from '../../src/runners/live/doctor.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 async function live({ skip }: TestContext, fixture: string, ...flags: readonly string[]) {
   const file = fileURLToPath(new URL(`../fixtures/services/domain/${fixture}.ts`, import.meta.url));
   const [first] = (await loadTests(file)).values();
-  const missing = [...missingFor(first!), ...(usesProxies(first!) ? ['network namespaces'] : [])];
+  const missing = missingFor(first!);
   skip(missing.length > 0, `requires ${missing.join(', ')}`);
   return runBuiltCli(['live', file, ...flags], { cwd: temporaryFolder() });
 }
 
 describe('live runs', () => {
-  test('a library reaches a fake over https, whose effects show a double charge', async (context) => {
-    const { code, out, err } = await live(context, 'shop', '--variant', 'forgetful', '--faults', 'none');
+  test.for([[], ['--proxies']])('a library reaches a fake over https, and charges twice %s', async (flags, context) => {
+    const { code, out, err } = await live(context, 'shop', '--variant', 'forgetful', '--faults', 'none', ...flags);
     expect(code, err).toBe(1);
     expect(out).toMatch(/charged-once violated.*"telemetry.example.com" could not be resolved.*duplicate/s);
   });

@@ -11,8 +11,8 @@ export interface CommandOptions extends RoleHooks {
   /** Number of hosts that run the command. Default: 1. */
   readonly count?: number;
   /**
-   * Added to `HOSTNAME`, `CAPCHECK_DATA` (the host's data folder) and the inherited variables: all in a live run, and in
-   * the simulation only those that locate a runtime, such as `PATH`.
+   * Added to `HOSTNAME`, `CAPCHECK_DATA` (the host's data folder) and the inherited variables: in a live run all that
+   * locate no store, and in the simulation only those that locate a runtime, such as `PATH`.
    */
   readonly env?: Texts | ((context: StartContext) => Texts);
   /** Files to write into the host's data folder before `prepare`, by relative path. */
@@ -36,6 +36,7 @@ const OPTIONS = {
   ...{ count: undefined, env: undefined, files: undefined, cwd: ['test', 'data'], refusesRoot: undefined },
   ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
   ...{ prepare: undefined, ready: undefined, afterReady: undefined, leader: undefined, promote: undefined },
+  fixedPorts: undefined,
 };
 
 /**
@@ -65,6 +66,9 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   for (const [name, value] of Object.entries({ count, diskMebibytes: hooks.diskMebibytes ?? 1 }))
     if (!Number.isInteger(value) || value < 1)
       throw new RangeError(`command(): ${name} must be a positive integer, not ${value}`);
+  const { fixedPorts = [] } = hooks;
+  if (!Array.isArray(fixedPorts) || !fixedPorts.every((port) => Number.isInteger(port) && port > 0 && port < 2 ** 16))
+    throw new TypeError(`command(): fixedPorts must be a list such as [8000], not ${JSON.stringify(fixedPorts)}`);
   return defineNode({
     count,
     ...(aliases && { aliases }),

@@ -7,11 +7,21 @@ export interface LiveHost {
   readonly name: string;
   /** IPv4 address for connections from other hosts and clients. */
   readonly address: string;
-  /** Address on which its servers listen. It differs from `address` only with `--proxies`. */
+  /** Address on which its servers listen. It differs from `address` only with proxies. */
   readonly bind: string;
   /** Absolute path of a folder on its disk, empty at the start of a run. */
   readonly data: string;
+  /** The port on which its server must listen, so that others reach it under the given one. They differ only with proxies. */
+  readonly port: (port: number) => number;
+  /** Where its programs must connect to reach a port of another host. It differs from the arguments only with proxies. */
+  readonly route: (host: string, port: number) => { readonly host: string; readonly port: number };
 }
+
+/** The part of a `LiveHost` that has a network of its own. */
+export const OWN_PORTS: Pick<LiveHost, 'port' | 'route'> = {
+  port: (port) => port,
+  route: (host, port) => ({ host, port }),
+};
 
 /** The argument of the functions that concern a whole role. They run where the clients do, and reach every host. */
 export interface RoleContext {
@@ -54,6 +64,13 @@ export interface ProcessCommand {
   /** The working directory: the folder of the test file, or the host's `data`. */
   readonly cwd: 'test' | 'data';
   readonly refusesRoot?: boolean;
+  /** Sent before the kill at the end of a live run, to a server that would otherwise leave shared memory behind. */
+  readonly quitSignal?: NodeJS.Signals;
+}
+
+/** Takes the connections to a store, and passes them on to its server. */
+export interface Front {
+  accept(client: { write(bytes: Uint8Array): void; close(): void }): { receive(bytes: Buffer): void; close(): void };
 }
 
 /** The steps in the life of a role's hosts. The order is `prepare`, start, `ready`, `afterReady`; then the next role begins. */
@@ -62,6 +79,11 @@ export interface RoleHooks {
   readonly requires?: readonly Requirement[];
   /** Size of each host's disk, in MiB. Disks are in memory, and take only the space in use. Default: 1,024. */
   readonly diskMebibytes?: number;
+  /**
+   * Ports that the program cannot change. With proxies, they are not translated, and must be free. Without this option,
+   * such ports are found through /proc or `lsof`.
+   */
+  readonly fixedPorts?: readonly number[];
   /** Fills the data folders before the first start. */
   prepare?(context: RoleContext): unknown;
   /**
@@ -83,6 +105,12 @@ export interface LiveRole extends RoleHooks {
   processes(context: StartContext): readonly ProcessCommand[];
   /** Set if the program may never listen, as a queue worker. It then also counts as ready once it is idle. */
   readonly mayNotListen?: true;
+  /** For a store that proxies can move to another port: its usual one. Other stores need an address for each host. */
+  readonly storePort?: number;
+  /** For a store that is reached through a front. That is a process in a host's own network, and else a part of the proxy. */
+  readonly front?: { readonly port: number; readonly argv: Argv; open(dataFolder: string): Front };
+  /** For a store: further arguments of its first process, in a run in which no disk fails. */
+  readonly noSyncFlags?: Argv;
   /** For a store: terminates each session of a client with a probability, from 0 to 1. */
   terminateSessions?(host: LiveHost, probability: number): Promise<unknown>;
   /** For a store: makes it refuse writes as a replica does, or accept them again. */

@@ -7,10 +7,19 @@ export function missingRequirements(requirements: readonly Requirement[], file: 
   return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
 }
 
+/** Homebrew has the same names as Debian, without `-server`. */
+function onThisSystem(install: string): string {
+  return process.platform === 'darwin'
+    ? install.replace(/^apt-get install (\S+?)(-server)?$/, 'brew install $1')
+    : install;
+}
+
 /** Undefined if it is installed. */
 export function describeMissing(requirement: Requirement, directory?: string): string | undefined {
   if ('program' in requirement)
-    return hasProgram(requirement.program, directory) ? undefined : `${requirement.program} (${requirement.install})`;
+    return hasProgram(requirement.program, directory)
+      ? undefined
+      : `${requirement.program} (${onThisSystem(requirement.install)})`;
   const isFound = [directory, process.cwd()].some((place) => findPackage(requirement.package, place) !== undefined);
   return isFound ? undefined : `package ${requirement.package} (${requirement.install})`;
 }

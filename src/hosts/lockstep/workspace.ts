@@ -2,7 +2,7 @@ import { chownSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { compileClockLibrary } from '../../support/compile-c.ts';
-import { hasProgram, NOBODY, rights } from '../../support/machine.ts';
+import { canBecomeNobody, hasProgram, NOBODY } from '../../support/machine.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 
 export type Program = { readonly program: string; readonly install: string };
@@ -29,7 +29,7 @@ export class Workspace {
     const obstacle = obstacleTo(server);
     if (obstacle !== undefined) throw new ServiceError(`${obstacle}. Alternatively, use engine: 'embedded'.`);
     this.folder = makeTemporaryFolder('capcheck-live-');
-    if (rights() === 'root') chownSync(this.folder, NOBODY, NOBODY);
+    if (canBecomeNobody()) chownSync(this.folder, NOBODY, NOBODY);
     this.library = this.path('lockstep.so');
     compileClockLibrary('src/hosts/lockstep/library.c', this.library, extensions);
   }

@@ -4,6 +4,8 @@ import { describeMissing, missingRequirements } from '../../definition/nodes/req
 import type { Test } from '../../definition/tests/test.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { failureInNamespaces, rights, whyNoNamespaces } from '../../support/machine.ts';
+import { needsOwnAddress } from './proxies/layout.ts';
+import { hasLoopbackAddresses } from './proxies/socket-table.ts';
 
 /** The kinds of faults in live runs. */
 export const LIVE_KINDS = [
@@ -38,25 +40,33 @@ const FAULT_REQUIREMENTS: Partial<Record<FaultKind, Requirement>> = {
 };
 
 /** The requirements of a test that are not installed, each with a command that installs it. */
-export function missingFor({ nodes, file }: Test): readonly string[] {
-  if (process.platform !== 'linux') return ['Linux'];
+export function missingFor(test: Test): readonly string[] {
+  const { nodes, file } = test;
+  if (process.platform === 'win32') return ['Linux or macOS (on Windows, use WSL)'];
   const requirements = Object.values(nodes).flatMap(({ live, aliases }) => [
     ...(live?.requires ?? []),
     ...(aliases ? [OPENSSL] : []),
   ]);
-  return missingRequirements(requirements, file);
+  const clusters = Object.keys(nodes).filter((role) => needsOwnAddress(nodes[role]!));
+  const lacksAddresses = clusters.length > 0 && !hasLoopbackAddresses() && usesProxies(test);
+  const addresses = `a loopback address for each host of ${clusters.join(', ')} (use Linux with /proc, or a single postgres(), redis() or mariadb())`;
+  return [...missingRequirements(requirements, file), ...(lacksAddresses ? [addresses] : [])];
 }
 
-/** Whether links are cut with loopback proxies instead of network namespaces. */
-export function usesProxies({ live }: Pick<Test, 'live'>): boolean {
-  return live.proxies ?? whyNoNamespaces() !== undefined;
+type Settings = Pick<Test, 'nodes' | 'live'> & Partial<Pick<Test, 'workload'>>;
+
+/** Whether hosts are connected by loopback proxies instead of network namespaces. Only proxies see calls. */
+export function usesProxies({ live, workload }: Settings): boolean {
+  const isAtomic = typeof workload === 'object' && workload.atomic !== undefined;
+  return isAtomic || (live.proxies ?? whyNoNamespaces() !== undefined);
 }
 
 /** Why a kind of fault cannot be injected into this test on this machine; undefined if it can. */
-export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>): string | undefined {
+export function whyNotLive(kind: FaultKind, test: Settings): string | undefined {
   if (!LIVE_KINDS.some((known) => known === kind)) return 'only the simulation has it';
   const proxies = usesProxies(test);
   const requirement = FAULT_REQUIREMENTS[kind];
+  if (requirement !== undefined && !existsSync('/proc/self')) return 'requires Linux with /proc';
   const missing = requirement && describeMissing(requirement);
   if (missing !== undefined) return `requires ${missing}`;
   if ((kind === 'power-loss' || kind === 'full-disk') && proxies) return 'requires namespaces';
@@ -86,7 +96,7 @@ export function whyNotLive(kind: FaultKind, test: Pick<Test, 'nodes' | 'live'>):
  */
 export function examine(files: readonly ReadonlyMap<string, Test>[]): readonly string[] {
   const reason = whyNoNamespaces();
-  const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead`}`;
+  const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead (docs/reference/proxies.md)`}`;
   const faults = LIVE_KINDS.filter((kind) => kind !== 'fail-over').flatMap((kind) => {
     const why = whyNotLive(kind, { nodes: {}, live: {} });
     return why === undefined ? [] : [`fault ${kind}: no, ${why}`];

@@ -9,7 +9,6 @@ import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { phasesOf } from '../../workloads/client-program.ts';
-import { checkAliases } from './aliases.ts';
 import { missingFor, whyNotLive } from './doctor.ts';
 import { runLive } from './run-live.ts';
 
@@ -68,7 +67,8 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
     },
     run: (plan, context) => run(test, plan, context),
     tryOut() {
-      checkAliases(test);
+      if (test.workload.atomic !== undefined && test.live.proxies === false)
+        throw new ModuleError(`${test.name}: a test of atomicity always uses proxies; remove "live.proxies".`);
       const missing = missingFor(test);
       if (missing.length > 0) throw new ModuleError(`${test.name} requires ${missing.join(', ')}.`);
     },

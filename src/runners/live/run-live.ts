@@ -8,7 +8,7 @@ import type { ServiceTest } from '../../definition/tests/test.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { inNamespaces, SEARCH_PATH } from '../../support/machine.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { endWithThisProcess, forEachLine } from '../../support/processes.ts';
+import { endWithThisProcess, forEachLine, killAfterThisProcess, unlessExited } from '../../support/processes.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
@@ -100,13 +100,21 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
 
 function startDriver(proxies: boolean, env: NodeJS.ProcessEnv): ChildProcess {
   const node = [process.execPath, fileURLToPath(entryFile(PROGRAMS.liveDriver))];
-  // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
-  const prefix = proxies ? endWithThisProcess('SIGTERM') : [...endWithThisProcess(), ...inNamespaces()];
+  const prefix = proxies ? [] : [...endWithThisProcess(), ...inNamespaces()];
   const [program = '', ...args] = [...prefix, ...node];
-  return spawn(program, args, {
+  const driver = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     env: { ...process.env, ...env, PATH: SEARCH_PATH },
     // Ctrl-C must reach only this process.
     detached: true,
+  });
+  const { pid } = driver;
+  if (!proxies || pid === undefined) return driver;
+  // Without a process namespace, the driver must live long enough to kill the descendants of its hosts.
+  const cancel = killAfterThisProcess([-pid], 'SIGTERM');
+  return driver.on('exit', () => {
+    // Its hooks may have started processes.
+    unlessExited(() => process.kill(-pid, 'SIGKILL'));
+    cancel();
   });
 }

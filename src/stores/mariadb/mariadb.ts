@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
-import type { NodeDefinition } from '../../definition/nodes/node-definition.ts';
+import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { execute } from '../../support/processes.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { query } from './connection.ts';
@@ -13,6 +13,7 @@ export const REQUIREMENTS: readonly Requirement[] = [
 
 /** The default of 96 MiB slows down every copy of the data. */
 const SMALL_LOG = '--innodb-log-file-size=8M';
+const NO_SYNC = ['--innodb-flush-log-at-trx-commit=2', '--debug-no-sync'];
 
 export function serverArgv({ data, bind }: LiveHost): Argv {
   return [
@@ -33,12 +34,15 @@ export async function createData({ hosts: [first, ...others] }: RoleContext): Pr
  * `test`. `settings` are options of `mariadbd`.
  */
 export function mariadb(options: Pick<StoreOptions, 'settings'> = {}): NodeDefinition {
-  return commandStore('mariadb', options, {
-    argv: ({ host }) => [...serverArgv(host), ...formatFlags(options.settings)],
+  const storePort = Number(options.settings?.['port'] ?? 3306);
+  const store = commandStore('mariadb', options, {
+    argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...options.settings, port: host.port(storePort) })],
     count: 1,
     refusesRoot: true,
     requires: REQUIREMENTS,
     prepare: createData,
     ready: ({ host }) => query(host.name, 'select 1'),
   });
+  const { live, ...node } = implementationOf(store);
+  return defineNode({ ...node, live: { ...live!, storePort, noSyncFlags: NO_SYNC } });
 }

@@ -13,6 +13,7 @@ import { PORT, POSTGRES } from './engine.ts';
 import { initdb, pathOf } from './programs.ts';
 import { createRelay } from './relay.ts';
 import { failIn, readSchema } from './schema.ts';
+import { relayToSocket } from './socket-relay.ts';
 
 const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
 /** A standby reconnects quickly, and still finds the log that it has missed. */
@@ -97,10 +98,14 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
         appendFileSync(join(standby.data, 'postgres', 'postgresql.conf'), `${formatConninfo(standby, primary)}\n`);
       }
     },
-    processes: ({ host }) => [
-      serverOf(host, options),
-      { argv: [process.execPath, fileURLToPath(entryFile(PROGRAMS.postgresFront)), host.bind], env: {}, cwd: 'data' },
-    ],
+    // On macOS, the server does not start without a locale.
+    processes: ({ host }) => [{ ...serverOf(host, options), env: { LC_ALL: 'C' }, quitSignal: 'SIGQUIT' }],
+    front: {
+      port: PORT,
+      argv: [process.execPath, fileURLToPath(entryFile(PROGRAMS.postgresFront))],
+      open: relayToSocket,
+    },
+    noSyncFlags: formatFlags({ fsync: 'off', full_page_writes: 'off' }),
     ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
     async afterReady({ hosts, directory }) {
       for (const file of readSchema(schema, directory))
@@ -111,7 +116,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
         data,
         `select pg_terminate_backend(pid) from pg_stat_activity where ${CLIENT_SESSIONS} and random() < ${probability}`,
       ),
-    ...(count === 1 && { demote }),
+    ...(count === 1 && { demote, storePort: PORT }),
     ...(count > 1 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPrimary) }),
   };
 }

@@ -1,19 +1,19 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { asNobody } from '../../support/machine.ts';
+import { SEARCH_PATH, spawnAsNobody, versionedPrograms } from '../../support/machine.ts';
 
-const DEBIAN_PROGRAMS = '/usr/lib/postgresql';
+/** The folders with the versions of Debian, of Red Hat and of Postgres.app. */
+const INSTALLATIONS = ['/usr/lib/postgresql', '/usr', '/Applications/Postgres.app/Contents/Versions'];
 
 /**
- * Path of a PostgreSQL program: beside the `postgres` on the PATH, or in the folder of Debian's newest server. Just its
+ * Path of a PostgreSQL program: beside the `postgres` on the PATH, or in the folder of the newest installed server. Just its
  * name if there is no server.
  */
 export function pathOf(program: string): string {
-  const versions = existsSync(DEBIAN_PROGRAMS) ? readdirSync(DEBIAN_PROGRAMS) : [];
   const folders = [
-    ...(process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== ''),
-    ...versions.sort((a, b) => Number(b) - Number(a)).map((version) => join(DEBIAN_PROGRAMS, version, 'bin')),
+    ...SEARCH_PATH.split(delimiter).filter((folder) => folder !== ''),
+    ...INSTALLATIONS.flatMap((folder) => versionedPrograms(folder, /^(pgsql-)?\d/)),
   ];
   const server = folders.map((folder) => join(folder, 'postgres')).find((path) => existsSync(path));
   return server === undefined ? program : join(dirname(realpathSync(server)), program);
@@ -26,6 +26,6 @@ export function pathOf(program: string): string {
  */
 export function initdb(data: string, prefix: readonly string[] = []): void {
   const flags = ['-A', 'trust', '-U', 'postgres', '--no-sync', '-E', 'UTF8', '--locale=C', '--wal-segsize=1'];
-  const [program = '', ...args] = [...asNobody(), ...prefix, pathOf('initdb'), '-D', data, ...flags];
-  execFileSync(program, args, { cwd: dirname(data), stdio: ['ignore', 'ignore', 'pipe'] });
+  const { argv, ...user } = spawnAsNobody([...prefix, pathOf('initdb'), '-D', data, ...flags]);
+  execFileSync(argv[0]!, argv.slice(1), { ...user, cwd: dirname(data), stdio: ['ignore', 'ignore', 'pipe'] });
 }

@@ -38,6 +38,7 @@ export function liveRedis(options: LiveOptions): LiveRole {
   const secret = JSON.stringify(password);
   const log = persistence !== 'none' && { appendonly: 'yes', appendfsync: persistence };
   const settings = { requirepass: secret, unixsocket: SOCKET, ...log, ...options.settings };
+  const port = Number(options.settings?.['port'] ?? PORT);
   const administer = ({ data }: LiveHost, ...words: readonly string[]): Promise<string> => {
     const login = password === '' ? [] : ['--no-auth-warning', '-a', password];
     return execute(['redis-cli', '-e', '-s', resolve(data, settings.unixsocket), ...login, ...words]);
@@ -54,13 +55,15 @@ export function liveRedis(options: LiveOptions): LiveRole {
     },
     ...(count === 1 &&
       replica === undefined && {
+        storePort: port,
+        noSyncFlags: ['--appendfsync', 'no'],
         // A replica of a master that it never reaches keeps its data.
         demote: (host, isDemoted) => administer(host, 'replicaof', ...(isDemoted ? [host.bind, '0'] : ['no', 'one'])),
       }),
     prepare({ hosts, hostsOf }) {
       const replicaof = `${hosts[0]!.address} ${PORT}`;
       for (const [i, host] of hosts.entries()) {
-        configure(host, i === 0 ? settings : { replicaof, ...settings });
+        configure(host, { ...(i > 0 && { replicaof }), ...settings, port: host.port(port) });
         if (count > 1) writeFileSync(join(host.data, 'sentinel.conf'), formatSentinelConfig(host, hosts));
       }
       if (replica !== undefined) configure(hostsOf(replica)[0]!, { replicaof, masterauth: secret });

@@ -1,3 +1,4 @@
+import { chmodSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BUILT_MAIN, startBuilt } from '../campaign/built-process.ts';
 import { Footprint } from './footprint.ts';
@@ -23,6 +24,8 @@ export async function killLive(
   cwd: string,
   moment: { readonly stage: (typeof STAGES)[number]; readonly millis: number },
 ): Promise<Killed> {
+  // Under root, a run avoids a temporary folder that `nobody` cannot enter.
+  chmodSync(cwd, 0o755);
   const footprint = new Footprint(cwd);
   const live = startBuilt(['live', ...args], cwd, BUILT_MAIN, { TMPDIR: cwd });
   await live.says(moment.stage);

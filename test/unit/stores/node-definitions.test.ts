@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import * as capcheck from '../../../src/api/index.ts';
+import { OWN_PORTS } from '../../../src/definition/nodes/live-role.ts';
 import { implementationOf, type NodeDefinition } from '../../../src/definition/nodes/node-definition.ts';
 import { isSupervised } from '../../../src/definition/tests/test.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
@@ -59,7 +60,7 @@ test.each([
   ['kafkaCluster', 'server.properties', 'min.insync.replicas', 'min.insync.replicas=77'],
   ['redisCluster', 'redis.conf', 'cluster-node-timeout', 'cluster-node-timeout 77'],
 ] as const)("a setting of %s() replaces capcheck's own in %s", async (name, file, setting, line) => {
-  const host = { name: 'db', address: '10.0.0.1', bind: '10.0.0.1', data: temporaryFolder() };
+  const host = { name: 'db', address: '10.0.0.1', bind: '10.0.0.1', data: temporaryFolder(), ...OWN_PORTS };
   const { live } = implementationOf(COMMANDS[name]({ settings: { [setting]: 77 } }));
   await live!.prepare!({ hosts: [host], hostsOf: () => [], directory: '.' });
   const lines = readFileSync(join(host.data, file), 'utf8').split('\n');

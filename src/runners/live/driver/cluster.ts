@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { CallLayer } from '../../../definition/calls/call-layer.ts';
 import { DISK_MEBIBYTES, type LiveHost, type LiveRole, type RoleContext } from '../../../definition/nodes/live-role.ts';
 import {
   describeExits,
@@ -13,24 +14,35 @@ import {
   startOrderOf,
 } from '../../../definition/nodes/role-life.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import { aliasesOf, hostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
+import { hostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
-import { asNobody } from '../../../support/machine.ts';
-import { endWithThisProcess } from '../../../support/processes.ts';
+import { asNobody, spawnAsNobody } from '../../../support/machine.ts';
+import { processesWith, unlessExited } from '../../../support/processes.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { within } from '../../../support/within.ts';
-import { tlsFront, trustFor } from '../aliases.ts';
+import { trustFor } from '../aliases.ts';
 import { Clocks } from '../clocks.ts';
+import { adviceFor } from '../proxies/advice.ts';
+import { HOST_FILES } from '../proxies/host-files.ts';
+import { ProxyNetwork } from '../proxies/proxy-network.ts';
 import { Disks } from './disks.ts';
 import { Host, type Launch } from './host.ts';
 import type { Journal } from './journal.ts';
 import { NamespaceNetwork } from './namespace-network.ts';
 import type { Disturbance, Network } from './network.ts';
-import { ProxyNetwork } from './proxy-network.ts';
 
-/** A program that has been found idle this often has started, and will not listen. */
-const IDLE_POLLS = 15;
+/** The shell reports a missing program, and finds it after the prefixes have changed the folder. */
+const EXEC = ['/bin/sh', '-c', 'exec "$@"', 'sh'];
+/** Experiments wait for each restart. */
+const QUICK_RESTART_MILLIS = 10;
+
+interface ClusterOptions {
+  readonly proxies: boolean;
+  readonly journal: Journal;
+  /** Called with an error that must end the run. */
+  readonly onFailure: (error: unknown) => void;
+}
 
 /** A host did not become ready. The message ends with its last output. */
 export class NotReadyError extends Error {
@@ -47,6 +59,8 @@ export class NotReadyError extends Error {
 export class Cluster {
   readonly test: ServiceTest;
   readonly proxies: boolean;
+  /** The calls between servers. They pass through it only in a test of atomicity. */
+  readonly calls: CallLayer;
   readonly hosts: readonly Host[];
   readonly network: Network;
   readonly disks: Disks;
@@ -57,10 +71,12 @@ export class Cluster {
   readonly #roles: readonly string[];
   readonly #lost = new Set<string>();
   readonly #haveListened = new Set<string>();
+  /** The processes that each store had when it was last ready. */
+  readonly #readyStores = new Map<string, string>();
   readonly #disturbances = new Set<Disturbance>();
   #disturbing: Promise<void> = Promise.resolve();
 
-  constructor(test: ServiceTest, plan: Plan, proxies: boolean, journal: Journal) {
+  constructor(test: ServiceTest, plan: Plan, { proxies, journal, onFailure }: ClusterOptions) {
     this.test = test;
     this.proxies = proxies;
     this.#journal = journal;
@@ -72,15 +88,17 @@ export class Cluster {
     const has = (kind: FaultKind): boolean => plan.faults.some((fault) => fault.kind === kind);
     this.disks = new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
     this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
+    this.calls = new CallLayer(test);
+    const calls = this.#isAtomic ? this.calls : undefined;
+    const onUnknown = (name: string): void => journal.caveat(describeUnresolved(name));
     this.network = proxies
-      ? new ProxyNetwork(names, this.disks.root, (name) => this.host(name).pids)
-      : new NamespaceNetwork(names, this.disks.root, {
-          aliases: aliasesOf(test),
-          // Stores look up names for their own purposes.
-          ...(Object.values(test.nodes).some(({ isStore }) => isStore !== true) && {
-            onUnknown: (name: string) => journal.keep('nemesis', 'caveats', [describeUnresolved(name)]),
-          }),
-        });
+      ? new ProxyNetwork({ test, hosts: this.hosts, disks: this.disks, calls, onUnknown, onFailure })
+      : new NamespaceNetwork(test, this.disks.root, onUnknown);
+    if (proxies) journal.advise = adviceFor;
+  }
+
+  get #isAtomic(): boolean {
+    return this.test.workload.atomic !== undefined;
   }
 
   /**
@@ -103,7 +121,9 @@ export class Cluster {
       const hosts = this.hosts.filter((host) => host.role === role);
       for (const host of hosts) host.start();
       await Promise.all(hosts.map((host) => this.awaitHost(host)));
+      await this.network.refresh?.();
       await this.#call(role, 'afterReady');
+      if (this.#isAtomic) for (const host of hosts) host.restartMillis = QUICK_RESTART_MILLIS;
     }
     await this.disks.sync();
   }
@@ -153,8 +173,13 @@ export class Cluster {
     };
   }
 
-  async kill(): Promise<void> {
-    await Promise.all(this.hosts.map((host) => host.kill()));
+  /** Ends all processes. Each gets a signal before this returns, so it also works while the driver exits. */
+  async stop(): Promise<void> {
+    const stopped = this.hosts.map((host) => host.stop());
+    // A daemon is no descendant of its host.
+    const daemons = this.proxies ? processesWith(`${HOST_FILES}=${this.disks.root}/`) : [];
+    for (const pid of daemons) unlessExited(() => process.kill(pid, 'SIGKILL'));
+    await Promise.all(stopped);
   }
 
   /** @throws NotReadyError */
@@ -165,29 +190,31 @@ export class Cluster {
     const exitsBefore = host.exits.count;
     const failure = (problem: string): Error =>
       new NotReadyError(name, `${problem}.${this.#journal.lastOutputOf(name)}`);
-    let idlePolls = 0;
     const whyNotReady = async (): Promise<string | undefined> => {
       if (!host.isRunning) return 'it is not running';
+      // No experiment harms a store, and each probe would cost a session.
+      if (this.#isAtomic && this.#readyStores.get(name) === host.groups.join()) return undefined;
       if (live.ready !== undefined) {
         const context = { ...this.#contextOf(role), host: this.describe(name) };
         const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
         return isReady === false ? '"ready" returns false' : undefined;
       }
-      if (this.network.portsOf(name).length > 0) return void this.#haveListened.add(name);
       const mayBeIdle = live.mayNotListen === true && !this.#haveListened.has(name);
-      if (mayBeIdle && host.isIdle && ++idlePolls >= IDLE_POLLS) return undefined;
-      const address = this.proxies ? `$CAPCHECK_BIND (${this.describe(name).bind})` : '0.0.0.0';
-      return `it listens on no TCP port of ${address}; for a program that never does, set "ready"`;
+      if (await this.network.isListening(name)) return void this.#haveListened.add(name);
+      if (mayBeIdle && this.network.hasSettled(host)) return undefined;
+      const where = this.proxies ? 'that is known to be its own (see docs/reference/proxies.md)' : 'of 0.0.0.0';
+      return `it listens on no TCP port ${where}; for a program that never does, set "ready"`;
     };
     for (;;) {
       const reason = await whyNotReady().catch((error: unknown) => describeReadyError(role, error));
-      if (reason === undefined) return;
+      if (reason === undefined) break;
       // By now, its last output has arrived.
       const { count, code } = host.exits;
       await sleep(POLL_MILLIS);
       if (count - exitsBefore >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, code));
       if (performance.now() >= deadline) throw failure(`is not ready after ${READY_MILLIS / 1000} s: ${reason}`);
     }
+    if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
   }
 
   async #call(role: string, hook: 'prepare' | 'afterReady' | 'promote'): Promise<void> {
@@ -201,30 +228,30 @@ export class Cluster {
   #launchesOf(name: string, isFirstStart: boolean): readonly Launch[] {
     const { role, version } = this.host(name);
     const context = { ...this.#contextOf(role), host: this.describe(name), isFirstStart, version };
-    const { prefix, env: networkEnv } = this.network.launcherOf(name);
-    const front = this.test.nodes[role]!.aliases === undefined ? [] : [tlsFront()];
-    const processes = this.#liveOf(role)
-      .processes(context)
-      .map((one) => (one.inheritsEnv ? { ...one, env: { ...process.env, ...one.env } } : one));
-    return [...processes, ...front].map(({ argv, env, cwd, refusesRoot = false }) => ({
-      argv: [
-        ...prefix,
-        ...(cwd === 'test' ? this.disks.enterView(name) : []),
-        ...(refusesRoot ? asNobody() : []),
-        ...endWithThisProcess(),
-        ...argv.map(String),
-      ],
-      env: {
-        ...env,
-        ...trustFor(this.test),
-        ...this.clocks?.environmentOf(name),
-        CAPCHECK_BIND: context.host.bind,
-        NODE_OPTIONS: [env['NODE_OPTIONS'], networkEnv['NODE_OPTIONS']].join(' ').trim() || undefined,
-        // The prefixes need their programs.
-        PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
-      },
-      cwd: cwd === 'test' ? context.directory : context.host.data,
-    }));
+    const live = this.#liveOf(role);
+    const flags = this.#isAtomic ? (live.noSyncFlags ?? []) : [];
+    return this.network.adapt(name, live.processes(context)).map((command, i) => {
+      const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
+      const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);
+      const prefix = [...this.network.prefixOf(name), ...(cwd === 'test' ? this.disks.enterView(name) : [])];
+      return {
+        // The prefix needs root.
+        ...(refusesRoot && prefix.length === 0
+          ? spawnAsNobody(argv)
+          : { argv: [...prefix, ...(refusesRoot ? asNobody() : []), ...argv] }),
+        env: {
+          ...(inheritsEnv && process.env),
+          ...env,
+          ...trustFor(this.test),
+          ...this.clocks?.environmentOf(name),
+          CAPCHECK_BIND: context.host.bind,
+          // The prefixes need their programs.
+          PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
+        },
+        cwd: cwd === 'test' ? context.directory : context.host.data,
+        quitSignal,
+      };
+    });
   }
 
   #contextOf(role: string): RoleContext {

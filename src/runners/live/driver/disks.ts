@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
-import { join } from 'node:path';
-import { NOBODY, rights } from '../../../support/machine.ts';
+import { chmodSync, mkdirSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { canBecomeNobody, NOBODY } from '../../../support/machine.ts';
 import { execute } from '../../../support/processes.ts';
 import { makeTemporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -17,6 +18,17 @@ const MARGIN_BYTES = 16 * MEBIBYTE;
  */
 export type DiskType = 'folder' | 'tmpfs' | 'ext4';
 
+/** The path of a Unix socket has at most 103 bytes on macOS. The rest is for the run, a host and the socket's name. */
+const MAX_PARENT_BYTES = 40;
+
+/** The user's folder for temporary files, unless stores could not work in it. */
+function parentFolder(): string {
+  const folder = resolve(tmpdir());
+  const isOpen = (path: string): boolean =>
+    (statSync(path).mode & 0o001) !== 0 && (path === '/' || isOpen(dirname(path)));
+  return Buffer.byteLength(folder) <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder)) ? folder : '/tmp';
+}
+
 /** A disk for each host. It has the host's data folder, and its changes to the folder of the test file. */
 export class Disks {
   /** A folder that all hosts can read. */
@@ -31,9 +43,10 @@ export class Disks {
   constructor(type: DiskType, testDirectory: string) {
     this.#type = type;
     this.#testDirectory = testDirectory;
-    this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-') : MEMORY;
+    this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-', parentFolder()) : MEMORY;
     if (type !== 'folder') execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', MEMORY]);
-    chmodSync(this.root, type === 'folder' ? 0o755 : 0o1777);
+    if (type !== 'folder') chmodSync(this.root, 0o1777);
+    else if (canBecomeNobody()) chmodSync(this.root, 0o755);
   }
 
   async add(host: string, mebibytes: number): Promise<void> {
@@ -68,7 +81,7 @@ export class Disks {
   /** Gives the disks to the user `nobody`, for servers that refuse to run as root. */
   async handOver(): Promise<void> {
     const folders = [...this.#mebibytes.keys()].map((host) => this.dataOf(host));
-    if (rights() === 'root') await execute(['chown', '--recursive', `${NOBODY}:${NOBODY}`, ...folders]);
+    if (canBecomeNobody()) await execute(['chown', '-R', `${NOBODY}:${NOBODY}`, ...folders]);
   }
 
   /** Syncs all data, so that no later power loss drops it. */
@@ -117,7 +130,7 @@ export class Disks {
   /** Saves the disks in an archive, since servers allocate much more space than they use. */
   async archive(path: string): Promise<void> {
     const folders = [...this.#mebibytes.keys()].flatMap((host) => [`${host}/data`, `${host}/changes`]);
-    const flags = ['--create', '--use-compress-program=gzip -1', '--warning=no-file-ignored'];
+    const flags = ['--create', '--use-compress-program=gzip -1'];
     await execute(['tar', ...flags, '--file', path, '--directory', this.root, ...folders]);
   }
 

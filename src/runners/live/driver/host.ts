@@ -1,20 +1,23 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { stripVTControlCharacters } from 'node:util';
 import { errorLineOf } from '../../../history/text/exit.ts';
-import { forEachLine, treeOf, unlessExited } from '../../../support/processes.ts';
+import { forEachLine, killAfterThisProcess, treeOf, unlessExited } from '../../../support/processes.ts';
 import { within } from '../../../support/within.ts';
 import type { Journal } from './journal.ts';
 
 /** As in the simulation. */
 const RESTART_MILLIS = 500;
+const QUIT_MILLIS = 2_000;
 
 /** A process as it is spawned. */
 export interface Launch {
   readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly cwd: string;
+  readonly uid?: number;
+  readonly gid?: number;
+  readonly quitSignal: NodeJS.Signals | undefined;
 }
 
 /** Supervises the processes of one host: one that exits by itself is restarted. Overlapping faults are counted. */
@@ -25,14 +28,18 @@ export class Host {
   exits = { count: 0, code: 0 };
   /** The version that its next start runs. */
   version = 1;
+  /** The time between the exit of a process and its restart. */
+  restartMillis: number = RESTART_MILLIS;
   readonly #launches: (isFirstStart: boolean) => readonly Launch[];
   readonly #journal: Journal;
   /** The running processes, by their position in the list of launches. */
   readonly #children = new Map<number, ChildProcess>();
   readonly #terminated = new WeakSet<ChildProcess>();
+  readonly #quitSignals = new WeakMap<ChildProcess, NodeJS.Signals>();
+  /** Each cancels the kill that would end the stopped processes if the driver died. */
+  readonly #pauses: (() => void)[] = [];
   /** The host is down until its first `start`. */
   #outages = 1;
-  #pauses = 0;
   /** The number of its processes, once it has started. */
   #launchCount = 0;
 
@@ -47,15 +54,14 @@ export class Host {
     return this.#outages === 0 && this.#children.size === this.#launchCount;
   }
 
-  /** Whether all its processes wait for something. */
-  get isIdle(): boolean {
-    const stateOf = (pid: number): string | undefined => unlessExited(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-    return this.pids.every((pid) => stateOf(pid)?.includes(') S ') === true);
+  /** Its processes, each of which leads a process group. */
+  get groups(): readonly number[] {
+    return [...this.#children.values()].flatMap(({ pid }) => pid ?? []);
   }
 
   /** Its processes and their descendants. */
   get pids(): readonly number[] {
-    return [...this.#children.values()].flatMap(({ pid }) => (pid === undefined ? [] : treeOf(pid)));
+    return this.groups.flatMap(treeOf);
   }
 
   /** Ends an outage. */
@@ -74,6 +80,20 @@ export class Host {
     this.#signal('SIGKILL');
     this.#children.clear();
     await Promise.all(exits);
+  }
+
+  /** Ends its processes for good. */
+  async stop(): Promise<void> {
+    this.#outages++;
+    const quitting = [...this.#children.values()].filter((child) => this.#quitSignals.has(child));
+    if (quitting.length > 0) {
+      const exits = quitting.map((child) => new Promise((resolve) => child.once('exit', resolve)));
+      for (const child of quitting) child.kill(this.#quitSignals.get(child));
+      this.#signal('SIGCONT');
+      await within(QUIT_MILLIS, Promise.all(exits)).catch(() => undefined);
+    }
+    await this.kill();
+    for (const cancel of this.#pauses.splice(0)) cancel();
   }
 
   /** Begins an outage with SIGTERM. Returns whether the processes had to be killed after the grace period. */
@@ -98,32 +118,35 @@ export class Host {
   }
 
   pause(): void {
-    this.#pauses++;
+    this.#pauses.push(killAfterThisProcess(this.pids, 'SIGCONT'));
     this.#signal('SIGSTOP');
   }
 
   resume(): void {
-    if (--this.#pauses > 0) return;
+    this.#pauses.pop()?.();
+    if (this.#pauses.length > 0) return;
     this.#signal('SIGCONT');
     this.#spawnMissing();
   }
 
   #signal(signal: NodeJS.Signals): void {
     // A descendant may have left the process group, or lost its parent.
-    const groups = [...this.#children.values()].flatMap(({ pid }) => (pid === undefined ? [] : [-pid]));
+    const groups = this.groups.map((pid) => -pid);
     for (const pid of [...this.pids, ...groups]) unlessExited(() => process.kill(pid, signal));
   }
 
   #spawnMissing(): void {
-    if (this.#outages > 0 || this.#pauses > 0) return;
+    if (this.#outages > 0 || this.#pauses.length > 0) return;
     const launches = this.#launches(this.#launchCount === 0);
     this.#launchCount = launches.length;
     for (const [i, launch] of launches.entries()) if (!this.#children.has(i)) this.#spawn(i, launch);
   }
 
-  #spawn(position: number, { argv: [program = '', ...args], env, cwd }: Launch): void {
-    const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
+  #spawn(position: number, { argv: [program = '', ...args], quitSignal, ...options }: Launch): void {
+    const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     this.#children.set(position, child);
+    if (quitSignal !== undefined) this.#quitSignals.set(child, quitSignal);
+    if (child.pid !== undefined) child.on('exit', killAfterThisProcess([-child.pid], quitSignal));
     child.stdout.setEncoding('utf8').on('data', this.#journal.effectsOf(this.name));
     let stderr: string | undefined;
     for (const stream of ['stdout', 'stderr'] as const)
@@ -139,7 +162,7 @@ export class Host {
       if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
       this.exits = { count: this.exits.count + 1, code };
       this.#journal.observe(this.name, 'exit', { code, ...(code !== 0 && stderr !== undefined && { stderr }) });
-      setTimeout(() => this.#spawnMissing(), RESTART_MILLIS);
+      setTimeout(() => this.#spawnMissing(), this.restartMillis);
     };
     child.on('exit', (code, signal) => onExit(code ?? 128 + constants.signals[signal!]));
     child.on('error', ({ message }) => {

@@ -5,8 +5,14 @@ import { LastOutput } from '../../../history/text/last-output.ts';
 import type { OutputLine } from '../../../history/text/output-lines.ts';
 import { monotonicNanos, type Report } from './messages.ts';
 
+const MAX_QUOTE = 160;
+
 /** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
 export class Journal {
+  /** Returns advice for a line of output that shows a known problem. */
+  advise: ((line: string) => string | undefined) | undefined;
+  readonly #advice = new Map<string, string>();
+  readonly #caveats = new Set<string>();
   readonly #send: (report: Report) => void;
   readonly #lastOutput = new LastOutput();
   /** Set while the history is open. */
@@ -49,6 +55,12 @@ export class Journal {
     else this.observe(who, f, value);
   }
 
+  /** Adds a note to the result, once. */
+  caveat(text: string): void {
+    if (!this.#caveats.has(text)) this.keep('nemesis', 'caveats', [text]);
+    this.#caveats.add(text);
+  }
+
   /** Returns a function that takes the standard output of one process, and records its effects. */
   effectsOf(host: string): (text: string) => void {
     return effectReader((f, value) => {
@@ -67,10 +79,16 @@ export class Journal {
 
   output(node: string, stream: OutputLine['stream'], text: string): void {
     this.#lastOutput.add(node, text);
+    const advice = this.#advice.has(node) ? undefined : this.advise?.(text);
+    if (advice !== undefined) {
+      this.#advice.set(node, `${node} printed "${text.trim().slice(0, MAX_QUOTE)}". ${advice}`);
+      this.caveat(this.#advice.get(node)!);
+    }
     this.#send({ type: 'output', line: { nanos: monotonicNanos(), node, stream, text } });
   }
 
   lastOutputOf(...nodes: readonly string[]): string {
-    return this.#lastOutput.of(...nodes);
+    const [advice] = nodes.flatMap((node) => this.#advice.get(node) ?? []);
+    return this.#lastOutput.of(...nodes) + (advice === undefined ? '' : `\n${advice}`);
   }
 }

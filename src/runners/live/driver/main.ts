@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import type { Ending } from '../../../definition/run.ts';
 import { loadTest } from '../../../definition/tests/load-test.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
+import { forgetForeignStores } from '../foreign-stores.ts';
 import { Cluster } from './cluster.ts';
 import { Journal } from './journal.ts';
 import type { Report, Request } from './messages.ts';
@@ -16,7 +17,9 @@ let hasEnded = false;
 async function run({ origin, plan, proxies }: Extract<Request, { type: 'run' }>): Promise<Ending | undefined> {
   try {
     const test = await loadTest(origin);
-    cluster = new Cluster(test, plan, proxies, journal);
+    forgetForeignStores(process.env);
+    const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
+    cluster = new Cluster(test, plan, { proxies, journal, onFailure });
     await cluster.start();
     return await runPhases(test, plan, cluster, journal);
   } catch (error) {
@@ -28,7 +31,7 @@ async function end(ending: Ending | undefined): Promise<void> {
   if (hasEnded) return;
   hasEnded = true;
   journal.close();
-  await cluster?.kill();
+  await cluster?.stop();
   send({ type: 'ended', ending });
 }
 
@@ -55,7 +58,7 @@ process.stdout.write = new Proxy(process.stdout.write, {
 
 process.on('message', (request: Request) => void handle(request));
 for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());
-process.on('exit', () => void cluster?.kill());
+process.on('exit', () => void cluster?.stop());
 // Many client libraries report a lost connection as an `error` event. The operations on it fail or time out anyway.
 process.on('uncaughtException', (error) => {
   if (!hasEnded) console.error(`uncaught ${error instanceof Error ? error.stack : inspect(error)}`);

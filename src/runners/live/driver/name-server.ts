@@ -8,7 +8,6 @@ const NO_SUCH_NAME = 0x8183;
 
 /** Starts a DNS server that knows no name. The hosts of a run are in /etc/hosts, so it sees only the unknown ones. */
 export async function startNameServer(address: string, onUnknown: (name: string) => void): Promise<void> {
-  const seen = new Set<string>();
   const server = createSocket('udp4').on('message', (query, sender) => {
     const labels: string[] = [];
     let at = HEADER_BYTES;
@@ -19,10 +18,7 @@ export async function startNameServer(address: string, onUnknown: (name: string)
     const reply = Buffer.from(query.subarray(0, at + 5)).fill(0, 6, HEADER_BYTES);
     reply.writeUInt16BE(NO_SUCH_NAME, 2);
     server.send(reply, sender.port, sender.address, () => undefined);
-    const name = labels.join('.');
-    if (query.readUInt16BE(at + 1) !== TYPE_A || seen.has(name)) return;
-    seen.add(name);
-    onUnknown(name);
+    if (query.readUInt16BE(at + 1) === TYPE_A) onUnknown(labels.join('.'));
   });
   await once(server.bind(53, address), 'listening');
 }

@@ -1,8 +1,12 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { OWN_PORTS, type ProcessCommand } from '../../../definition/nodes/live-role.ts';
+import { aliasesOf, allHosts, hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
-import { execute } from '../../../support/processes.ts';
+import { execute, unlessExited } from '../../../support/processes.ts';
+import { tlsFront } from '../aliases.ts';
+import type { Host } from './host.ts';
 import { startNameServer } from './name-server.ts';
 import { amountFor, type Disturbance, type Network } from './network.ts';
 import { socketsOf } from './sockets.ts';
@@ -15,12 +19,8 @@ const RESOLVER = '/etc/resolv.conf';
 /** Aborts the connections that match a filter. Their peers receive a reset. */
 const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
 
-interface NameOptions {
-  /** Hosts by their further names. */
-  readonly aliases: ReadonlyMap<string, string>;
-  /** Called once for each name that a process fails to resolve. */
-  readonly onUnknown?: (name: string) => void;
-}
+/** A program that has been found idle this often has started, and will not listen. */
+const IDLE_POLLS = 15;
 
 /**
  * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
@@ -29,22 +29,27 @@ interface NameOptions {
 export class NamespaceNetwork implements Network {
   readonly #hosts: readonly string[];
   readonly #folder: string;
-  readonly #names: NameOptions;
+  readonly #test: Test;
+  readonly #onUnknown: (name: string) => void;
+  /** By the processes of a host. */
+  readonly #idlePolls = new Map<string, number>();
   /** For each host, a sleeping process that keeps its namespace alive. */
   readonly #holders = new Map<string, number>();
   readonly #rules = new Map<string, string>();
   readonly #losingReplies = new Set<string>();
   readonly #delays = new Map<string, number>();
 
-  constructor(hosts: readonly string[], folder: string, names: NameOptions) {
-    this.#names = names;
-    this.#hosts = hosts;
+  /** @param onUnknown called for each name that a process fails to resolve */
+  constructor(test: Test, folder: string, onUnknown: (name: string) => void) {
+    this.#test = test;
+    this.#onUnknown = onUnknown;
+    this.#hosts = allHosts(test);
     this.#folder = folder;
   }
 
   async open(): Promise<void> {
     const names = join(this.#folder, 'hosts.txt');
-    const { aliases, onUnknown } = this.#names;
+    const aliases = aliasesOf(this.#test);
     const entries = [...this.#hosts, ...aliases.keys()].map(
       (name) => `${this.#addressOf(aliases.get(name) ?? name)} ${name}\n`,
     );
@@ -55,28 +60,48 @@ export class NamespaceNetwork implements Network {
       'link add br0 up type bridge',
       `addr add ${CLIENTS_ADDRESS}/24 dev br0`,
     ]);
-    if (onUnknown !== undefined && existsSync(RESOLVER)) await this.#serveNames(onUnknown);
+    // Stores look up names for their own purposes.
+    const hasServices = Object.values(this.#test.nodes).some(({ isStore }) => isStore !== true);
+    if (hasServices && existsSync(RESOLVER)) await this.#serveNames();
     await Promise.all(this.#hosts.map((host) => this.#join(host)));
   }
 
-  async #serveNames(onUnknown: (name: string) => void): Promise<void> {
+  async #serveNames(): Promise<void> {
     const settings = join(this.#folder, 'resolv.conf');
     writeFileSync(settings, `nameserver ${NAME_SERVER}\nsearch .\n`);
     await execute(['mount', '--bind', settings, RESOLVER]);
     await this.#ip(CLIENTS, [`addr add ${NAME_SERVER}/24 dev br0`]);
-    await startNameServer(NAME_SERVER, onUnknown);
+    await startNameServer(NAME_SERVER, this.#onUnknown);
   }
 
   addressesOf(host: string): ReturnType<Network['addressesOf']> {
-    return { address: this.#addressOf(host), bind: this.#addressOf(host) };
+    return { address: this.#addressOf(host), bind: this.#addressOf(host), ...OWN_PORTS };
   }
 
-  launcherOf(host: string): ReturnType<Network['launcherOf']> {
-    const prefix = host === CLIENTS ? [] : ['nsenter', `--target=${this.#holders.get(host)}`, '--net', '--uts', '--'];
-    return { prefix, env: {} };
+  prefixOf(host: string): readonly string[] {
+    return host === CLIENTS ? [] : ['nsenter', `--target=${this.#holders.get(host)}`, '--net', '--uts', '--'];
   }
 
-  portsOf(host: string): readonly number[] {
+  adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[] {
+    const role = Object.keys(this.#test.nodes).find((one) => hostsOf(this.#test, one).includes(host))!;
+    const { aliases, live } = this.#test.nodes[role]!;
+    const argv = aliases === undefined ? live?.front?.argv : tlsFront();
+    return argv === undefined ? commands : [...commands, { argv, env: {}, cwd: 'data' }];
+  }
+
+  async isListening(host: string): Promise<boolean> {
+    return this.#portsOf(host).length > 0;
+  }
+
+  hasSettled({ pids, groups }: Host): boolean {
+    const stateOf = (pid: number): string | undefined => unlessExited(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    const isIdle = pids.every((pid) => stateOf(pid)?.includes(') S ') === true);
+    const polls = (this.#idlePolls.get(groups.join()) ?? 0) + Number(isIdle);
+    this.#idlePolls.set(groups.join(), polls);
+    return polls >= IDLE_POLLS;
+  }
+
+  #portsOf(host: string): readonly number[] {
     const reachable = ['0.0.0.0', this.#addressOf(host)];
     return socketsOf(this.#holders.get(host)!)
       .filter(({ state, address }) => state === 'listening' && reachable.includes(address))
@@ -98,7 +123,7 @@ export class NamespaceNetwork implements Network {
     const senders = disturbances.flatMap(({ cuts = [] }) => cuts.filter(([, to]) => to === host));
     const input = senders.map(([from]) => `ip saddr ${this.#addressOf(from)} drop`);
     const perMillion = amountFor(host, disturbances, 'lostRepliesPerMillion');
-    const output = (perMillion === 0 ? [] : this.portsOf(host)).flatMap((port) => [
+    const output = (perMillion === 0 ? [] : this.#portsOf(host)).flatMap((port) => [
       // The server's end is reset in place of sending the reply.
       `oifname eth0 tcp sport ${port} tcp flags & psh == psh numgen random mod 1000000 <= ${perMillion - 1} reject with tcp reset`,
       // Without separate acknowledgements, the caller repeats its last segment, and the answer resets its end too.
@@ -169,6 +194,6 @@ export class NamespaceNetwork implements Network {
   }
 
   #on(host: string, argv: readonly string[], input?: string): Promise<string> {
-    return execute([...this.launcherOf(host).prefix, ...argv], input);
+    return execute([...this.prefixOf(host), ...argv], input);
   }
 }

@@ -1,4 +1,5 @@
-import type { LiveHost } from '../../../definition/nodes/live-role.ts';
+import type { LiveHost, ProcessCommand } from '../../../definition/nodes/live-role.ts';
+import type { Host } from './host.ts';
 
 /** A directed link. Either end may be `CLIENTS`. */
 export type Link = readonly [from: string, to: string];
@@ -17,11 +18,17 @@ export interface Disturbance {
 /** The network of a run. It resolves host names for this process and for those of the hosts. */
 export interface Network {
   open(): Promise<void>;
-  addressesOf(host: string): Pick<LiveHost, 'address' | 'bind'>;
-  /** Prefix of the command line, and additional environment, for a process on a host. */
-  launcherOf(host: string): { readonly prefix: readonly string[]; readonly env: Readonly<Record<string, string>> };
-  /** The TCP ports on which others can reach a host. */
-  portsOf(host: string): readonly number[];
+  addressesOf(host: string): Omit<LiveHost, 'name' | 'data'>;
+  /** Prefix of the command line for a process on a host. */
+  prefixOf(host: string): readonly string[];
+  /** The processes of a host, with the changes and helpers that they need in this network. */
+  adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[];
+  /** Whether others can reach a host on some TCP port. */
+  isListening(host: string): Promise<boolean>;
+  /** Polled for a Node program that does not listen: whether it has waited for so long that it has started. */
+  hasSettled(host: Host): boolean;
+  /** Called when a role has started, before others use it. */
+  refresh?(): Promise<void>;
   /** Replaces the active disturbances. Calls must not overlap. */
   disturb(disturbances: readonly Disturbance[]): Promise<void>;
   /** Aborts all connections from and to a host. */

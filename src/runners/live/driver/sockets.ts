@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 const STATES: Readonly<Record<string, TcpSocket['state']>> = { '01': 'established', '0A': 'listening' };
 
 export interface Endpoint {
-  /** IPv4; for IPv6, the last four bytes, which is right for wildcard and mapped addresses. */
+  /** IPv4 or `::1`; for other IPv6, the last four bytes, which is right for wildcard and mapped addresses. */
   readonly address: string;
   readonly port: number;
 }
@@ -30,5 +30,6 @@ export function socketsOf(pid: number | 'self'): readonly TcpSocket[] {
 
 function parseEndpoint(text: string): Endpoint {
   const [address = '', port = ''] = text.split(':');
-  return { address: [...Buffer.from(address.slice(-8), 'hex')].reverse().join('.'), port: Number.parseInt(port, 16) };
+  const ipv4 = [...Buffer.from(address.slice(-8), 'hex')].reverse().join('.');
+  return { address: ipv4 === '0.0.0.1' ? '::1' : ipv4, port: Number.parseInt(port, 16) };
 }

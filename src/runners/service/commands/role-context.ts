@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { LiveHost, RoleContext } from '../../../definition/nodes/live-role.ts';
+import { type LiveHost, OWN_PORTS, type RoleContext } from '../../../definition/nodes/live-role.ts';
 import { allHosts, hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { HOST_FOLDER } from '../../../hosts/linux/session.ts';
 import { addressOf } from '../../../hosts/tcp/addresses.ts';
@@ -13,7 +13,7 @@ const DATA_ROOT: string = `${HOST_FOLDER}/data`;
 /** A host as the hooks and commands of a simulated run see it. Servers are the first nodes of a run, in the test's order. */
 export function describeHost(test: Nodes, name: string): LiveHost {
   const address = addressOf({ id: allHosts(test).indexOf(name) });
-  return { name, address, bind: address, data: `${DATA_ROOT}/${name}` };
+  return { name, address, bind: address, data: `${DATA_ROOT}/${name}`, ...OWN_PORTS };
 }
 
 /** @param lost the hosts that a `fail-over` has removed */

@@ -17,6 +17,9 @@ import { openHost, USE_LIVE, withAdvice } from './open-host.ts';
 import { prepareData } from './prepare-data.ts';
 import { describeHost, roleContext } from './role-context.ts';
 
+const LIVE_NEEDS =
+  'That needs only loopback and ordinary processes, so it works on macOS, on ARM and in Docker: see docs/reference/proxies.md.';
+
 /**
  * Prepares the roles whose real processes run under the supervisor.
  *
@@ -27,7 +30,8 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, PreparedNode>
   if (roles.length === 0) return new Map();
   const reason = whyNoHosts();
   const hosts = roles.flatMap((role) => hostsOf(test, role));
-  if (reason !== undefined) throw new ServiceError(`cannot simulate ${hosts.join(', ')}: ${reason}. ${USE_LIVE}`);
+  if (reason !== undefined)
+    throw new ServiceError(`cannot simulate ${hosts.join(', ')}: ${reason}. ${USE_LIVE} ${LIVE_NEEDS}`);
   const missing = missingRequirements(
     roles.flatMap((role) => test.nodes[role]!.live!.requires ?? []),
     test.file,

@@ -5,7 +5,6 @@ import { node } from '../../../../src/definition/nodes/node.ts';
 import { paymentProvider } from '../../../../src/definition/nodes/payment-provider.ts';
 import { defineTest } from '../../../../src/definition/tests/define-test.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
-import { checkAliases } from '../../../../src/runners/live/aliases.ts';
 import { postgres } from '../../../../src/stores/postgres/postgres.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import { serviceTest } from '../../../helpers/service-test.ts';
@@ -33,8 +32,4 @@ test.each<[string, Partial<TestDefinition>]>([
 
 test('process faults hit a library, but not a fake', () => {
   expect(serviceTest(BASE).targets).toEqual(['lib']);
-});
-
-test('a live run with proxies refuses aliases', () => {
-  expect(() => checkAliases(serviceTest({ ...BASE, live: { proxies: true } }))).toThrow('do not work with proxies');
 });

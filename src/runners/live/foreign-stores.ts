@@ -1,0 +1,31 @@
+// Keeps the processes of a run away from stores that it did not start, such as a developer's own.
+
+/** The default port of each scheme of a store's URL. */
+export const STORE_PORTS: ReadonlyMap<string, number> = new Map([
+  ...['postgres', 'postgresql', 'postgis', 'pgsql', 'psql'].map((scheme) => [scheme, 5432] as const),
+  ...['mysql', 'mariadb', 'trilogy'].map((scheme) => [scheme, 3306] as const),
+  ...['redis', 'rediss', 'valkey'].map((scheme) => [scheme, 6379] as const),
+  ['mongodb', 27_017],
+]);
+
+const STORE = '(DB|DATABASE|DATASOURCE|POSTGRES(QL)?|PG|MYSQL|MARIADB|REDIS|VALKEY|MONGO(DB)?|BROKER|CACHE)';
+const LOCATION = '(URL|URI|DSN|HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|SOCKET)';
+const STORE_VARIABLE = new RegExp(`^PG[A-Z]+$|(^|_)${STORE}_?(\\w+_)?${LOCATION}$`, 'i');
+const STORE_ADDRESS = new RegExp(
+  `^jdbc:|\\b(${[...STORE_PORTS.keys()].join('|')})[\\w+]*://|@(tcp|unix)\\(|\\b(dbname|database)=`,
+  'i',
+);
+/** These would send requests elsewhere, or move a server to a port that the test does not expect. */
+const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
+
+/** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */
+export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
+  for (const [name, value = ''] of Object.entries(env))
+    if (STORE_VARIABLE.test(name) || ROUTING_VARIABLE.test(name) || STORE_ADDRESS.test(value))
+      Reflect.deleteProperty(env, name);
+}
+
+/** The variables with which the C clients of PostgreSQL and MySQL find no server, unless they are given a port. */
+export function deadDefaults(closedPort: number): Readonly<Record<string, string>> {
+  return { PGPORT: String(closedPort), MYSQL_TCP_PORT: String(closedPort), MYSQL_UNIX_PORT: '/nonexistent/mysql.sock' };
+}

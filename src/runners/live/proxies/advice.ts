@@ -1,0 +1,15 @@
+export const PORT_ADVICE =
+  'With proxies, hosts share the ports of this machine. Name the port in the arguments or in "env", as in --port 8000 or PORT, so that each host gets a free one. See docs/reference/proxies.md.';
+
+export const ADDRESS_ADVICE =
+  'With proxies, only Node programs resolve the names of hosts. Give others each address in "env" or as an argument: a URL, or a host with its port, such as DB_HOST and DB_PORT. See docs/reference/proxies.md.';
+
+const PORT_IN_USE = /already in use|connection in use|EADDRINUSE/i;
+const UNRESOLVED =
+  /could not translate host|(failed to|could not) resolve|name or service not known|failure in name resolution|nodename nor servname|no address associated|no such host|unknown ?(mysql )?(server )?host|getaddrinfo(?! ENOTFOUND)|lookup \S+ on /i;
+
+/** The advice for a line of output that shows an address which was not translated. */
+export function adviceFor(line: string): string | undefined {
+  if (PORT_IN_USE.test(line)) return PORT_ADVICE;
+  return UNRESOLVED.test(line) ? ADDRESS_ADVICE : undefined;
+}

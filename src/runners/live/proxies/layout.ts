@@ -1,0 +1,29 @@
+import type { LiveHost } from '../../../definition/nodes/live-role.ts';
+import type { NodeImplementation } from '../../../definition/nodes/node-implementation.ts';
+import { hostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
+import { LOOPBACK } from './ports.ts';
+import { hasLoopbackAddresses } from './socket-table.ts';
+
+/** Whether a node is a store whose servers cannot move to other ports, since they tell each other their addresses. */
+export function needsOwnAddress({ isStore, live }: NodeImplementation): boolean {
+  return isStore === true && live?.storePort === undefined;
+}
+
+/**
+ * The addresses of all hosts. A host that binds to 127.0.0.1 has an `address` that is only a name. Tests of atomicity use
+ * further addresses only if they must, so that they work alike on all machines.
+ */
+export function layOut(test: ServiceTest): ReadonlyMap<string, Pick<LiveHost, 'address' | 'bind'>> {
+  // It differs between concurrent runs.
+  const subnet = `127.${64 + ((process.pid >> 8) % 128)}.${process.pid % 256}`;
+  const haveAllTheirOwn = test.workload.atomic === undefined && hasLoopbackAddresses();
+  const hosts = Object.entries(test.nodes).flatMap(([role, node]) =>
+    hostsOf(test, role).map((name) => ({ name, hasOwn: haveAllTheirOwn || needsOwnAddress(node) })),
+  );
+  return new Map(
+    hosts.map(({ name, hasOwn }, i) => [
+      name,
+      { address: `${subnet}.${i + 1}`, bind: hasOwn ? `${subnet}.${129 + i}` : LOOPBACK },
+    ]),
+  );
+}

@@ -1,0 +1,42 @@
+import { randomInt } from 'node:crypto';
+import { createServer, type Server } from 'node:net';
+
+export const LOOPBACK = '127.0.0.1';
+export const WILDCARD = '0.0.0.0';
+/** From here on, Linux and macOS choose ports for sockets that ask for none. */
+export const FIRST_EPHEMERAL = 32_768;
+const FIRST_RESERVED = 12_000;
+const MAX_ATTEMPTS = 1_000;
+
+/** Like `listen`, but synchronous, since command lines need their ports at once. Returns whether it succeeded. */
+export function listenNow(server: Server, address: string, port: number): boolean {
+  server.on('error', () => undefined);
+  (server as unknown as { _listen2(address: string, port: number, family: 4): void })._listen2(address, port, 4);
+  return server.listening;
+}
+
+export function canListen(address: string, port: number): boolean {
+  const server = createServer();
+  const isListening = listenNow(server, address, port);
+  server.close();
+  return isListening;
+}
+
+/** On macOS, a socket on the wildcard address does not conflict with one on a specific address. */
+export function isFree(port: number): boolean {
+  return canListen(LOOPBACK, port) && canListen(WILDCARD, port);
+}
+
+/**
+ * A port that stays free for a server, however long that takes to start or restart: the kernel never chooses it, and other
+ * runs skip it while this process listens on the next one.
+ */
+export function reservePort(): number {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const port = 2 * randomInt(FIRST_RESERVED / 2, FIRST_EPHEMERAL / 2);
+    const lock = createServer((socket) => socket.destroy()).unref();
+    if (listenNow(lock, LOOPBACK, port + 1) && isFree(port)) return port;
+    lock.close();
+  }
+  throw new Error(`cannot listen on ${LOOPBACK}: no port is free, or it is not permitted`);
+}

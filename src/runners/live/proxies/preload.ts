@@ -1,0 +1,71 @@
+// Preloaded into each Node process of a host behind proxies, so that it can use the test's host names and ports.
+import { type AddressInfo, Server } from 'node:net';
+import { performance } from 'node:perf_hooks';
+import { isMainThread } from 'node:worker_threads';
+import { HOST_FILES, HostFiles } from './host-files.ts';
+import { LOOPBACK } from './ports.ts';
+import { redirectConnections } from './redirect.ts';
+
+const TICK_MILLIS = 100;
+/** A program that has mostly waited for this many ticks has started. */
+const IDLE_TICKS = 15;
+
+type Listen = (this: Server, address: string | null, port: number, family: number, ...rest: unknown[]) => void;
+
+function redirectClients(files: HostFiles): void {
+  const { folder, addresses, address: own, guards } = files.readTable();
+  for (const [name, value] of Object.entries(guards))
+    if (process.env[name] === value) Reflect.deleteProperty(process.env, name);
+  const localPort = (port: number): number | undefined => {
+    const { realPorts, routes } = files.readTable();
+    return realPorts.includes(port) ? port : (files.readPorts().get(port) ?? routes[`${own}:${port}`]);
+  };
+  const unknown = new Set<string>();
+  redirectConnections({
+    folder,
+    addresses,
+    localPort,
+    remotePort: (address, port) => (address === own ? localPort(port) : files.readTable().routes[`${address}:${port}`]),
+    onUnknown(name) {
+      if (!unknown.has(name)) files.notify({ type: 'unresolved', name });
+      unknown.add(name);
+    },
+  });
+}
+
+function redirectServers(files: HostFiles): void {
+  const listen = Reflect.get(Server.prototype, '_listen2') as Listen;
+  const redirected: Listen = function (address, port, family, ...rest) {
+    // A worker of `node:cluster` already has its socket. Unix sockets have the port -1.
+    if (this.listening || !(port > 0)) return listen.call(this, address, port, family, ...rest);
+    const [backlog] = rest;
+    if (files.readTable().realPorts.includes(port)) return listen.call(this, LOOPBACK, port, 4, backlog);
+    listen.call(this, LOOPBACK, 0, 4, backlog);
+    const real = Server.prototype.address.call(this) as AddressInfo | null;
+    if (real === null) return;
+    files.notify({ type: 'listening', port, realPort: real.port });
+    this.address = () => (this.listening ? { ...real, port } : null);
+  };
+  Reflect.set(Server.prototype, '_listen2', redirected);
+}
+
+function reportIdleness(files: HostFiles): void {
+  let last = performance.eventLoopUtilization();
+  let ticks = 0;
+  const timer = setInterval(() => {
+    if (performance.eventLoopUtilization(last).utilization < 0.5) ticks++;
+    last = performance.eventLoopUtilization();
+    if (ticks < IDLE_TICKS) return;
+    clearInterval(timer);
+    files.notify({ type: 'idle' });
+  }, TICK_MILLIS).unref();
+}
+
+const path = process.env[HOST_FILES];
+// A worker thread may have an environment of its own.
+if (path !== undefined) {
+  const files = new HostFiles(path);
+  redirectClients(files);
+  redirectServers(files);
+  if (isMainThread) reportIdleness(files);
+}

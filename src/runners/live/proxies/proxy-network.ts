@@ -1,0 +1,319 @@
+import { AsyncResource } from 'node:async_hooks';
+import { chmodSync, copyFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { CallLayer } from '../../../definition/calls/call-layer.ts';
+import type { Front, LiveHost, ProcessCommand } from '../../../definition/nodes/live-role.ts';
+import type { NodeImplementation } from '../../../definition/nodes/node-implementation.ts';
+import { POLL_MILLIS, READY_MILLIS } from '../../../definition/nodes/role-life.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { aliasesOf, type ServiceTest } from '../../../definition/tests/test.ts';
+import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
+import { packageFile, PRELOAD } from '../../../support/package-files.ts';
+import { secureContextFor } from '../aliases.ts';
+import type { Disks } from '../driver/disks.ts';
+import type { Host } from '../driver/host.ts';
+import type { Disturbance, Network } from '../driver/network.ts';
+import type { Endpoint } from '../driver/sockets.ts';
+import { deadDefaults, STORE_PORTS } from '../foreign-stores.ts';
+import { ADDRESS_ADVICE } from './advice.ts';
+import { HOST_FILES, HostFiles } from './host-files.ts';
+import { HostPorts } from './host-ports.ts';
+import { layOut, needsOwnAddress } from './layout.ts';
+import { abort, Pipe } from './pipe.ts';
+import { listenNow, LOOPBACK, reservePort } from './ports.ts';
+import { redirectConnections } from './redirect.ts';
+import { listSockets, type OwnedSocket, socketsFromProc } from './socket-table.ts';
+import { type AddressBook, translateArguments, translateEnvironment, translateStoreUrls } from './translate.ts';
+
+const WATCH_MILLIS = 200;
+/** Listing the machine's sockets takes at most one part in this many of the time, unless something waits for it. */
+const SCAN_SHARE = 50;
+const [HTTP, HTTPS] = [80, 443];
+
+interface Options {
+  readonly test: ServiceTest;
+  readonly hosts: readonly Host[];
+  readonly disks: Pick<Disks, 'root' | 'dataOf'>;
+  readonly calls: CallLayer | undefined;
+  /** Called for each name that a Node process fails to resolve. */
+  readonly onUnknown: (name: string) => void;
+  /** Called with an error that must end the run. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
+  readonly node: NodeImplementation;
+  readonly files: HostFiles;
+  readonly ports: HostPorts;
+  readonly front: Front | undefined;
+  /** Its ports that all hosts have a route to. */
+  readonly published: Set<number>;
+}
+
+/**
+ * The network without namespaces. Each port of a host is a free port of this machine, and each caller reaches it through
+ * a proxy of its own, which tells who is calling. Node processes are redirected to those; other programs get them in
+ * their command lines. A host with a loopback address of its own also has proxies on that, under its usual ports.
+ */
+export class ProxyNetwork implements Network {
+  readonly #options: Options;
+  readonly #members: readonly Member[];
+  /** By host name, alias and address. */
+  readonly #named = new Map<string, Member>();
+  /** For each caller, the ports of its proxies by `ADDRESS:PORT`. */
+  readonly #routes = new Map<string, Record<string, number>>([[CLIENTS, {}]]);
+  readonly #pipes = new Set<Pipe>();
+  readonly #guards = deadDefaults(reservePort());
+  readonly #secureContext: ReturnType<typeof secureContextFor>;
+  /** A proxy must not inherit the context of the client that first used it, whose sockets are counted. */
+  readonly #context = new AsyncResource('ProxyNetwork');
+  #disturbances: readonly Disturbance[] = [];
+  #scanning: Promise<void> | undefined;
+
+  /** @throws ServiceError if a fixed port is in use */
+  constructor(options: Options) {
+    const { test, hosts, disks } = options;
+    const layout = layOut(test);
+    this.#options = options;
+    this.#secureContext = secureContextFor(test);
+    this.#members = hosts.map((host) => {
+      const { name, role } = host;
+      const [node, { address, bind }] = [test.nodes[role]!, layout.get(name)!];
+      const files = new HostFiles(join(disks.root, name));
+      const ports = new HostPorts(host, bind, files, node.live?.fixedPorts ?? []);
+      const front = node.live?.front?.open(disks.dataOf(name));
+      const member = { name, address, bind, node, files, ports, front, published: new Set<number>() };
+      this.#named.set(name, member).set(address, member);
+      this.#routes.set(name, {});
+      return member;
+    });
+    for (const [alias, host] of aliasesOf(test)) this.#named.set(alias, this.#member(host));
+  }
+
+  async open(): Promise<void> {
+    // The user `nobody` may not be able to read the package.
+    copyFileSync(packageFile(`dist/${PRELOAD}.cjs`), this.#preload);
+    for (const { files } of this.#members) {
+      writeFileSync(files.noticesPath, '');
+      chmodSync(files.noticesPath, 0o666);
+    }
+    redirectConnections({
+      ...this.#names,
+      remotePort: (address, port) => this.#route(CLIENTS, this.#member(address), port),
+      localPort: (port) => (this.#members.some((one) => this.#realPortsOf(one).includes(port)) ? port : undefined),
+      onUnknown: this.#options.onUnknown,
+    });
+    this.#publish();
+    this.#watch().catch(this.#options.onFailure);
+  }
+
+  addressesOf(host: string): ReturnType<Network['addressesOf']> {
+    const member = this.#member(host);
+    const { address, bind, node, ports } = member;
+    return {
+      address,
+      bind,
+      port: (port) => (needsOwnAddress(node) || this.#realPortsOf(member).includes(port) ? port : ports.assign(port)),
+      route: (to, port) => ({ host: LOOPBACK, port: this.#route(host, this.#member(to), port) }),
+    };
+  }
+
+  prefixOf(): readonly string[] {
+    return [];
+  }
+
+  adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[] {
+    const member = this.#member(host);
+    if (member.node.isStore === true) return commands;
+    const adapted = commands.map((command) => {
+      const { argv, env } = this.#translate(member, command);
+      const options = env['NODE_OPTIONS'] ?? (command.inheritsEnv && process.env['NODE_OPTIONS']) ?? '';
+      const NODE_OPTIONS = `--require ${JSON.stringify(this.#preload)} ${options}`.trim();
+      return { ...command, argv, env: { ...this.#guards, ...env, NODE_OPTIONS, [HOST_FILES]: member.files.path } };
+    });
+    this.#publish();
+    this.#writeTable(member);
+    return adapted;
+  }
+
+  async isListening(host: string): Promise<boolean> {
+    const { node, ports } = this.#member(host);
+    // A Node program reports its ports.
+    const isSilent = node.live?.mayNotListen !== true;
+    const accepts = (await ports.accepts()) || (isSilent && (await this.#scan().then(() => ports.accepts())));
+    this.#publish();
+    return accepts;
+  }
+
+  hasSettled({ name }: Host): boolean {
+    const notices = this.#member(name).files.readNotices();
+    return notices.some(({ type }) => type === 'idle');
+  }
+
+  /** Brings the routes up to date. */
+  refresh(): Promise<void> {
+    return this.#scan();
+  }
+
+  async disturb(disturbances: readonly Disturbance[]): Promise<void> {
+    this.#disturbances = disturbances;
+  }
+
+  async reset(host: string): Promise<void> {
+    for (const pipe of this.#pipes) if (pipe.touches(host)) pipe.reset();
+  }
+
+  get #preload(): string {
+    return join(this.#options.disks.root, 'preload.cjs');
+  }
+
+  get #names(): { readonly folder: string; readonly addresses: Readonly<Record<string, string>> } {
+    const addresses = Object.fromEntries([...this.#named].map(([name, { address }]) => [name, address]));
+    return { folder: this.#options.disks.root, addresses };
+  }
+
+  #member(name: string): Member {
+    const member = this.#named.get(name);
+    if (member !== undefined) return member;
+    throw new ServiceError(`unknown host "${name}"; the test has ${this.#members.map((one) => one.name).join(', ')}`);
+  }
+
+  #realPortsOf({ name, ports }: Member): readonly number[] {
+    return [...ports.realPorts, ...Object.values(this.#routes.get(name)!)];
+  }
+
+  #translate(member: Member, { argv, env }: ProcessCommand): Pick<ProcessCommand, 'argv' | 'env'> {
+    const [program = '', ...args] = argv.map(String);
+    const text = JSON.stringify([args, env]);
+    // A program that uses the hosts' own addresses may derive the ports of its peers from its own.
+    const keepsPorts = member.bind !== LOOPBACK && (text.includes(member.bind) || text.includes('CAPCHECK_BIND'));
+    const book: AddressBook = {
+      self: member.name,
+      find: (name) => {
+        const other = this.#named.get(name);
+        if (other === undefined || other === member) return undefined;
+        return name === other.address && other.bind !== LOOPBACK ? undefined : { port: other.node.live?.storePort };
+      },
+      remotePort: (name, port) => this.#route(member.name, this.#member(name), port),
+      localPort: this.addressesOf(member.name).port,
+    };
+    // The preload does not reach native drivers, such as Prisma's.
+    if (keepsPorts || program === process.execPath || basename(program) === 'node')
+      return { argv, env: translateStoreUrls(env, book) };
+    return { argv: [program, ...translateArguments(args, book)], env: translateEnvironment(env, book) };
+  }
+
+  #writeTable(member: Member): void {
+    const { name, address, files } = member;
+    const [routes, realPorts] = [this.#routes.get(name)!, this.#realPortsOf(member)];
+    files.writeTable({ ...this.#names, address, routes, realPorts, guards: this.#guards });
+  }
+
+  /** Servers may open further ports at any time. */
+  async #watch(): Promise<never> {
+    for (let nextScan = 0; ; await sleep(WATCH_MILLIS)) {
+      this.#publish();
+      const now = performance.now();
+      if (now < nextScan) continue;
+      await this.#scan();
+      // The servers of a cluster wait for each other's proxies.
+      if (!this.#members.some(({ node }) => needsOwnAddress(node)))
+        nextScan = now + SCAN_SHARE * (performance.now() - now);
+    }
+  }
+
+  #scan(): Promise<void> {
+    return (this.#scanning ??= listSockets(this.#options.hosts)
+      .then((sockets) => {
+        const listeners = sockets.filter(({ state }) => state === 'listening');
+        for (const { ports } of this.#members) ports.update(listeners);
+        for (const socket of sockets) this.#refuseForeignStore(socket);
+        return this.#publish();
+      })
+      .catch(this.#options.onFailure)
+      .finally(() => (this.#scanning = undefined)));
+  }
+
+  /** The last defence, for an address that is in the code or in a file of a program other than Node. */
+  #refuseForeignStore({ host, state, peer: { address, port } }: OwnedSocket): void {
+    if (host === undefined || state !== 'established' || ![...STORE_PORTS.values()].includes(port)) return;
+    const { node, ports } = this.#member(host);
+    if (node.isStore === true || this.#named.has(address) || ports.endpointOf(port)?.port === port) return;
+    throw new ServiceError(
+      `${host} has connected to ${address}:${port}, which is not a store of this test, so the run was stopped. ${ADDRESS_ADVICE}`,
+    );
+  }
+
+  /** Opens the proxies for all ports that have become known. */
+  #publish(): void {
+    const callers = this.#members.filter(({ node }) => node.isStore !== true);
+    for (const member of this.#members) {
+      const { node, ports, files, published } = member;
+      for (const notice of files.readNotices()) if (notice.type === 'unresolved') this.#options.onUnknown(notice.name);
+      const all = new Set([ports.known, node.live?.front?.port ?? [], node.aliases ? HTTPS : []].flat());
+      for (const port of [...all].filter((one) => !published.has(one))) {
+        published.add(port);
+        if (member.bind !== LOOPBACK) this.#openSharedProxy(member, port);
+        for (const caller of callers) {
+          this.#route(caller.name, member, port);
+          this.#writeTable(caller);
+        }
+      }
+    }
+  }
+
+  /** The port of the proxy for one caller. */
+  #route(from: string, to: Member, port: number): number {
+    const open = (): number => {
+      const proxy = this.#createProxy(to, port, () => from);
+      if (!listenNow(proxy, LOOPBACK, 0)) throw new Error(`cannot open a proxy on ${LOOPBACK}`);
+      return (proxy.address() as AddressInfo).port;
+    };
+    return (this.#routes.get(from)![`${to.address}:${port}`] ??= this.#context.runInAsyncScope(open));
+  }
+
+  #openSharedProxy(to: Member, port: number): void {
+    // It would keep the program from listening on the wildcard address.
+    if (to.node.live?.fixedPorts?.includes(port) === true) return;
+    const ownerOf = ({ remoteAddress, remotePort }: Socket): string =>
+      socketsFromProc(this.#options.hosts).find(
+        (one) => one.address === remoteAddress && one.port === remotePort && one.peer.address === to.address,
+      )?.host ?? CLIENTS;
+    const isOpen = listenNow(this.#createProxy(to, port, ownerOf), to.address, port);
+    // The standbys of a store would reach that process.
+    if (!isOpen && to.front !== undefined && needsOwnAddress(to.node))
+      throw new ServiceError(`${to.name} needs port ${port}, on which another process listens for all addresses.`);
+  }
+
+  #createProxy(to: Member, port: number, findSender: (socket: Socket) => string): Server {
+    const { calls, onFailure } = this.#options;
+    const secureContext = to.node.aliases !== undefined && port === HTTPS ? this.#secureContext : undefined;
+    const accept = async (socket: Socket): Promise<void> => {
+      socket.on('error', () => undefined);
+      const server = await this.#findServer(to, secureContext ? HTTP : port);
+      if (server === undefined || socket.destroyed || socket.readableEnded) return abort(socket);
+      let sender: string | undefined;
+      const from = (): string => (sender ??= findSender(socket));
+      const disturbances = (): readonly Disturbance[] => this.#disturbances;
+      const pipe = new Pipe(socket, { from, to: to.name, server, secureContext, calls, disturbances, onFailure });
+      this.#pipes.add(pipe);
+      socket.on('close', () => this.#pipes.delete(pipe));
+    };
+    return createServer({ allowHalfOpen: true, noDelay: true }, (socket) => void accept(socket).catch(onFailure));
+  }
+
+  async #findServer(
+    { name, node, front, ports, published }: Member,
+    port: number,
+  ): Promise<Endpoint | Front | undefined> {
+    if (port === node.live?.front?.port) return front;
+    // A program that waits for its migrations has been taken for a worker that never listens.
+    const isLate = (): boolean => node.live?.mayNotListen === true && published.size === 0 && ports.known.length === 0;
+    for (const end = performance.now() + READY_MILLIS; isLate() && performance.now() < end;) await sleep(POLL_MILLIS);
+    const host = this.#options.hosts.find((one) => one.name === name)!;
+    if (host.groups.length === 0) return undefined;
+    return ports.endpointOf(port) ?? this.#scan().then(() => ports.endpointOf(port));
+  }
+}

@@ -1,0 +1,100 @@
+// Confines the connections of a Node process to the hosts of a run. Both the driver and the preload use it.
+import dns from 'node:dns';
+import { syncBuiltinESMExports } from 'node:module';
+import { isIP, type LookupFunction, Socket } from 'node:net';
+import { resolve } from 'node:path';
+import { FIRST_EPHEMERAL, LOOPBACK } from './ports.ts';
+
+const LOCAL = /^(localhost|127\.[\d.]+|0\.0\.0\.0|::1?|::ffff:127\.0\.0\.1)$/;
+const STORE_SOCKET = /\.s\.PGSQL\.\d+$|(mysql|mariadb|redis|valkey|mongodb)[^/]*\.sock$/;
+
+/** The run as one process sees it. All real ports are on 127.0.0.1. */
+export interface Routing {
+  /** The folder of the run, which has the Unix sockets of its stores. */
+  readonly folder: string;
+  /** The address of each host name and alias. */
+  readonly addresses: Readonly<Record<string, string>>;
+  /** The real port that leads to a port of a host; undefined if nothing listens there. */
+  remotePort(address: string, port: number): number | undefined;
+  /** The same for a port of `localhost`. */
+  localPort(port: number): number | undefined;
+  onUnknown(name: string): void;
+}
+
+interface Options {
+  readonly host?: string | undefined;
+  readonly port?: number | string | undefined;
+  readonly path?: string | null | undefined;
+}
+
+const connect = Reflect.get(Socket.prototype, 'connect') as (this: Socket, ...args: unknown[]) => Socket;
+
+/** Connects to a real address. */
+export function connectDirectly(address: string, port: number): Socket {
+  return connect.call(new Socket({ allowHalfOpen: true }).setNoDelay(), port, address);
+}
+
+export function redirectConnections(routing: Routing): void {
+  const addresses = new Map(
+    Object.entries(routing.addresses).flatMap(([name, address]) => [
+      [name.toLowerCase(), address],
+      [address, address],
+    ]),
+  );
+  for (const api of [dns, dns.promises])
+    Reflect.set(
+      api,
+      'lookup',
+      new Proxy(api.lookup, {
+        apply: (lookup, self, [name, ...rest]: unknown[]): unknown =>
+          Reflect.apply(lookup, self, [addresses.get(String(name).toLowerCase()) ?? name, ...rest]),
+      }),
+    );
+  syncBuiltinESMExports();
+
+  function destinationOf({ host, port: given, path }: Options): object {
+    if (path) return STORE_SOCKET.test(path) && !resolve(path).startsWith(routing.folder) ? foreign(path) : {};
+    const [name, port] = [host ? host.toLowerCase() : 'localhost', Number(given)];
+    const address = addresses.get(name);
+    if (address !== undefined) return via(routing.remotePort(address, port)) ?? refused(`${name}:${port}`);
+    // A helper process may listen on any port that the kernel has chosen.
+    if (LOCAL.test(name))
+      return via(routing.localPort(port)) ?? (port >= FIRST_EPHEMERAL ? {} : foreign(`${name}:${port}`));
+    if (isIP(name) !== 0) return foreign(`${name}:${port}`);
+    routing.onUnknown(name);
+    return failure('getaddrinfo', 'ENOTFOUND', name);
+  }
+
+  Reflect.set(Socket.prototype, 'connect', function redirected(this: Socket, ...given: unknown[]) {
+    // `net.connect` passes its arguments as one list.
+    const args = given.flat();
+    const options = optionsOf(args);
+    const listeners = args.filter((arg) => typeof arg === 'function');
+    return connect.call(this, { ...options, ...destinationOf(options) }, ...listeners);
+  });
+}
+
+function optionsOf([first, second]: readonly unknown[]): Options {
+  if (typeof first === 'object') return first ?? {};
+  if (typeof first === 'string' && Number.isNaN(Number(first))) return { path: first };
+  return { port: first as number, host: typeof second === 'string' ? second : undefined };
+}
+
+function via(port: number | undefined): object | undefined {
+  return port === undefined ? undefined : { host: LOOPBACK, port, localAddress: undefined };
+}
+
+function foreign(destination: string): object {
+  return refused(`${destination} (not a part of the test; use the name of a node as the host)`);
+}
+
+function refused(destination: string): object {
+  return failure('connect', 'ECONNREFUSED', destination);
+}
+
+/** Options with which a socket fails as it does for any other error of connecting. */
+function failure(syscall: string, code: string, subject: string): object {
+  const error = Object.assign(new Error(`${syscall} ${code} ${subject}`), { syscall, code });
+  const lookup: LookupFunction = (_name, _options, done) => void setImmediate(() => done(error, ''));
+  return { path: undefined, host: 'localhost', port: 1, lookup };
+}

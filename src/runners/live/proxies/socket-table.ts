@@ -1,0 +1,58 @@
+// Which host owns which TCP socket of the machine. Only programs whose addresses cannot be translated depend on it.
+import { execFile } from 'node:child_process';
+import { existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { findProgram } from '../../../support/machine.ts';
+import { unlessExited } from '../../../support/processes.ts';
+import type { Host } from '../driver/host.ts';
+import { type Endpoint, socketsOf, type TcpSocket } from '../driver/sockets.ts';
+import { canListen, WILDCARD } from './ports.ts';
+
+type Owner = Pick<Host, 'name' | 'pids' | 'groups'>;
+
+export interface OwnedSocket extends Omit<TcpSocket, 'inode'> {
+  /** Undefined if it belongs to no host. */
+  readonly host: string | undefined;
+}
+
+const hasProc = (): boolean => existsSync('/proc/self/net/tcp');
+
+/** Whether each host can have a loopback address of its own, and the sender of a connection to it can be found. */
+export function hasLoopbackAddresses(): boolean {
+  return hasProc() && canListen('127.64.0.1', 0);
+}
+
+/** Empty on a machine with neither /proc nor `lsof`. */
+export async function listSockets(hosts: readonly Owner[]): Promise<readonly OwnedSocket[]> {
+  return hasProc() ? socketsFromProc(hosts) : socketsFromLsof(hosts);
+}
+
+export function socketsFromProc(hosts: readonly Owner[]): readonly OwnedSocket[] {
+  const sockets = socketsOf('self').filter(({ inode }) => inode !== '0');
+  const linksOf = (pid: number): readonly (string | undefined)[] =>
+    (unlessExited(() => readdirSync(`/proc/${pid}/fd`)) ?? []).map((fd) =>
+      unlessExited(() => readlinkSync(`/proc/${pid}/fd/${fd}`)),
+    );
+  const owners = new Map(hosts.flatMap(({ name, pids }) => pids.flatMap(linksOf).map((link) => [link, name])));
+  return sockets.map(({ inode, ...socket }) => ({ ...socket, host: owners.get(`socket:[${inode}]`) }));
+}
+
+export async function socketsFromLsof(hosts: readonly Owner[]): Promise<readonly OwnedSocket[]> {
+  const lsof = findProgram('lsof');
+  if (lsof === undefined) return [];
+  const flags = ['-nP', '-w', '-iTCP', '-sTCP:LISTEN,ESTABLISHED', '-Fgn'];
+  // It also fails if one of the states has no socket.
+  const output = await new Promise<string>((resolve) => void execFile(lsof, flags, (_, stdout) => resolve(stdout)));
+  let host: string | undefined;
+  return output.split('\n').flatMap((line): OwnedSocket[] => {
+    if (line.startsWith('g')) host = hosts.find(({ groups }) => groups.includes(Number(line.slice(1))))?.name;
+    if (!line.startsWith('n')) return [];
+    const [local = '', peer] = line.slice(1).split('->');
+    const state = peer === undefined ? 'listening' : 'established';
+    return [{ ...parseEndpoint(local), peer: parseEndpoint(peer ?? '*:0'), state, host }];
+  });
+}
+
+function parseEndpoint(text: string): Endpoint {
+  const [, address = '', port] = /^\[?(.*?)\]?:([^:]*)$/.exec(text) ?? [];
+  return { address: address === '*' ? WILDCARD : address.replace(/^::(ffff:)?(?=\d+\.)/, ''), port: Number(port) };
+}

@@ -1,0 +1,167 @@
+// Replaces the test's host names and ports in a command line and its environment by real ones. docs/reference/proxies.md
+// lists the forms. A host name is never replaced without its port: 127.0.0.1 with a default port may be the user's own store.
+import { STORE_PORTS } from '../foreign-stores.ts';
+import { LOOPBACK } from './ports.ts';
+
+/** The run as one process sees it. */
+export interface AddressBook {
+  /** The name of its own host. */
+  readonly self: string;
+  /** Undefined unless the name is that of another host. `port` is set for a store. */
+  find(name: string): { readonly port: number | undefined } | undefined;
+  /** The real port that leads to a port of another host. */
+  remotePort(name: string, port: number): number;
+  /** The real port for one of its own. A port that is real already stays as it is. */
+  localPort(port: number): number;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const DEFAULT_PORTS = new Map([...STORE_PORTS, ['http', 80], ['ws', 80], ['https', 443], ['wss', 443], ['amqp', 5672]]);
+const LOCAL = /^(|\*|\+|0|0\.0\.0\.0|localhost|127\.0\.0\.1|::1?|\[::1?\])$/i;
+/** Stands between arguments, so that they are read like the words of a shell command. */
+const GAP = '\u{e000}';
+
+const NAME = String.raw`(?:[\w.-]+|\[::1?\]|[*+])`;
+const SPACE = String.raw`[\s${GAP}]`;
+const END = String.raw`(?![\w.:@-])`;
+const URL_OR_PAIR = new RegExp(
+  [
+    String.raw`(?<start>(?<scheme>[a-z]+)[\w+]*://(?:[^\s/${GAP}]*@)?)(?<list>${NAME}(?::\d+)?(?:,${NAME}(?::\d+)?)*)${END}`,
+    String.raw`(?<=\btcp\()(?<bare>${NAME})(?=\))`,
+    String.raw`(?:(?<![\w.:-])(?<name>${NAME})|(?<=^|=|${SPACE})):(?<port>[1-9]\d{1,4})${END}`,
+  ].join('|'),
+  'giu',
+);
+/** A flag with its value, or `key=value`, whose key may name a host or a port. */
+const SETTING = new RegExp(
+  String.raw`(?<![\w.-])(?<key>-[hp]|[\w.-]*(?:host|hostname|server|port))(?<joint>=["']?|(?<=(?<![\w.])-[\w.-]+)${SPACE}+)(?<value>${NAME}|::)${END}`,
+  'giu',
+);
+/** Django's `runserver 8000`, and the `nc -z db 5432` of start scripts. */
+const WORD_AND_PORT = new RegExp(String.raw`(?<=${SPACE})([\w.-]+)(${SPACE}+)(\d{2,5})${END}`, 'gu');
+const BETWEEN_COMMANDS = /(&&|\||\n|[;&]\s(?![\w ]+=))/;
+/** The prefixes of `port` that mean the program's own. */
+const OWN_PORT = /^(d?server|app|web|api|listen|bind|flaskrun|uvicorn|puma|rails|\w*(http|httpserver))?$/;
+
+interface Setting {
+  readonly key: string;
+  value: string;
+  /** For a host without a port: the real port to add. */
+  addedPort?: number;
+}
+
+export function translateArguments(args: readonly string[], book: AddressBook): readonly string[] {
+  return args.length === 0 ? [] : translateText(args.join(GAP), book).split(GAP);
+}
+
+export function translateEnvironment(env: Environment, book: AddressBook): Environment {
+  const settings = Object.entries(env).flatMap(([key, value]): Setting[] =>
+    value === undefined || key === 'HOSTNAME' ? [] : [{ key, value: translateText(value, book) }],
+  );
+  translateSettings(settings, book, /^PGHOST$/);
+  const entries = settings.flatMap(({ key, value, addedPort }) => [
+    [key, value] as const,
+    ...(addedPort === undefined ? [] : [['PGPORT', String(addedPort)] as const]),
+  ]);
+  return { ...env, ...Object.fromEntries(entries) };
+}
+
+/** Translates only the URLs of stores. */
+export function translateStoreUrls(env: Environment, book: AddressBook): Environment {
+  const isStoreUrl = (value = ''): boolean => STORE_PORTS.has(/^([a-z]+):\/\//.exec(value)?.[1] ?? '');
+  const urls = Object.entries(env).filter(([, value]) => isStoreUrl(value));
+  return { ...env, ...translateEnvironment(Object.fromEntries(urls), book) };
+}
+
+function translateText(text: string, book: AddressBook): string {
+  return translateAddresses(text, book)
+    .split(BETWEEN_COMMANDS)
+    .map((command) => translateCommand(command, book))
+    .join('')
+    .replaceAll(WORD_AND_PORT, (all, word: string, space: string, digits: string) => {
+      const port = Number(digits);
+      if (['runserver', 'http.server'].includes(word)) return word + space + book.localPort(port);
+      return book.find(word)?.port === port ? LOOPBACK + space + book.remotePort(word, port) : all;
+    });
+}
+
+function realPortOf(name: string, port: number | undefined, book: AddressBook): number | undefined {
+  if (port === undefined || !(port > 0 && port < 2 ** 16)) return undefined;
+  if (book.find(name) !== undefined) return book.remotePort(name, port);
+  return LOCAL.test(name) || name === book.self ? book.localPort(port) : undefined;
+}
+
+function translateAddresses(text: string, book: AddressBook): string {
+  const translate = (name: string, port: number | undefined): string | undefined => {
+    const real = realPortOf(name, port, book);
+    return real === undefined ? undefined : `${name && LOOPBACK}:${real}`;
+  };
+  const inUrl = (scheme: string, authority: string): string => {
+    const [, name = '', port] = /^(.*?)(?::(\d+))?$/.exec(authority)!;
+    // A service compares its public URL with the Host header of requests.
+    if (scheme.startsWith('http') && (name === book.self || (port === undefined && LOCAL.test(name)))) return authority;
+    const usual = DEFAULT_PORTS.get(scheme) ?? book.find(name)?.port;
+    const real = translate(name, port === undefined ? usual : Number(port));
+    const isForeign = STORE_PORTS.has(scheme) && !name.startsWith('127.');
+    return real ?? (isForeign ? authority.replace(name, `${name}.invalid`) : authority);
+  };
+  return text.replaceAll(URL_OR_PAIR, (all, ...rest: unknown[]) => {
+    const { start, scheme = '', list = '', bare, name = '', port } = rest.at(-1) as Partial<Record<string, string>>;
+    if (start !== undefined) return start + list.replaceAll(/[^,]+/g, (one) => inUrl(scheme.toLowerCase(), one));
+    if (bare !== undefined) return translate(bare, STORE_PORTS.get('mysql')) ?? all;
+    // `0:30` is more likely a time.
+    return name === '0' && Number(port) < 80 ? all : (translate(name, Number(port)) ?? all);
+  });
+}
+
+/** Translates the flags of one command, or the pairs of one connection string. */
+function translateCommand(text: string, book: AddressBook): string {
+  const settings = [...text.matchAll(SETTING)].map(([, key = '', , value = '']): Setting => ({ key, value }));
+  translateSettings(settings, book, /^(-h|--host|host|server|PGHOST)$/i);
+  return text.replaceAll(SETTING, (_, key: string, joint: string, name: string, at: number) => {
+    const { value, addedPort } = settings.shift()!;
+    const setting = key + joint + value;
+    if (addedPort === undefined) return setting;
+    const before = text[at - 1] ?? GAP;
+    if (key.startsWith('-')) {
+      const short = book.find(name)?.port === STORE_PORTS.get('mysql') ? '-P' : '-p';
+      return [key === '-h' ? short : '--port', addedPort, setting].join(before === GAP ? GAP : ' ');
+    }
+    const delimiter = '?&'.includes(before) ? '&' : /[;:]/.test(before) || text.includes(`${name};`) ? ';' : ' ';
+    return `${key === 'PGHOST' ? 'PGPORT' : 'port'}=${addedPort}${delimiter}${setting}`;
+  });
+}
+
+/**
+ * Translates, in place, the hosts and ports whose keys have the same prefix.
+ *
+ * @param hasStandardPort matches the keys of hosts for which every program knows the key of the port
+ */
+function translateSettings(settings: readonly Setting[], book: AddressBook, hasStandardPort: RegExp): void {
+  const prefixOf = ({ key }: Setting, suffix: RegExp): string | undefined =>
+    suffix.test(key) ? key.replace(suffix, '').replaceAll(/[_.-]/g, '').toLowerCase() : undefined;
+  const [HOST, PORT] = [/(^-h|host|hostname|server|addr|address)$/i, /(^-p|port)$/i];
+  const hosts = new Set(settings.filter(({ key }) => HOST.test(key)));
+  for (const port of settings.filter(({ key, value }) => PORT.test(key) && /^\d{2,5}$/.test(value))) {
+    const prefix = prefixOf(port, PORT)!;
+    const host = [...hosts].find((one) => prefixOf(one, HOST) === prefix && areAlike(one, port));
+    const isOwn = OWN_PORT.test(prefix) && (host === undefined || (port.key === 'PORT' && !book.find(host.value)));
+    if (host === undefined && !isOwn) continue;
+    const real = realPortOf(isOwn ? '' : host!.value, Number(port.value), book);
+    if (real === undefined) continue;
+    port.value = String(real);
+    if (host !== undefined && hosts.delete(host) && (!isOwn || LOCAL.test(host.value))) host.value = LOOPBACK;
+  }
+  for (const host of hosts) {
+    const port = book.find(host.value)?.port;
+    if (port === undefined || !hasStandardPort.test(host.key)) continue;
+    host.addedPort = book.remotePort(host.value, port);
+    host.value = LOOPBACK;
+  }
+}
+
+/** The `--port` of a server does not belong to the `host=` of its connection string. */
+function areAlike(a: Setting, b: Setting): boolean {
+  return a.key.startsWith('-') === b.key.startsWith('-');
+}

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest';
+import { besideNeighbours } from '../helpers/live/neighbours.ts';
+
+test.for([
+  ['fixed-port', [], /saw KeyError;/],
+  ['fixed-port', [8000], /api exited 3 times.*Address already in use.*--port 8000 or PORT/s],
+  ['hard-coded-name', [6379], /api exited 3 times.*only Node programs resolve the names of hosts/s],
+] as const)('the variant %s beside servers on %j', async ([variant, ports, expected], context) => {
+  const output = await besideNeighbours(context, variant, ports);
+  expect(output).toMatch(expected);
+  expect(output).not.toContain('was visited');
+});
+
+test('a connection to a foreign store stops the run before its setup', async (context) => {
+  const output = await besideNeighbours(context, 'hard-coded-store', [6379]);
+  expect(output).toContain('api has connected to 127.0.0.1:6379, which is not a store of this test');
+});
