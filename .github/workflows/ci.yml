@@ -40,3 +40,27 @@ jobs:
           key: servers-${{ hashFiles('.ci/install', '.ci/java/**', 'examples/*/requirements.txt') }}
       - if: env.FULL == 'true'
         run: .ci/run --full
+
+  macos:
+    runs-on: macos-14
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: '24'
+          cache: npm
+      - uses: actions/setup-python@v5
+        with:
+          python-version: '3.12'
+      - run: brew install postgresql@17 redis
+      - run: pip install -r examples/flask/requirements.txt -r examples/fastapi/requirements.txt
+      - run: npm ci
+      - name: Each buggy example is violated, and each fixed one holds
+        run: |
+          for example in payments checkout flask fastapi; do
+            code=0
+            npx capcheck live "examples/$example/atomic.ts" || code=$?
+            test "$code" = 1
+            npx capcheck live "examples/$example/atomic.ts" --variant fixed
+          done

@@ -1,7 +1,7 @@
 // Kills live runs with SIGKILL at random moments, and looks for processes, namespaces, mounts and folders left behind.
 // Needs the built program and the servers.
 // Run: npx tsx scripts/soak/kill-live.ts [kills] [seed]
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -22,8 +22,6 @@ const TESTS: readonly (readonly string[])[] = [
 const MAX_MILLIS = 2_000;
 
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-kill-'));
-// PostgreSQL runs as `nobody`, and with proxies its data is in this folder.
-chmodSync(cwd, 0o755);
 try {
   let left = 0;
   for (let i = 1; i <= kills; i++) {

@@ -5,6 +5,10 @@ test.for([
   ['fixed-port', [], /saw KeyError;/],
   ['fixed-port', [8000], /api exited 3 times.*Address already in use.*--port 8000 or PORT/s],
   ['hard-coded-name', [6379], /api exited 3 times.*only Node programs resolve the names of hosts/s],
+  ['hard-coded-alias', [80, 443], /saw KeyError;/],
+  ['hard-coded-alias', [8000], /api: port 8000 is in use by another process/],
+  ['migrated', [3306], /saw KeyError;/],
+  ['in-node', [6379, 8000], /saw \+PONG ECONNREFUSED HTTP\/ ENOTFOUND;/],
 ] as const)('the variant %s beside servers on %j', async ([variant, ports, expected], context) => {
   const output = await besideNeighbours(context, variant, ports);
   expect(output).toMatch(expected);

@@ -53,7 +53,10 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
     "with --live: mean pause between a client's operations, such as 5ms; 0 for none",
     parseDurationOrZero,
   ),
-  proxies: toggle('--proxies', 'with --live: cut links with loopback proxies even if network namespaces are available'),
+  proxies: toggle(
+    '--proxies',
+    'with --live: connect hosts by loopback proxies even if network namespaces are available',
+  ),
 });
 
 /** Jepsen's and Maelstrom's flags are numbers of seconds without a unit. */

@@ -193,6 +193,6 @@ export interface LiveSettings<Role extends string = string> {
    * only the callees. Default: all links.
    */
   readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
-  /** Cuts links with loopback proxies. Default: only if network namespaces are not available. */
+  /** Connects hosts by loopback proxies. Default: in a test of atomicity, or if network namespaces are not available. */
   readonly proxies?: boolean;
 }

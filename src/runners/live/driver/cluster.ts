@@ -202,7 +202,9 @@ export class Cluster {
       const mayBeIdle = live.mayNotListen === true && !this.#haveListened.has(name);
       if (await this.network.isListening(name)) return void this.#haveListened.add(name);
       if (mayBeIdle && this.network.hasSettled(host)) return undefined;
-      const where = this.proxies ? 'that is known to be its own (see docs/reference/proxies.md)' : 'of 0.0.0.0';
+      const where = this.proxies
+        ? 'that is known to be its own (see "fixedPorts" in docs/reference/proxies.md)'
+        : 'of 0.0.0.0';
       return `it listens on no TCP port ${where}; for a program that never does, set "ready"`;
     };
     for (;;) {

@@ -12,7 +12,7 @@ export interface RouteTable extends Pick<Routing, 'folder' | 'addresses'> {
   readonly routes: Readonly<Record<string, number>>;
   /** The real ports that its command lines may name. They need no further translation. */
   readonly realPorts: readonly number[];
-  /** Variables that keep other programs away from foreign stores, but would mislead Node's drivers. */
+  /** Variables that keep other programs away from foreign servers, but would mislead Node's libraries. */
   readonly guards: Readonly<Record<string, string>>;
 }
 

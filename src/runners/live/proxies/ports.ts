@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { createServer, type Server } from 'node:net';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 
 export const LOOPBACK = '127.0.0.1';
 export const WILDCARD = '0.0.0.0';
@@ -13,6 +13,12 @@ export function listenNow(server: Server, address: string, port: number): boolea
   server.on('error', () => undefined);
   (server as unknown as { _listen2(address: string, port: number, family: 4): void })._listen2(address, port, 4);
   return server.listening;
+}
+
+/** Listens on a port of 127.0.0.1 that the kernel chooses, and returns it. */
+export function listenAnywhere(server: Server): number {
+  if (!listenNow(server, LOOPBACK, 0)) throw new Error(`cannot open a proxy on ${LOOPBACK}`);
+  return (server.address() as AddressInfo).port;
 }
 
 export function canListen(address: string, port: number): boolean {

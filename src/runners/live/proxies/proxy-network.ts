@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 import { chmodSync, copyFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallLayer } from '../../../definition/calls/call-layer.ts';
@@ -18,14 +18,15 @@ import type { Disturbance, Network } from '../driver/network.ts';
 import type { Endpoint } from '../driver/sockets.ts';
 import { deadDefaults, STORE_PORTS } from '../foreign-stores.ts';
 import { ADDRESS_ADVICE } from './advice.ts';
-import { HOST_FILES, HostFiles } from './host-files.ts';
+import { HOST_FILES, HostFiles, type RouteTable } from './host-files.ts';
 import { HostPorts } from './host-ports.ts';
 import { layOut, needsOwnAddress } from './layout.ts';
 import { abort, Pipe } from './pipe.ts';
-import { listenNow, LOOPBACK, reservePort } from './ports.ts';
+import { listenAnywhere, listenNow, LOOPBACK, reservePort } from './ports.ts';
 import { redirectConnections } from './redirect.ts';
 import { listSockets, type OwnedSocket, socketsFromProc } from './socket-table.ts';
 import { type AddressBook, translateArguments, translateEnvironment, translateStoreUrls } from './translate.ts';
+import { openWebProxy } from './web-proxy.ts';
 
 const WATCH_MILLIS = 200;
 /** Listing the machine's sockets takes at most one part in this many of the time, unless something waits for it. */
@@ -48,6 +49,7 @@ interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
   readonly files: HostFiles;
   readonly ports: HostPorts;
   readonly front: Front | undefined;
+  readonly guards: RouteTable['guards'];
   /** Its ports that all hosts have a route to. */
   readonly published: Set<number>;
 }
@@ -65,7 +67,6 @@ export class ProxyNetwork implements Network {
   /** For each caller, the ports of its proxies by `ADDRESS:PORT`. */
   readonly #routes = new Map<string, Record<string, number>>([[CLIENTS, {}]]);
   readonly #pipes = new Set<Pipe>();
-  readonly #guards = deadDefaults(reservePort());
   readonly #secureContext: ReturnType<typeof secureContextFor>;
   /** A proxy must not inherit the context of the client that first used it, whose sockets are counted. */
   readonly #context = new AsyncResource('ProxyNetwork');
@@ -76,6 +77,7 @@ export class ProxyNetwork implements Network {
   constructor(options: Options) {
     const { test, hosts, disks } = options;
     const layout = layOut(test);
+    const defaults = deadDefaults(reservePort());
     this.#options = options;
     this.#secureContext = secureContextFor(test);
     this.#members = hosts.map((host) => {
@@ -84,7 +86,8 @@ export class ProxyNetwork implements Network {
       const files = new HostFiles(join(disks.root, name));
       const ports = new HostPorts(host, bind, files, node.live?.fixedPorts ?? []);
       const front = node.live?.front?.open(disks.dataOf(name));
-      const member = { name, address, bind, node, files, ports, front, published: new Set<number>() };
+      const guards = { ...defaults, ...(aliasesOf(test).size > 0 && this.#openWebProxy(name)) };
+      const member = { name, address, bind, node, files, ports, front, guards, published: new Set<number>() };
       this.#named.set(name, member).set(address, member);
       this.#routes.set(name, {});
       return member;
@@ -131,7 +134,7 @@ export class ProxyNetwork implements Network {
       const { argv, env } = this.#translate(member, command);
       const options = env['NODE_OPTIONS'] ?? (command.inheritsEnv && process.env['NODE_OPTIONS']) ?? '';
       const NODE_OPTIONS = `--require ${JSON.stringify(this.#preload)} ${options}`.trim();
-      return { ...command, argv, env: { ...this.#guards, ...env, NODE_OPTIONS, [HOST_FILES]: member.files.path } };
+      return { ...command, argv, env: { ...member.guards, ...env, NODE_OPTIONS, [HOST_FILES]: member.files.path } };
     });
     this.#publish();
     this.#writeTable(member);
@@ -206,9 +209,9 @@ export class ProxyNetwork implements Network {
   }
 
   #writeTable(member: Member): void {
-    const { name, address, files } = member;
+    const { name, address, files, guards } = member;
     const [routes, realPorts] = [this.#routes.get(name)!, this.#realPortsOf(member)];
-    files.writeTable({ ...this.#names, address, routes, realPorts, guards: this.#guards });
+    files.writeTable({ ...this.#names, address, routes, realPorts, guards });
   }
 
   /** Servers may open further ports at any time. */
@@ -266,12 +269,16 @@ export class ProxyNetwork implements Network {
 
   /** The port of the proxy for one caller. */
   #route(from: string, to: Member, port: number): number {
-    const open = (): number => {
-      const proxy = this.#createProxy(to, port, () => from);
-      if (!listenNow(proxy, LOOPBACK, 0)) throw new Error(`cannot open a proxy on ${LOOPBACK}`);
-      return (proxy.address() as AddressInfo).port;
-    };
+    const open = (): number => listenAnywhere(this.#createProxy(to, port, () => from));
     return (this.#routes.get(from)![`${to.address}:${port}`] ??= this.#context.runInAsyncScope(open));
+  }
+
+  #openWebProxy(from: string): RouteTable['guards'] {
+    return openWebProxy((name, port) => {
+      const to = this.#named.get(name);
+      if (to === undefined) this.#options.onUnknown(name);
+      return to && this.#route(from, to, port);
+    });
   }
 
   #openSharedProxy(to: Member, port: number): void {

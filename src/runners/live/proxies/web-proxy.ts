@@ -1,0 +1,45 @@
+import { createServer, request as send } from 'node:http';
+import type { Socket } from 'node:net';
+import { pipeline } from 'node:stream';
+import { abort } from './pipe.ts';
+import { listenAnywhere, LOOPBACK } from './ports.ts';
+import { connectDirectly } from './redirect.ts';
+
+/**
+ * Opens an HTTP proxy for one host. An SDK has the name of its service in its code, and would reach the real one in place
+ * of the fake. Returns the variables that make most HTTP clients use the proxy.
+ *
+ * @param route returns the real port that leads to a port of a host; undefined for an unknown name
+ */
+export function openWebProxy(
+  route: (name: string, port: number) => number | undefined,
+): Readonly<Record<string, string>> {
+  const dial = (url: string): Socket | undefined => {
+    if (!URL.canParse(url)) return undefined;
+    const { hostname, port } = new URL(url);
+    const real = route(hostname, Number(port || 80));
+    return real === undefined ? undefined : connectDirectly(LOOPBACK, real);
+  };
+  const proxy = createServer((request, response) => {
+    const { url = '', method, headers, socket } = request;
+    const server = dial(url);
+    if (server === undefined) return abort(socket);
+    const forwarded = send(
+      url.replace(/^\w+/, 'http'),
+      { method, headers, createConnection: () => server },
+      (reply) => {
+        pipeline(reply, response.writeHead(reply.statusCode!, reply.rawHeaders), () => server.destroy());
+      },
+    );
+    request.pipe(forwarded.on('error', () => abort(socket)));
+  });
+  proxy.on('connect', ({ url, socket }) => {
+    const server = dial(`http://${url}`);
+    if (server === undefined) return abort(socket);
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    pipeline(socket, server, socket, () => undefined);
+  });
+  const url = `http://${LOOPBACK}:${listenAnywhere(proxy)}`;
+  const variables = Object.entries({ http_proxy: url, https_proxy: url, no_proxy: `localhost,${LOOPBACK}` });
+  return Object.fromEntries([...variables, ...variables.map(([name, value]) => [name.toUpperCase(), value] as const)]);
+}
