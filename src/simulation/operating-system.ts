@@ -34,7 +34,7 @@ export interface Segment {
   readonly isContinued?: true;
   /** Set if the connection breaks in place of the rest of these writes, which has this many bytes. */
   readonly lostBytes?: number;
-  /** In traced runs: the line of the user's code that wrote the payload, as `file:line:column`. */
+  /** If the host finds sources: the line of the user's code that wrote the payload, as `file:line:column`. */
   readonly source?: string;
 }
 

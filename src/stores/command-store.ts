@@ -1,3 +1,4 @@
+import type { Protocol } from '../definition/calls/protocol.ts';
 import { command, type CommandOptions } from '../definition/nodes/command.ts';
 import type { RoleContext } from '../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../definition/nodes/node-definition.ts';
@@ -14,7 +15,7 @@ export interface StoreOptions {
 }
 
 /** The arguments of `command()`. With `count`, a store has a fixed size; otherwise the default is three hosts. */
-type Launcher = CommandOptions & { readonly argv: Parameters<typeof command>[0] };
+type Launcher = CommandOptions & { readonly argv: Parameters<typeof command>[0]; readonly protocol?: Protocol };
 
 /** @param others the store's own options, as for `checkOptions` */
 export function checkStoreOptions(name: string, options: StoreOptions, others: object = {}): void {
@@ -28,11 +29,15 @@ export function checkStoreOptions(name: string, options: StoreOptions, others: o
 }
 
 /** The node definition of a store that runs as a command in both runners. `name` is that of its function. */
-export function commandStore(name: string, options: StoreOptions, { argv, ...launcher }: Launcher): NodeDefinition {
+export function commandStore(
+  name: string,
+  options: StoreOptions,
+  { argv, protocol, ...launcher }: Launcher,
+): NodeDefinition {
   if (launcher.count !== undefined) checkOptions<object>(name, options, { settings: undefined });
   checkStoreOptions(name, options);
   const servers = command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher });
-  return defineNode({ ...implementationOf(servers), isStore: true });
+  return defineNode({ ...implementationOf(servers), isStore: true, ...(protocol && { protocol }) });
 }
 
 /**

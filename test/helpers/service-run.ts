@@ -1,6 +1,8 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { CallLayer } from '../../src/definition/calls/call-layer.ts';
+import type { Protocol } from '../../src/definition/calls/protocol.ts';
 import type { PreparedNode, ProcessOptions } from '../../src/definition/nodes/node-implementation.ts';
 import type { Fault as PlannedFault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
@@ -14,6 +16,7 @@ export interface RunOptions {
   readonly untilMs?: number;
   /** Ends the run early, when a host has logged this as its last line. */
   readonly untilLine?: string;
+  readonly calls?: CallLayer;
   readonly trace?: boolean;
   /** Gets the output also of a run that fails. */
   readonly onOutput?: (text: string) => void;
@@ -52,11 +55,12 @@ function outsidePromiseJob<T>(action: () => T): Promise<T> {
 
 /** Runs hosts by name, with no workload: each program is its own client. */
 export function runHosts(
-  hosts: Readonly<Record<string, Pick<PreparedNode, 'boot'>>>,
+  hosts: Readonly<Record<string, Pick<PreparedNode, 'boot'> & { readonly protocol?: Protocol }>>,
   {
     seed = 1,
     untilMs = 10_000,
     untilLine,
+    calls,
     onOutput,
     trace = false,
     at = {},
@@ -69,12 +73,14 @@ export function runHosts(
   const { kernel } = simulation;
   const output = Object.fromEntries(Object.keys(hosts).map((name): [string, string[]] => [name, []]));
   const cluster = new Cluster(simulation, {
+    calls,
     onOutput: (host, _, text) => {
       output[host]!.push(...text.trimEnd().split('\n'));
       onOutput?.(text);
     },
   });
-  for (const [name, prepared] of Object.entries(hosts)) cluster.addServer(name, zonePlace(0), prepared);
+  for (const [name, prepared] of Object.entries(hosts))
+    cluster.addServer(name, zonePlace(0), prepared, prepared.protocol);
   for (const [ms, action] of Object.entries(at))
     kernel.scheduleAction(1000 * Number(ms), Number(ms), () => action(simulation));
   const nemesis = new Nemesis(simulation, faults);

@@ -1,6 +1,7 @@
 import type { Call, CallReply } from '../../history/call.ts';
 import type { HeldCall } from './interceptor.ts';
 import type { ClientPart, Protocol, Request } from './protocol.ts';
+import { lineOf } from './source-line.ts';
 import { Splitter } from './splitter.ts';
 import { Transactions } from './transactions.ts';
 
@@ -16,6 +17,8 @@ export interface Transport {
 
 /** The services of the layer to one of its connections. */
 interface Owner {
+  /** The folder of the test file. */
+  readonly directory: string;
   readonly nextTransaction: () => number;
   onCall(held: HeldCall): void;
   onOpaque(): void;
@@ -58,7 +61,7 @@ export class CallConnection {
     this.#transactions = new Transactions(owner.nextTransaction);
   }
 
-  /** @param source see `Call.source` */
+  /** @param source the file and line that wrote them */
   fromClient(bytes: Buffer, source?: string): void {
     if (this.#isClosed) return;
     this.#splitter.client.push(bytes);
@@ -67,7 +70,7 @@ export class CallConnection {
   }
 
   fromServer(bytes: Buffer): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#server !== 'open') return;
     this.#splitter.server.push(bytes);
     this.#advance();
   }
@@ -146,7 +149,11 @@ export class CallConnection {
       pass();
     };
     return {
-      call: Object.assign(call, source !== undefined && { source }, this.#transactions.add(request)),
+      call: Object.assign(
+        call,
+        source !== undefined && { source: lineOf(source, this.#owner.directory) },
+        this.#transactions.add(request),
+      ),
       forward: (onEnd) => release(() => send(onEnd, false)),
       loseReply: (onEnd) => release(() => send(onEnd, true)),
       lose: () => release(() => this.#reset()),

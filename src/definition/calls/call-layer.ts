@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { Call } from '../../history/call.ts';
 import { hostsOf, type Test } from '../tests/test.ts';
 import { CallConnection, type Transport } from './call-connection.ts';
@@ -6,6 +7,8 @@ import type { CallSource, HeldCall } from './interceptor.ts';
 
 /** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
 export class CallLayer implements CallSource {
+  findsSources = false;
+  readonly #directory: string;
   readonly #nodes: Test['nodes'];
   /** By host. */
   readonly #roles: ReadonlyMap<string, string>;
@@ -14,7 +17,8 @@ export class CallLayer implements CallSource {
   #connections = 0;
   #transactions = 0;
 
-  constructor(test: Pick<Test, 'nodes'>) {
+  constructor(test: Pick<Test, 'nodes'> & Partial<Pick<Test, 'file'>>) {
+    this.#directory = dirname(test.file ?? '.');
     this.#nodes = test.nodes;
     this.#roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
   }
@@ -23,25 +27,22 @@ export class CallLayer implements CallSource {
     return [...this.#opaqueHosts].sort();
   }
 
-  get isIntercepting(): boolean {
-    return this.#onCall !== undefined;
-  }
-
   intercept(onCall: (held: HeldCall) => void): void {
     this.#onCall = onCall;
   }
 
-  /** Whether the traffic between two hosts consists of calls: they are different servers, and not of one store. */
+  /** Whether the traffic between two hosts consists of calls: they are different servers, and not both of stores. */
   covers(from: string, to: string): boolean {
     const [sender, receiver] = [this.#roles.get(from), this.#roles.get(to)];
     if (sender === undefined || receiver === undefined || from === to) return false;
-    return sender !== receiver || !this.#nodes[sender]!.isStore;
+    return !this.#nodes[sender]!.isStore || !this.#nodes[receiver]!.isStore;
   }
 
   /** Call it before the first byte of a connection. */
   open({ from, to }: Pick<Call, 'from' | 'to'>, transport: Transport): CallConnection {
     const { protocol = httpProtocol } = this.#nodes[this.#roles.get(to)!]!;
     return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {
+      directory: this.#directory,
       nextTransaction: () => ++this.#transactions,
       onCall: (held) => (this.#onCall ? this.#onCall(held) : held.forward(() => undefined)),
       onOpaque: () => void this.#opaqueHosts.add(to),

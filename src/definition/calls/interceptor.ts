@@ -18,6 +18,11 @@ export interface HeldCall {
 export interface CallSource {
   /** Gives all further calls to a function. Until then, they pass at once. */
   intercept(onCall: (held: HeldCall) => void): void;
+  /**
+   * Whether the calls of simulated `node()` hosts get a `source`. That takes a stack trace for each promise, so set it only
+   * during operations whose calls will be shown. Comments in SQL give a source in any case.
+   */
+  findsSources?: boolean;
   /** The servers that have received traffic from another server which could not be split into calls. */
   readonly opaqueHosts: readonly string[];
 }

@@ -41,9 +41,9 @@ export interface NodeImplementation {
   readonly supervised?: SupervisedRole;
 }
 
-export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>>, Pick<PreparedNode, 'decoder'> {
+export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
   /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
-  front?(machine: Machine): void;
+  front?(machine: Machine): BootedStore;
 }
 
 /** Performs one query over a connection to a host of the node, in either runner. Calls `done` at most once. */
@@ -80,8 +80,6 @@ export interface PreparedNode {
   readonly caveats?: readonly string[];
   /** Called after each run, for limits of that run alone. */
   caveatsOfRun?(): readonly string[];
-  /** Makes the traffic of connections to this node readable on pages. Default: HTTP. */
-  readonly decoder?: Decoder;
   /**
    * Name and version of the software behind a store, such as `PostgreSQL 15.4`. A case file records it, and is refused
    * with software of another name.
@@ -92,17 +90,9 @@ export interface PreparedNode {
 /** One boot of a store, for faults and for the explanation of a hang. */
 export interface BootedStore {
   readonly sessions: StoreSessions;
-  /** Set if its decoder gives one line for each request, and one for each answer. */
-  readonly answersEachRequest?: true;
   /** Sentences about blocked requests and what blocks them. Called after the last event of a run. */
   describeLocks?(): readonly string[];
 }
-
-/**
- * Creates the reader of one direction of one connection. It gets the writes of each event once and in order, and returns
- * a short line for each message that they complete.
- */
-export type Decoder = (isFromServer: boolean) => (bytes: Buffer) => readonly string[];
 
 /**
  * One boot of a simulated host. Its callbacks run as events of the host: they wait during a pause, and never run after

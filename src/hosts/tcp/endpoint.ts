@@ -59,7 +59,7 @@ export class Endpoint implements Connection {
   /** Whether this end has forgotten the connection, and answers with `rst`. */
   isAborted = false;
   /** All that this end has sent, by the event that wrote it. */
-  readonly writes: string[] = [];
+  readonly writes: { readonly micros: number; readonly data: string }[] = [];
   /** The number of `writes` before the last data from the peer. */
   answeredWrites = 0;
   readonly #owner: EndpointOwner;
@@ -119,8 +119,7 @@ export class Endpoint implements Connection {
 
   /** @param source the line of code that writes, for the trace */
   write(bytes: Uint8Array, source?: string): void {
-    if (this.#direction !== 'open' || this.isAborted || bytes.length === 0) return;
-    this.#unsent.push(Buffer.from(bytes));
+    if (bytes.length === 0 || !this.enqueue(Buffer.from(bytes))) return;
     this.queuedBytes += bytes.length;
     this.#source ??= source;
     this.#owner.flushLater(this);
@@ -149,11 +148,7 @@ export class Endpoint implements Connection {
 
   reset(): void {
     this.handler = undefined;
-    this.flush();
-    if (this.isAborted) return;
-    this.#isResetByProgram = true;
-    this.#sendReset();
-    this.abort();
+    this.resetPeer();
   }
 
   setKeepAlive(idleMicros: number): void {
@@ -213,6 +208,40 @@ export class Endpoint implements Connection {
     if (peer !== undefined) peer.#onAcknowledged(this.received);
   }
 
+  /** Adds bytes for the next `flush`. Returns false if this direction has ended. */
+  protected enqueue(bytes: Buffer): boolean {
+    const isOpen = this.#direction === 'open' && !this.isAborted;
+    if (isOpen) this.#unsent.push(bytes);
+    return isOpen;
+  }
+
+  /** Frees room in the send buffer. */
+  protected release(count: number): void {
+    this.queuedBytes -= count;
+    if (count > 0) this.handler?.onAcknowledged?.(count);
+  }
+
+  /** Gives received data to the program. */
+  protected deliver(bytes: Buffer, _source?: string): void {
+    this.#notify((handler) => {
+      if (!handler.buffersInput) this.consume(bytes.length);
+      handler.onData(bytes);
+    });
+  }
+
+  protected deliverEnd(): void {
+    this.#notify((handler) => handler.onEnd());
+  }
+
+  /** Like `abort`, but the peer gets the data so far and a reset. */
+  protected resetPeer(code?: ConnectionErrorCode): void {
+    this.flush();
+    if (this.isAborted) return;
+    this.#isResetByProgram = true;
+    this.#sendReset();
+    this.abort(code);
+  }
+
   /** Returns the peer, if it was reached. */
   #announceWindow(): Endpoint | undefined {
     const peer = this.#owner.reachablePeerOf(this);
@@ -233,8 +262,7 @@ export class Endpoint implements Connection {
     this.#timers.onProgress();
     if (this.#unacknowledged.length > 0) this.#retransmitLater();
     else if (this.#isWindowFull) this.#probeWindow();
-    this.queuedBytes -= bytes;
-    if (bytes > 0) this.handler?.onAcknowledged?.(bytes);
+    this.release(bytes);
   }
 
   #receiveReset({ follows = 0 }: Segment): void {
@@ -245,12 +273,12 @@ export class Endpoint implements Connection {
     this.#owner.after(RETRANSMIT_MICROS, abort);
   }
 
-  #accept({ kind, data }: Segment): void {
+  #accept({ kind, data, source }: Segment): void {
     this.#hasPeerEnded ||= kind === 'fin';
     if (kind === 'syn-ack') {
       this.#notify((handler) => handler.onOpen?.());
       this.flush();
-    } else if (kind === 'fin') this.#notify((handler) => handler.onEnd());
+    } else if (kind === 'fin') this.deliverEnd();
     else if (kind === 'rst') this.abort('ECONNRESET');
     else if (kind !== 'data') return;
     // A closed socket cannot take data, but one that a paused server has yet to accept can.
@@ -258,10 +286,7 @@ export class Endpoint implements Connection {
     else {
       this.answeredWrites = this.writes.length;
       this.#receivedBytes += data.length;
-      this.#notify((handler) => {
-        if (!handler.buffersInput) this.consume(data.length);
-        handler.onData(Buffer.from(data, 'latin1'));
-      });
+      this.deliver(Buffer.from(data, 'latin1'), source);
     }
   }
 
@@ -273,7 +298,7 @@ export class Endpoint implements Connection {
     const cut = 1 + below(data.length - 1);
     const head = data.slice(0, cut);
     if (cut < data.length && this.address.isServer && this.#owner.hitsReply(this.peer, 'breakPerMillion')) {
-      this.writes.push(head);
+      this.writes.push({ micros: this.#owner.nowMicros, data: head });
       this.#send('data', { data: head, lostBytes: data.length - cut, ...source });
       this.#direction = 'ended';
       this.#unsent.take(Infinity);
@@ -281,9 +306,9 @@ export class Endpoint implements Connection {
       this.#send(below(2) === 0 ? 'rst' : 'fin');
       return this.#fail('ECONNRESET');
     }
-    this.writes.push(data);
+    this.writes.push({ micros: this.#owner.nowMicros, data });
     const isSplit = cut < data.length && below(WRITES_PER_SPLIT) === 0;
-    if (isSplit) this.#send('data', { data: head, isContinued: true });
+    if (isSplit) this.#send('data', { data: head, isContinued: true, ...source });
     this.#send('data', { data: isSplit ? data.slice(cut) : data, ...source });
   }
 

@@ -10,6 +10,7 @@ import { Endpoint, type EndpointAddress, type EndpointHandler, type EndpointOwne
 import { PortHistory } from './port-history.ts';
 import { type Binding, covers, PortTable } from './port-table.ts';
 import type { ProbeAnswer } from './timers.ts';
+import { type Tap, TappedEndpoint } from './tapped-endpoint.ts';
 import { Udp } from './udp.ts';
 
 const DNS_PORT = 53;
@@ -41,6 +42,8 @@ interface Listener extends Binding {
 export class TcpStack implements EndpointOwner {
   /** The number of packets that this host has sent. */
   sent = 0;
+  /** The layer of calls for a connection from a host, if it is to have one. */
+  tapFor: (peer: string) => Tap | undefined = () => undefined;
   readonly address: string;
   readonly listeners: PortTable<Listener>;
   readonly history: PortHistory;
@@ -280,7 +283,8 @@ export class TcpStack implements EndpointOwner {
   }
 
   #add(address: EndpointAddress): Endpoint {
-    const endpoint = new Endpoint(this, address);
+    const tap = address.isServer ? this.tapFor(address.peer) : undefined;
+    const endpoint = tap === undefined ? new Endpoint(this, address) : new TappedEndpoint(this, address, tap);
     this.#endpoints.set(keyOf(address.connection, address.isServer), endpoint);
     return endpoint;
   }

@@ -1,3 +1,5 @@
+import type { CallLayer } from '../../definition/calls/call-layer.ts';
+import type { Protocol } from '../../definition/calls/protocol.ts';
 import { describeLimit } from '../../definition/limits/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
@@ -20,6 +22,8 @@ export interface ClusterOptions {
   readonly onOutput?: Chassis['onOutput'];
   /** The hosts that fake outside services, by their further names in lower case. */
   readonly aliases?: ReadonlyMap<string, string>;
+  /** Gets the traffic between servers. It runs in events of the kernel that belong to no host, and drain no promise jobs. */
+  readonly calls?: CallLayer | undefined;
 }
 
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
@@ -34,7 +38,7 @@ export class Cluster {
   readonly #machines = new Map<Node, BootedMachine>();
   /** The latest boot of each store. */
   readonly #stores = new Map<Node, BootedStore>();
-  readonly #decoders = new Map<string, PreparedNode['decoder']>();
+  readonly #protocols = new Map<string, Protocol | undefined>();
   readonly #usedKeys = new Set<number>();
 
   constructor(simulation: Simulation, options: ClusterOptions = {}) {
@@ -47,8 +51,13 @@ export class Cluster {
   }
 
   /** Adds a server, which boots the prepared node at the start of the run and after each crash. */
-  addServer(name: string, place: Place, prepared: Pick<PreparedNode, 'boot' | 'graceMicros' | 'decoder'>): Node {
-    this.#decoders.set(name, prepared.decoder);
+  addServer(
+    name: string,
+    place: Place,
+    prepared: Pick<PreparedNode, 'boot' | 'graceMicros'>,
+    protocol?: Protocol,
+  ): Node {
+    this.#protocols.set(name, protocol);
     const node = this.#simulation.addNode(name, place, 'server', (host) => {
       const machine = this.#boot(host);
       const boot = (): void => {
@@ -121,7 +130,7 @@ export class Cluster {
    */
   describeWaits(): readonly string[] {
     const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
-      ...{ name: node.name, isClient: node.role === 'client', tcp, decoder: this.#decoders.get(node.name) },
+      ...{ name: node.name, isClient: node.role === 'client', tcp, protocol: this.#protocols.get(node.name) },
       store: node.isRunning ? this.#stores.get(node) : undefined,
     }));
     return describeWaits(hosts);
@@ -163,13 +172,17 @@ export class Cluster {
     if (known !== undefined) return known;
     const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
     const { kernel } = this.#simulation;
-    const { onOutput, isInterrupted = false } = this.#options;
+    const { onOutput, isInterrupted = false, calls } = this.#options;
+    const to = node.name;
+    tcp.tapFor = (from) => (calls?.covers(from, to) ? (transport) => calls.open({ from, to }, transport) : undefined);
     const chassis = {
       kernel,
       node,
       tcp,
       processes: new ProcessManager(),
       isInterrupted,
+      // Calls become a part of the history, which a trace must not change.
+      findsSources: () => (calls ? calls.findsSources && node.role === 'server' : kernel.trace !== undefined),
       usedKeys: this.#usedKeys,
       limits: new Set<string>(),
       recordsEffects: true,

@@ -1,5 +1,6 @@
-import { relative } from 'node:path';
-import type { Decoder } from '../../definition/nodes/node-implementation.ts';
+import type { Protocol } from '../../definition/calls/protocol.ts';
+import { lineOf } from '../../definition/calls/source-line.ts';
+import { Transcript } from '../../definition/calls/transcript.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Datagram } from '../../simulation/operating-system.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
@@ -8,25 +9,20 @@ const MAX_CHARACTERS = 300;
 
 const CONTROL_SEGMENTS = { syn: 'connect', 'syn-ack': 'accept', fin: 'close' } as const;
 
-/** One direction of a connection. */
-interface Stream {
-  readonly decode: ReturnType<Decoder>;
-  /** The description of each segment so far, by its sequence number. */
-  readonly texts: Map<number, string>;
-}
-
 /**
  * Replaces the bytes in the segments and datagrams of a trace by readable text. Segments without data get kinds of their own.
  *
- * @param decoderOf the decoder for connections to a host
+ * @param protocolOf the protocol of connections to a host
  * @param directory the folder to which source locations are made relative
  */
 export function describeTraffic(
   messages: readonly TracedMessage[],
-  decoderOf: (server: string) => Decoder,
+  protocolOf: (server: string) => Protocol,
   directory: string,
 ): readonly TracedMessage[] {
-  const streams = new Map<string, Stream>();
+  const transcripts = new Map<string, Transcript>();
+  /** The description of each segment so far. */
+  const texts = new Map<string, string>();
   return joinSplitWrites(messages).map(({ segment, datagram, ...message }) => {
     if (datagram !== undefined) return { ...message, ...describeDatagram(datagram, directory) };
     if (segment === undefined) return message;
@@ -34,13 +30,14 @@ export function describeTraffic(
     // Pools share their connections, so opening and closing one is background traffic.
     if (segment.kind !== 'data') return { ...message, kind: CONTROL_SEGMENTS[segment.kind], operation: -1 };
     const { connection, isFromServer, sequence, data, source, lostBytes } = segment;
-    const key = `${connection} ${isFromServer}`;
+    const key = `${connection} ${isFromServer} ${sequence}`;
     const server = isFromServer ? message.from : message.to;
-    if (!streams.has(key)) streams.set(key, { decode: decoderOf(server)(isFromServer), texts: new Map() });
-    const { decode, texts } = streams.get(key)!;
-    const earlier = texts.get(sequence);
-    const text = earlier ?? clipped(decode(Buffer.from(data, 'latin1')).join('; '), MAX_CHARACTERS);
-    texts.set(sequence, text);
+    if (!transcripts.has(connection)) transcripts.set(connection, new Transcript(protocolOf(server)));
+    const transcript = transcripts.get(connection)!;
+    const earlier = texts.get(key);
+    const text =
+      earlier ?? clipped(transcript.read(Buffer.from(data, 'latin1'), isFromServer).join('; '), MAX_CHARACTERS);
+    texts.set(key, text);
     const remark = lostBytes && `(broken off after ${data.length} of ${data.length + lostBytes} bytes)`;
     return {
       ...message,
@@ -68,9 +65,4 @@ function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMes
     const later = arrivalOf(first) > arrivalOf(message) ? first : message;
     return [{ ...later, segment: { ...segment, data: first.segment.data + segment.data } }];
   });
-}
-
-/** Drops the column: transpiling keeps only lines. */
-function lineOf(source: string, directory: string): string {
-  return relative(directory, source.replace(/:\d+$/, '')).replaceAll('\\', '/');
 }

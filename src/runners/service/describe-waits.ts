@@ -1,9 +1,11 @@
-import type { BootedStore, Decoder } from '../../definition/nodes/node-implementation.ts';
+import { httpProtocol } from '../../definition/calls/http-protocol.ts';
+import type { Protocol } from '../../definition/calls/protocol.ts';
+import { Transcript } from '../../definition/calls/transcript.ts';
+import type { BootedStore } from '../../definition/nodes/node-implementation.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Endpoint } from '../../hosts/tcp/endpoint.ts';
 import type { TcpStack } from '../../hosts/tcp/stack.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { decodeHttp } from './decode-http.ts';
 
 const MAX_CHARACTERS = 200;
 /** Of one host to one peer. A client that retries has a connection for each attempt. */
@@ -15,7 +17,7 @@ export interface WaitingHost {
   readonly isClient: boolean;
   readonly tcp: TcpStack;
   /** For connections to it. Default: HTTP. */
-  readonly decoder: Decoder | undefined;
+  readonly protocol: Protocol | undefined;
   /** Set for a store that is running. */
   readonly store: BootedStore | undefined;
 }
@@ -31,10 +33,10 @@ export function describeWaits(hosts: readonly WaitingHost[]): readonly string[] 
   const waiters = groupBy(hosts, ({ name, isClient }) => (isClient ? 'Clients wait' : `${name} waits`));
   const requests = [...waiters].flatMap(([subject, members]) => {
     const outgoing = members.flatMap(({ tcp }) => tcp.outgoing());
-    return hosts.flatMap(({ name, decoder = decodeHttp, store }) => {
+    return hosts.flatMap(({ name, protocol = httpProtocol }) => {
       const waits = outgoing
         .filter(([own]) => own.peer === name)
-        .flatMap(([own, server]) => describeWait(own, server, decoder, store?.answersEachRequest === true) ?? []);
+        .flatMap(([own, server]) => describeWait(own, server, protocol) ?? []);
       return waits.length === 0 ? [] : [`${subject} for ${name}: ${listOf(waits)}`];
     });
   });
@@ -42,22 +44,16 @@ export function describeWaits(hosts: readonly WaitingHost[]): readonly string[] 
 }
 
 /** The first request on a connection that has no answer; undefined if there is none. */
-function describeWait(
-  own: Endpoint,
-  server: Endpoint | undefined,
-  decoder: Decoder,
-  isCounted: boolean,
-): string | undefined {
+function describeWait(own: Endpoint, server: Endpoint | undefined, protocol: Protocol): string | undefined {
   if (own.received === 0) return `a connection to port ${own.remotePort}`;
-  const decode = (writes: readonly string[], isFromServer: boolean): readonly (readonly string[])[] => {
-    const read = decoder(isFromServer);
-    return writes.map((data) => read(Buffer.from(data, 'latin1')));
-  };
-  if (!isCounted && own.answeredWrites === own.writes.length) return undefined;
-  const requests = decode(own.writes, false);
-  // In a pipeline, the answers to the first requests follow the last one.
-  const pipelined = isCounted ? requests.flat()[decode(server?.writes ?? [], true).flat().length] : undefined;
-  const request = pipelined ?? requests.slice(own.answeredWrites).flat()[0];
+  const transcript = new Transcript(protocol);
+  const writes = [own, server].flatMap((end) => end?.writes.map((write) => ({ ...write, end })) ?? []);
+  const lines = writes
+    .sort((a, b) => a.micros - b.micros)
+    .map(({ data, end }) => ({ end, texts: transcript.read(Buffer.from(data, 'latin1'), end === server) }));
+  // A handshake and unknown traffic have no calls, and a reply may have been lost.
+  const latest = lines.filter(({ end }) => end === own).slice(own.answeredWrites);
+  const request = transcript.unanswered ?? latest.flatMap(({ texts }) => texts).find((text) => text !== '');
   if (request === undefined) return undefined;
   const remark = server?.isAborted === false ? '' : ' (the peer has forgotten the connection)';
   return `"${clipped(request, MAX_CHARACTERS)}"${remark}`;

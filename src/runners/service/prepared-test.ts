@@ -1,6 +1,8 @@
 import { dirname } from 'node:path';
 import { PROBE, type ProbeResult } from '../../checkers/recovery/probes.ts';
-import type { Decoder, PreparedNode } from '../../definition/nodes/node-implementation.ts';
+import { httpProtocol } from '../../definition/calls/http-protocol.ts';
+import type { Protocol } from '../../definition/calls/protocol.ts';
+import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -26,7 +28,6 @@ import { runPhases } from '../run-phases.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
 import { Cluster } from './cluster.ts';
 import { prepareSupervised } from './commands/supervised-role.ts';
-import { decodeHttp } from './decode-http.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalQueries } from './final-queries.ts';
 import { awaitStart, type Start } from './readiness.ts';
@@ -198,19 +199,15 @@ class PreparedTest {
   #readable({ messages, annotations }: TracedRun): TracedRun {
     const test = this.#test;
     const roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
-    const decoderOf = (host: string): Decoder => this.#decoderOf(roles.get(host) ?? '') ?? decodeHttp;
+    const protocolOf = (host: string): Protocol => test.nodes[roles.get(host) ?? '']?.protocol ?? httpProtocol;
     // Behind a front, each request would appear a second time.
     const hasFront = (host: string): boolean => test.nodes[roles.get(host) ?? '']?.supervised?.front !== undefined;
     const shown = messages.filter(({ from, to }) => ![from, to].includes(HOOK_HOST) && !(from === to && hasFront(to)));
-    const described = describeTraffic(shown, decoderOf, dirname(test.file));
+    const described = describeTraffic(shown, protocolOf, dirname(test.file));
     return {
       messages: described.filter(({ sentMicros, from, to }) => sentMicros >= 0 && ![from, to].includes(SETUP_HOST)),
       annotations,
     };
-  }
-
-  #decoderOf(role: string): Decoder | undefined {
-    return this.#test.nodes[role]?.supervised?.decoder ?? this.#nodes.get(role)?.decoder;
   }
 
   #measureStart(isMigrated: boolean, onEvent: () => void): Start {
@@ -261,13 +258,14 @@ class PreparedTest {
     for (const [role, node] of this.#nodes) {
       node.reset?.(seed, isMigrated);
       const hosts = hostsOf(this.#test, role);
-      const decoder = this.#decoderOf(role);
+      const { protocol, supervised } = this.#test.nodes[role]!;
       const boot: PreparedNode['boot'] = (machine) => {
-        this.#test.nodes[role]!.supervised?.front?.(machine);
-        return node.boot(machine);
+        const store = supervised?.front?.(machine);
+        return node.boot(machine) ?? store;
       };
-      const prepared = { ...node, boot, ...(decoder && { decoder }) };
-      for (const server of servers) if (hosts.includes(server.name)) cluster.addServer(server.name, server, prepared);
+      const prepared = { ...node, boot };
+      for (const server of servers)
+        if (hosts.includes(server.name)) cluster.addServer(server.name, server, prepared, protocol);
     }
     const caveats = [...new Set([...this.#nodes.values()].flatMap((node) => node.caveats ?? []))];
     if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);

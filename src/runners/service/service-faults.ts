@@ -64,7 +64,9 @@ function whyImmune(kind: FaultKind, node: NodeImplementation): string | undefine
       : undefined;
   if (!isSupervised(node)) return undefined;
   if (kind === 'terminated-session' || kind === 'read-only')
-    return 'in the simulation, it requires a single redis() or postgres() without settings';
+    return node.supervised?.front && node.count === 1
+      ? undefined
+      : 'in the simulation, it requires a single postgres(), or a single redis() without settings';
   const needsDisk =
     kind === 'mid-write-power-loss' || kind === 'hung-disk' || definitionOf(kind).family === 'disk-delay';
   return needsDisk || isDiskDamage(kind) ? 'the only disk fault of simulated commands is power-loss' : undefined;

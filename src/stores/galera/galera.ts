@@ -3,6 +3,7 @@ import { ServiceError } from '../../definition/tests/service-error.ts';
 import { commandStore, formatFlags, requireNamespaces, type StoreOptions } from '../command-store.ts';
 import { query } from '../mariadb/connection.ts';
 import { createData, REQUIREMENTS, serverArgv } from '../mariadb/mariadb.ts';
+import { mysqlProtocol } from '../mariadb/protocol.ts';
 
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
 const STATE =
@@ -35,6 +36,7 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
       ...formatFlags(options.settings),
     ],
     refusesRoot: true,
+    protocol: mysqlProtocol,
     requires: [
       ...REQUIREMENTS,
       { program: PROVIDER, install: 'apt-get install galera-4' },

@@ -5,6 +5,7 @@ import { defineNode, implementationOf, type NodeDefinition } from '../../definit
 import { execute } from '../../support/processes.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { query } from './connection.ts';
+import { mysqlProtocol } from './protocol.ts';
 
 export const REQUIREMENTS: readonly Requirement[] = [
   { program: 'mariadbd', install: 'apt-get install mariadb-server' },
@@ -39,6 +40,7 @@ export function mariadb(options: Pick<StoreOptions, 'settings'> = {}): NodeDefin
     argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...options.settings, port: host.port(storePort) })],
     count: 1,
     refusesRoot: true,
+    protocol: mysqlProtocol,
     requires: REQUIREMENTS,
     prepare: createData,
     ready: ({ host }) => query(host.name, 'select 1'),

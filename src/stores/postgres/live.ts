@@ -3,17 +3,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../definition/nodes/live-role.ts';
 import type { SupervisedRole } from '../../definition/nodes/node-implementation.ts';
-import { handlerFor } from '../../hosts/tcp/session.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
 import { query } from './connection.ts';
-import { decodePostgres } from './decoder.ts';
 import { PORT, POSTGRES } from './engine.ts';
 import { initdb, pathOf } from './programs.ts';
-import { createRelay } from './relay.ts';
 import { failIn, readSchema } from './schema.ts';
 import { relayToSocket } from './socket-relay.ts';
+import { serveFront } from './supervised-front.ts';
 
 const SETTINGS = { listen_addresses: '', timezone: 'UTC', log_line_prefix: '' };
 /** A standby reconnects quickly, and still finds the log that it has missed. */
@@ -70,12 +68,8 @@ function serverOf({ data }: LiveHost, { count = 1, settings }: StoreOptions, fix
 /** Under the supervisor, the front is a part of the simulation, and reaches the server on a second port. */
 export function supervisedPostgres(options: StoreOptions): SupervisedRole {
   return {
-    decoder: decodePostgres,
     processes: ({ host }) => [serverOf(host, options, { listen_addresses: host.bind, port: INNER_PORT })],
-    front(machine) {
-      const relay = createRelay((handler) => machine.connect(machine.host.name, INNER_PORT, handler));
-      machine.listen(PORT, (connection) => handlerFor(connection, relay.accept(connection)));
-    },
+    front: (machine) => serveFront(machine, INNER_PORT),
   };
 }
 

@@ -2,7 +2,6 @@ import { defineNode, type NodeDefinition } from '../../definition/nodes/node-def
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
-import { decodePostgres } from './decoder.ts';
 import type { Query } from './engine.ts';
 import { queryPostgres } from './final-query.ts';
 import { livePostgres, supervisedPostgres } from './live.ts';
@@ -70,7 +69,6 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
       const engine = isReal ? realPostgres(initialize) : await embeddedPostgres(directory, initialize);
       return {
         engine: engine.name,
-        decoder: decodePostgres,
         reset: (_seed, isMigrated) => engine.reset(isMigrated && keepMigrated),
         ...(keepMigrated && { keepMigrated: () => engine.keepMigrated() }),
         boot(machine) {

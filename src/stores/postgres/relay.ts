@@ -1,9 +1,8 @@
 import { serialize } from 'pg-protocol';
 import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, Session } from '../../hosts/tcp/session.ts';
-import { POSTGRES } from './engine.ts';
+import { POSTGRES, type PostgresServer } from './engine.ts';
 import { type Queries, runQueries } from './query.ts';
-import { Startup } from './startup.ts';
 import { fatalError } from './wire.ts';
 
 const CANNOT_CONNECT_NOW = '57P03';
@@ -14,12 +13,12 @@ function* listRoles(): Queries {
 }
 
 /**
- * The front of a server that runs as a command. It accepts any user, password and database name: a user that does not
+ * Opens the sessions of a server that runs as a command. It accepts any user: one that does not
  * exist at its first connection is the superuser.
  *
  * @param connect opens a connection to the server
  */
-export function createRelay(connect: (handler: ConnectionHandler) => Peer): Startup {
+export function createRelay(connect: (handler: ConnectionHandler) => Peer): PostgresServer {
   const users = new Map([[POSTGRES, POSTGRES]]);
   const cancel = (request: Buffer): void => {
     const server = connect({ onData: ignore, onEnd: () => server.close(), onError: ignore });
@@ -55,5 +54,5 @@ export function createRelay(connect: (handler: ConnectionHandler) => Peer): Star
       );
     return { receive: (bytes) => (server === undefined ? void early.push(bytes) : server.write(bytes)), close };
   };
-  return new Startup({ open, cancel });
+  return { open, cancel };
 }

@@ -4,6 +4,7 @@ import { commandStore, requireNamespaces, type StoreOptions } from '../command-s
 import { call, findMaster, IOREDIS, isInSync, PORT, REDIS_SERVER } from '../redis/connection.ts';
 import { configure, SERVER_ARGV } from '../redis/live.ts';
 import { waitUntil } from '../requests.ts';
+import { redisProtocol } from '../redis/protocol.ts';
 
 const SHARDS = 3;
 const SLOTS = 16_384;
@@ -53,6 +54,7 @@ export function redisCluster(options: Pick<StoreOptions, 'settings'> = {}): Node
   return commandStore('redisCluster', options, {
     argv: SERVER_ARGV,
     count: 2 * SHARDS,
+    protocol: redisProtocol,
     requires: [REDIS_SERVER, IOREDIS],
     prepare(context) {
       requireNamespaces(context);

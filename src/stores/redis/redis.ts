@@ -7,11 +7,11 @@ import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
 import { SessionTable } from '../simulated/session-table.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
 import { PORT } from './connection.ts';
-import { decodeRedis } from './decoder.ts';
 import { embeddedRedis } from './embedded.ts';
 import type { RedisEngine } from './engine.ts';
 import { LIVE_REPLICA, liveRedis } from './live.ts';
-import { bootReplica, decodeReplication, ReplicaLink } from './replication.ts';
+import { redisProtocol } from './protocol.ts';
+import { bootReplica, replicationProtocol, ReplicaLink } from './replication.ts';
 import { hasRealRedis, realRedis } from './server.ts';
 
 export interface RedisOptions extends StoreOptions {
@@ -56,9 +56,9 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     throw new Error('redis() takes `replica` or `persistence`, not both: a failover discards the data of the primary');
   if (count > 1 && (replica ?? password) !== undefined)
     throw new Error('redis() takes neither `replica` nor `password` with a `count` above 1');
-  const store = { count, isStore: true, hasSessions: true, live: liveRedis(options) } as const;
+  const store = { count, isStore: true, hasSessions: true, protocol: redisProtocol, live: liveRedis(options) } as const;
   const isCommand = needsCommand('redis', options);
-  if (isCommand && replica === undefined) return defineNode({ ...store, supervised: { decoder: decodeRedis } });
+  if (isCommand && replica === undefined) return defineNode(store);
   return defineNode({
     ...store,
     async prepare({ role, directory }) {
@@ -70,7 +70,6 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
       const engine = isReal ? realRedis() : await embeddedRedis(directory);
       return {
         engine: engine.name,
-        decoder: decodeRedis,
         boot(machine) {
           if (!isReal) machine.noteLimit('embedded-redis');
           return boot(machine, engine, options);
@@ -86,8 +85,9 @@ export function redisReplica(): NodeDefinition {
   return defineNode({
     count: 1,
     isStore: true,
+    protocol: replicationProtocol,
     live: LIVE_REPLICA,
-    prepare: () => Promise.resolve({ boot: bootReplica, decoder: decodeReplication }),
+    prepare: () => Promise.resolve({ boot: bootReplica }),
   });
 }
 
@@ -101,7 +101,7 @@ function boot(
   const isFailover = replica !== undefined && machine.host.restarts > 0;
   const log = replica === undefined ? file : new ReplicaLink(machine, replica, isFailover ? serve : undefined);
   if (!isFailover) serve(file?.records ?? []);
-  return { sessions, answersEachRequest: true };
+  return { sessions };
 
   function serve(records: readonly string[]): void {
     const open = engine.start(machine, { password, records, onRecord: log && ((record) => log.append(record)) });

@@ -1,6 +1,7 @@
 // Asynchronous replication of records. On each connection, the replica first sends all records that it has, as one line
 // of JSON. The primary then sends each record that the replica lacks, as one line.
-import type { Connection, Decoder, Machine } from '../../definition/nodes/node-implementation.ts';
+import type { Part, Protocol } from '../../definition/calls/protocol.ts';
+import type { Connection, Machine } from '../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
@@ -83,10 +84,16 @@ export class ReplicaLink {
   }
 }
 
-export const decodeReplication: Decoder = (isFromServer) => {
-  const read = lineReader<string | string[]>();
-  return (bytes) => read(bytes).map((line) => (isFromServer ? `replica has ${line.length} writes` : 'replicate write'));
-};
+/** Only for pages: it has no calls. */
+export const replicationProtocol: Protocol = () => ({
+  readClient: (input) => describeLine(input, () => 'replicate write'),
+  readServer: (input) => describeLine(input, (line) => `replica has ${(JSON.parse(line) as string[]).length} writes`),
+});
+
+function describeLine(input: Buffer, describe: (line: string) => string): Part | undefined {
+  const length = input.indexOf('\n') + 1;
+  return length === 0 ? undefined : { length, text: describe(input.toString('latin1', 0, length)) };
+}
 
 function writeLine(connection: Connection, value: unknown): void {
   connection.write(Buffer.from(`${JSON.stringify(value)}\n`, 'latin1'));

@@ -5,6 +5,7 @@ import type { PreparedNode } from '../../../src/definition/nodes/node-implementa
 import { queryPostgres } from '../../../src/stores/postgres/final-query.ts';
 import { postgres } from '../../../src/stores/postgres/postgres.ts';
 import { during, on } from '../service-run.ts';
+import { testPostgresCalls } from './postgres-calls.ts';
 import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';
 
 /** A node with the table `accounts`, whose rows 1 and 2 have the balance 0. */
@@ -193,6 +194,8 @@ export function testPostgres(db: () => PreparedNode): void {
     expect(result).toBe(10);
   });
 
+  testPostgresCalls(db);
+
   it('names a blocked statement and the session that blocks it, without a change of the run', async () => {
     const run = (withWaits: boolean) =>
       runClient(
@@ -210,7 +213,7 @@ export function testPostgres(db: () => PreparedNode): void {
     expect(waits).toEqual([
       `In db, "update accounts set balance = $1" of app waits for ${lock}. It is blocked by a session of app, ` +
         'which is idle in transaction; its last statement is "delete from accounts".',
-      `app waits for db: "update accounts set balance = $1 -- $1 = '7'".`,
+      `app waits for db: "update accounts set balance = '7'".`,
     ]);
     expect(digest).toBe((await run(false)).digest);
   });

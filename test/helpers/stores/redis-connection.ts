@@ -1,6 +1,6 @@
 // Talks to an engine of `redis()` without a client library or a network, so that both engines see the same times.
 import type { Machine } from '../../../src/definition/nodes/node-implementation.ts';
-import { parseValue, type Value } from '../../../src/stores/redis/decoder.ts';
+import { parseValue, type Value } from '../../../src/stores/redis/resp.ts';
 import type { RedisEngine } from '../../../src/stores/redis/engine.ts';
 import { MICROS_PER_MILLI } from '../../../src/support/units.ts';
 import { runHosts } from '../service-run.ts';

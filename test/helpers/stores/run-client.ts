@@ -12,8 +12,9 @@ export const START_MILLIS: number = Date.UTC(2030, 0, 1);
 /** Loads the simulated process's own copy of a package. */
 export type Load = <Module>(name: string) => Promise<Module>;
 
-export function prepare(definition: NodeDefinition, directory: string = ROOT): Promise<PreparedNode> {
-  return implementationOf(definition).prepare!({ role: 'store', directory });
+export async function prepare(definition: NodeDefinition, directory: string = ROOT): Promise<PreparedNode> {
+  const node = implementationOf(definition);
+  return Object.assign(await node.prepare!({ role: 'store', directory }), { protocol: node.protocol });
 }
 
 /** Runs a function as a simulated process on the host `app`, beside stores, and returns its result. */

@@ -24,7 +24,7 @@ export const realResourceHook: AsyncHook = createHook({
     const process = currentProcess();
     if (process === undefined) return;
     const { machine } = process;
-    if (machine.isTraced) recordSource(resource);
+    if (machine.findsSources()) recordSource(resource);
     if (SYNCHRONOUS.has(type) || resource instanceof AsyncResource) return;
     if (type === 'Immediate') return queueMicrotask(() => runNow(resource as RealImmediate));
     // The timer is not in Node's list yet. Left running, it would keep the whole run in memory.

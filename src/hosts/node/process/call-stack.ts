@@ -46,7 +46,7 @@ export function describeError(error: unknown): string {
   );
 }
 
-/** For each promise, tick and timer of a traced run: the line of the user's code that it continues. */
+/** For each promise, tick and timer: the line of the user's code that it continues. */
 const sources = new WeakMap<object, string | undefined>();
 
 /** The innermost line of the user's code on the stack, or else the one that started the current asynchronous work. */
@@ -55,7 +55,7 @@ export function currentSource(): string | undefined {
   return site === undefined ? sources.get(executionAsyncResource()) : positionOf(site);
 }
 
-/** Records the source of a new asynchronous resource. Slow, so only traced runs do it. */
+/** Records the source of a new asynchronous resource. Slow. */
 export function recordSource(resource: object): void {
   sources.set(resource, currentSource());
 }

@@ -15,7 +15,8 @@ export interface Cancellable {
 export interface Hardware extends Machine {
   readonly tcp: TcpStack;
   readonly disk: Disk;
-  readonly isTraced: boolean;
+  /** Whether writes to sockets are to name the line of code that causes them, which is slow. */
+  readonly findsSources: () => boolean;
   /** @param leadMicros an additional delay, on which the random decisions of the event do not depend */
   after(micros: number, action: () => void, leadMicros?: number): Cancellable;
   /** 32 random bits, keyed by the current event. */

@@ -30,6 +30,7 @@ export interface Chassis {
   readonly processes: ProcessManager;
   /** See `SimulateOptions.interrupt`. */
   readonly isInterrupted: boolean;
+  readonly findsSources: Hardware['findsSources'];
   /** Keys of the events of the run that have drawn random numbers. Shared by all hosts. */
   readonly usedKeys: Set<number>;
   /** The names of the limits that the host has reached. */
@@ -44,7 +45,7 @@ export class BootedMachine implements Hardware {
   readonly tcp: TcpStack;
   readonly disk: Disk;
   readonly processes: ProcessManager;
-  readonly isTraced: boolean;
+  readonly findsSources: () => boolean;
   /** Whether `logEvent` has an effect. */
   readonly isLogged: boolean;
   readonly isInterrupted: boolean;
@@ -65,7 +66,7 @@ export class BootedMachine implements Hardware {
     this.host = host;
     this.tcp = chassis.tcp;
     this.disk = chassis.node.disk;
-    this.isTraced = chassis.kernel.trace !== undefined;
+    this.findsSources = chassis.findsSources;
     this.isLogged = chassis.kernel.log !== undefined;
     this.isInterrupted = chassis.isInterrupted;
     this.processes = chassis.processes;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeLimit } from '../../../../src/definition/limits/limits.ts';
-import { decodeHttp } from '../../../../src/runners/service/decode-http.ts';
+import { httpProtocol } from '../../../../src/definition/calls/http-protocol.ts';
 import { describeTraffic } from '../../../../src/runners/service/describe-traffic.ts';
 import type { Disturbance } from '../../../../src/simulation/disturbance.ts';
 import type { Simulation } from '../../../../src/simulation/simulation.ts';
@@ -56,7 +56,7 @@ describe('simulated TCP', () => {
     expect(output['sink']!.join('')).toBe('abcd'.repeat(200));
     expect(new Set(output['sink'])).toEqual(new Set(['abcd', 'a', 'bcd', 'ab', 'cd', 'abc', 'd']));
     expect(output['sink']!.length).toBeLessThan(250);
-    const shown = describeTraffic(simulation.kernel.trace!.messages, () => decodeHttp, '/');
+    const shown = describeTraffic(simulation.kernel.trace!.messages, () => httpProtocol, '/');
     expect(shown.flatMap(({ text }) => text ?? [])).toEqual(Array(200).fill('abcd'));
   });
 
@@ -78,7 +78,7 @@ describe('simulated TCP', () => {
       new Set(['a', 'ab', 'abc'].flatMap((text) => [`${text} end`, `${text} ECONNRESET`])),
     );
     expect(output['echo']).toEqual(Array(60).fill('ECONNRESET'));
-    const shown = describeTraffic(simulation.kernel.trace!.messages, () => decodeHttp, '/');
+    const shown = describeTraffic(simulation.kernel.trace!.messages, () => httpProtocol, '/');
     expect(shown.map(({ text }) => text)).toContain('ab (broken off after 2 of 4 bytes)');
     expect(shown.map(({ kind }) => kind)).not.toContain('retransmission');
   });
@@ -207,7 +207,7 @@ describe('simulated UDP', () => {
 
   it('shows each datagram in the trace', async () => {
     const { simulation } = await runPrograms(PROGRAMS, { trace: true });
-    const shown = describeTraffic(simulation.kernel.trace!.messages, () => decodeHttp, '/');
+    const shown = describeTraffic(simulation.kernel.trace!.messages, () => httpProtocol, '/');
     expect(shown.map(({ text }) => text)).toEqual(SENT.map((text) => `UDP to port 7: ${text}`));
   });
 

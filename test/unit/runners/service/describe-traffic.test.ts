@@ -1,23 +1,7 @@
 import { expect, test } from 'vitest';
-import { decodeHttp } from '../../../../src/runners/service/decode-http.ts';
+import type { Part } from '../../../../src/definition/calls/protocol.ts';
 import { describeTraffic } from '../../../../src/runners/service/describe-traffic.ts';
 import type { TracedMessage } from '../../../../src/simulation/trace.ts';
-
-const CHUNKED = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
-
-test.each([
-  [['GET /a?b=1 HTTP/1.1\r\nhost: api\r\n\r\n'], ['GET /a?b=1']],
-  [['POST /a HTTP/1.1\r\nauthorization: secret\r\ncontent-length: 10\r\n\r\n{"a":"é"}'], ['POST /a {"a":"é"}']],
-  [['HTTP/1.1 404 Not Found\r\n\r\n<p>\n  no</p>'], ['404 Not Found <p> no</p>']],
-  [
-    [`${CHUNKED}2\r\nab\r\n1\r\nc\r\n`, '1\r\nd\r\n', '0\r\n\r\n'],
-    ['200 OK abc', 'd', 'end of body'],
-  ],
-  [['\u0001\u0002\u0003'], ['(3 bytes)']],
-])('HTTP %j reads as %j', (segments, lines) => {
-  const decode = decodeHttp(false);
-  expect(segments.flatMap((segment) => decode(Buffer.from(segment)))).toEqual(lines);
-});
 
 function segment(fields: Partial<NonNullable<TracedMessage['segment']>>): TracedMessage {
   const [from, to] = fields.isFromServer === true ? ['db', 'api'] : ['api', 'db'];
@@ -33,7 +17,7 @@ function segment(fields: Partial<NonNullable<TracedMessage['segment']>>): Traced
   return { ...message, segment: { ...defaults, ...fields } };
 }
 
-test("the server's decoder reads each segment once, and each direction separately", () => {
+test("the server's protocol reads each segment once", () => {
   const messages = [
     segment({ kind: 'syn' }),
     segment({ data: 'a', source: '/shop/src/db.ts:3:1' }),
@@ -43,13 +27,14 @@ test("the server's decoder reads each segment once, and each direction separatel
   ];
   const numbering = (server: string) => () => {
     let count = 0;
-    return (bytes: Buffer) => [`${server} ${++count} ${bytes.toString()}`];
+    const read = (bytes: Buffer): Part => ({ length: bytes.length, text: `${server} ${++count} ${bytes.toString()}` });
+    return { readClient: read, readServer: read };
   };
   expect(describeTraffic(messages, numbering, '/shop').map(({ kind, text, source }) => [kind, text, source])).toEqual([
     ['connect', undefined, undefined],
     ['request', 'db 1 a', 'src/db.ts:3'],
     ['retransmission', 'db 1 a', undefined],
     ['request', 'db 2 b', undefined],
-    ['response', 'db 1 c', undefined],
+    ['response', 'db 3 c', undefined],
   ]);
 });

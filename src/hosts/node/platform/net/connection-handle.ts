@@ -131,7 +131,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     this.process.sockets.writes++;
     this.bytesWritten += bytes.length;
     this.#output.push(bytes);
-    this.#fillSendBuffer(this.#endpoint, this.process.machine.isTraced ? currentSource() : undefined);
+    this.#fillSendBuffer(this.#endpoint, this.process.machine.findsSources() ? currentSource() : undefined);
     if (this.#output.length === 0) return done(undefined);
     this.process.machine.noteLimit('send-buffer');
     this.#completeWrite = AsyncResource.bind(done);

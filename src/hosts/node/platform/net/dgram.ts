@@ -85,7 +85,7 @@ class DatagramHandle extends Handle {
     const error = machine.tcp.checkRoute(socket, to);
     if (error !== undefined) return statusOf(error);
     this.process.sockets.writes++;
-    const source = machine.isTraced ? currentSource() : undefined;
+    const source = machine.findsSources() ? currentSource() : undefined;
     machine.tcp.udp.send({ kind: 'datagram', ...machine.tcp.route(socket, to), data, ...(source && { source }) });
     return data.length + 1;
   }

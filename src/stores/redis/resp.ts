@@ -1,6 +1,5 @@
 // redis-parser reads only RESP2, and current clients speak RESP3.
-import type { Decoder } from '../../definition/nodes/node-implementation.ts';
-import { abbreviate, MAX_LINE_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
+import { MAX_LINE_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 
 /** A value of RESP2 or RESP3. */
 export interface Value {
@@ -11,21 +10,6 @@ export interface Value {
   /** Offset of the first byte after it. */
   readonly end: number;
 }
-
-/** Shows commands as they are typed in redis-cli, and replies as `OK`, `1`, `"text"`, `nil`, `[…]` or `(error) …`. */
-export const decodeRedis: Decoder = (isFromServer) => {
-  let rest: Buffer = Buffer.alloc(0);
-  return (bytes) => {
-    rest = Buffer.concat([rest, bytes]);
-    const lines: string[] = [];
-    for (let value = parseValue(rest, 0); value !== undefined; value = parseValue(rest, 0)) {
-      const text = isFromServer ? showReply(value) : showCommand(value, rest);
-      lines.push(abbreviate(text, MAX_LINE_LENGTH));
-      rest = rest.subarray(value.end);
-    }
-    return lines;
-  };
-};
 
 /** Returns undefined if the value is incomplete. */
 export function parseValue(input: Buffer, start: number): Value | undefined {
@@ -40,9 +24,9 @@ export function parseValue(input: Buffer, start: number): Value | undefined {
     return input.length < end + length + 2
       ? undefined
       : { type, bytes: input.subarray(end, end + length), end: end + length + 2 };
-  if (!'*~>%'.includes(type)) return { type, bytes: line, end };
+  if (!'*~>%|'.includes(type)) return { type, bytes: line, end };
   const items: Value[] = [];
-  while (items.length < (type === '%' ? 2 * length : length)) {
+  while (items.length < ('%|'.includes(type) ? 2 * length : length)) {
     const item = parseValue(input, end);
     if (item === undefined) return undefined;
     items.push(item);
@@ -51,21 +35,9 @@ export function parseValue(input: Buffer, start: number): Value | undefined {
   return { type, items, end };
 }
 
-function showCommand({ items, end }: Value, input: Buffer): string {
-  if (items === undefined) return input.toString('utf8', 0, end);
-  const [name = '', ...args] = items.map(({ bytes = Buffer.alloc(0) }) =>
-    quote(bytes, /^[^\s"]+$/.test(bytes.toString()) ? '' : '"'),
-  );
-  const command = name.toUpperCase();
-  if (command.startsWith('EVALSHA')) args[0] = args[0]?.slice(0, 8) ?? '';
-  const words = [command, ...args];
-  // Pages are shared, and a test may use a real password.
-  const auth = command === 'AUTH' || command === 'HELLO' ? words.findIndex((word) => /^auth$/i.test(word)) : -1;
-  return (auth < 0 ? words : [...words.slice(0, auth + 1), '…']).join(' ');
-}
-
-function showReply({ type, bytes, items }: Value): string {
-  const shown = items?.map(showReply);
+/** Shows a reply as `OK`, `1`, `"text"`, `nil`, `[…]` or `(error) …`. Items that no line has room for are left out. */
+export function showReply({ type, bytes, items }: Value): string {
+  const shown = items?.slice(0, MAX_LINE_LENGTH / 2).map(showReply);
   if (shown !== undefined && type === '%')
     return `{${shown.flatMap((key, i) => (i % 2 === 0 ? [`${key}: ${shown[i + 1]}`] : [])).join(', ')}}`;
   if (shown !== undefined) return `[${shown.join(', ')}]`;

@@ -1,0 +1,34 @@
+import { describeBytes } from './abbreviate.ts';
+import type { Protocol, Request } from './protocol.ts';
+import { Splitter } from './splitter.ts';
+
+/** Makes the recorded traffic of a connection readable. */
+export class Transcript {
+  readonly #splitter: Splitter;
+  readonly #requests: Request[] = [];
+
+  constructor(protocol: Protocol) {
+    this.#splitter = new Splitter(protocol);
+  }
+
+  /** The text of the first request without a reply. */
+  get unanswered(): string | undefined {
+    return this.#splitter.isOpaque ? undefined : this.#requests.find(({ reply }) => reply === undefined)?.text;
+  }
+
+  /** Takes the next bytes of one direction, and returns a short line for each message that they complete. */
+  read(bytes: Buffer, isFromServer: boolean): readonly string[] {
+    const splitter = this.#splitter;
+    const lines: string[] = [];
+    splitter[isFromServer ? 'server' : 'client'].push(bytes);
+    for (;;) {
+      const sent = splitter.nextOfClient();
+      const next = sent ?? splitter.nextOfServer();
+      if (next === undefined) return lines;
+      const request = sent?.[0].request;
+      if (request !== undefined) this.#requests.push(request);
+      const line = splitter.isOpaque ? describeBytes(next[1]) : (request ?? next[0]).text;
+      if (line !== undefined) lines.push(line);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+import type { CallConnection, Transport } from '../../definition/calls/call-connection.ts';
+import type { ConnectionErrorCode } from '../../definition/nodes/node-implementation.ts';
+import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.ts';
+
+/** The layer of calls, as an endpoint uses it. */
+export type Tap = (transport: Transport) => CallConnection;
+
+/**
+ * A server's end of a connection, with the layer of calls between it and the program. The layer needs whole messages, so it
+ * takes any amount of data from both sides.
+ */
+export class TappedEndpoint extends Endpoint {
+  readonly #owner: EndpointOwner;
+  readonly #calls: CallConnection;
+  /** What goes into the layer, and what has come out. */
+  readonly #inputs: (() => void)[] = [];
+  readonly #outputs: (() => void)[] = [];
+  #isScheduled = false;
+
+  constructor(owner: EndpointOwner, address: EndpointAddress, tap: Tap) {
+    super(owner, address);
+    this.#owner = owner;
+    const output = (action: () => void): void => this.#later(this.#outputs, () => this.isAborted || action());
+    this.#calls = tap({
+      toServer: (bytes) => output(() => super.deliver(bytes)),
+      toClient: (bytes) => output(() => this.enqueue(bytes)),
+      endToServer: () => output(() => super.deliverEnd()),
+      endToClient: () => output(() => super.end()),
+      reset: () => output(() => this.resetPeer('ECONNRESET')),
+    });
+  }
+
+  override write(bytes: Uint8Array): void {
+    if (bytes.length === 0) return;
+    const copy = Buffer.from(bytes);
+    this.queuedBytes += copy.length;
+    this.#later(this.#inputs, () => {
+      this.#calls.fromServer(copy);
+      super.release(copy.length);
+    });
+  }
+
+  override end(): void {
+    this.#later(this.#inputs, () => this.#calls.endFromServer());
+  }
+
+  override reset(): void {
+    this.handler = undefined;
+    this.#later(this.#inputs, () => this.resetPeer());
+  }
+
+  override abort(code?: ConnectionErrorCode): void {
+    if (!this.isAborted) this.#later(this.#inputs, () => this.#calls.close());
+    super.abort(code);
+  }
+
+  override consume(): void {
+    // The data was consumed when the layer took it.
+  }
+
+  protected override release(): void {
+    // The data was released when the layer took it.
+  }
+
+  protected override deliver(bytes: Buffer, source?: string): void {
+    super.consume(bytes.length);
+    this.#later(this.#inputs, () => this.#calls.fromClient(bytes, source));
+  }
+
+  protected override deliverEnd(): void {
+    this.#later(this.#inputs, () => this.#calls.endFromClient());
+  }
+
+  /** The layer runs in events of its own, so that the interceptor and a program never run inside each other. */
+  #later(queue: (() => void)[], action: () => void): void {
+    queue.push(action);
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#owner.after(0, () => {
+      for (let next; (next = this.#outputs.shift() ?? this.#inputs.shift()) !== undefined;) next();
+      this.#isScheduled = false;
+      this.#owner.flushLater(this);
+    });
+  }
+}

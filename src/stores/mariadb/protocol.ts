@@ -1,0 +1,212 @@
+import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
+import { SqlReply } from '../sql/reply.ts';
+import { sqlRequest } from '../sql/statement.ts';
+import {
+  type Features,
+  readFieldList,
+  readLogin,
+  readPrepared,
+  readResults,
+  readRows,
+  readSinglePacket,
+  type Response,
+  type Statement,
+  STATUS,
+} from './responses.ts';
+import { hasBit, showBinary } from './values.ts';
+import { HEADER, type Packet, readPacket } from './wire.ts';
+
+const COMMAND = {
+  ...{ quit: 1, query: 3, fieldList: 4, changeUser: 17, prepare: 22, execute: 23, longData: 24, close: 25 },
+  ...{ fetch: 28, bulkExecute: 250 },
+} as const;
+/** Such as a change of the database, a ping and the resets. */
+const SIMPLE_COMMANDS = new Set([2, 7, 8, 9, 12, 13, 14, 26, 27, 31]);
+const CAPABILITY = {
+  compress: 1 << 5,
+  tls: 1 << 11,
+  omitsEof: 1 << 24,
+  zstd: 1 << 26,
+  queryAttributes: 1 << 27,
+} as const;
+const UNREADABLE = CAPABILITY.compress | CAPABILITY.tls | CAPABILITY.zstd | CAPABILITY.queryAttributes;
+/** Among the further capabilities of MariaDB. */
+const CACHES_METADATA = 1 << 4;
+/** The id with which a pipeline executes the statement that it has just prepared. */
+const LAST_STATEMENT = 0xff_ff_ff_ff;
+/** The code of an error packet that only reports progress. */
+const PROGRESS = 0xff_ff;
+const PROTOCOL_VERSION = 10;
+
+/** The protocol of MySQL, as a MariaDB server speaks it. */
+export const mysqlProtocol: Protocol = () => new MysqlConversation();
+
+interface Pending {
+  readonly response: Response;
+  readonly reply: SqlReply;
+  readonly request?: Request;
+  /** The line for pages, if it is no call. */
+  readonly text?: 'connected' | 'prepared' | 'OK';
+}
+
+class MysqlConversation implements Conversation {
+  /** The capabilities of the server: those of MySQL, and those of MariaDB. */
+  #offer: readonly [number, number] | undefined = undefined;
+  #features: Features | undefined = undefined;
+  readonly #statements = new Map<number, Statement>();
+  readonly #pending: Pending[] = [];
+  #status: number = STATUS.autocommit;
+  #isUploading = false;
+
+  readClient(input: Buffer): ClientPart | undefined {
+    const packet = readPacket(input);
+    // Only the answer to a preparation says how many parameters its executions have.
+    if (packet === undefined || this.#offer === undefined || this.#pending.at(-1)?.text === 'prepared')
+      return undefined;
+    const { length, payload } = packet;
+    if (this.#features === undefined) return { length, text: this.#logIn(packet, this.#offer) };
+    // Each command has the sequence number 0.
+    if (this.#isUploading || input[3] !== 0) {
+      this.#isUploading &&= payload.length > 0;
+      return { length };
+    }
+    return { length, ...this.#readCommand(packet, this.#features) };
+  }
+
+  #logIn({ payload }: Packet, offer: readonly [number, number]): string {
+    const agreed = payload.readUInt32LE() & offer[0];
+    if (agreed & UNREADABLE) throw new Error('encrypted or compressed');
+    this.#features = {
+      omitsEof: (agreed & CAPABILITY.omitsEof) !== 0,
+      cachesMetadata: (payload.readUInt32LE(28) & offer[1] & CACHES_METADATA) !== 0,
+    };
+    this.#expect(readLogin, { text: 'connected' });
+    return `connect as ${payload.toString('utf8', 32, payload.indexOf(0, 32))}`;
+  }
+
+  #readCommand(packet: Packet, features: Features): Omit<ClientPart, 'length'> {
+    const command = packet.integer(1);
+    switch (command) {
+      case COMMAND.query:
+        return this.#call(packet.bytes().toString(), [], (reply) => readResults(features, reply));
+      case COMMAND.prepare: {
+        const statement = statementOf(packet.bytes().toString());
+        this.#statements.set(LAST_STATEMENT, statement);
+        this.#expect(() => readPrepared(features, statement, (id) => this.#statements.set(id, statement)), {
+          text: 'prepared',
+        });
+        return { text: `prepare ${sqlRequest(statement.sql, 'mysql').text}` };
+      }
+      case COMMAND.execute:
+      case COMMAND.bulkExecute: {
+        const statement = this.#readStatement(packet);
+        const values = command === COMMAND.execute ? readParameters(packet, statement) : [];
+        return this.#call(statement.sql, values, (reply) => readResults(features, reply, statement));
+      }
+      case COMMAND.fetch: {
+        const { columns } = this.#readStatement(packet);
+        return this.#call('FETCH', [], (reply) => readRows(features, reply, columns, true));
+      }
+      case COMMAND.longData:
+        this.#readStatement(packet).longData.add(packet.integer(2));
+        return {};
+      case COMMAND.close:
+        this.#statements.delete(packet.integer(4));
+        return {};
+      case COMMAND.quit:
+        return { text: 'disconnect' };
+      case COMMAND.changeUser:
+        this.#expect(readLogin, { text: 'connected' });
+        return { text: 'change user' };
+      default:
+        if (command !== COMMAND.fieldList && !SIMPLE_COMMANDS.has(command)) throw new Error('unknown command');
+        this.#expect(command === COMMAND.fieldList ? readFieldList : readSinglePacket, { text: 'OK' });
+        return {};
+    }
+  }
+
+  #readStatement(packet: Packet): Statement {
+    return this.#statements.get(packet.integer(4)) ?? statementOf('EXECUTE unknown');
+  }
+
+  #call(sql: string, values: readonly string[], read: (reply: SqlReply) => Response): { readonly request: Request } {
+    let request = sqlRequest(sql, 'mysql', values);
+    // Without autocommit, any use of a table begins a transaction, and switching it on commits.
+    if (!(this.#status & STATUS.autocommit)) {
+      if (request.kind === 'write' || request.reads.length > 0) request = { leavesTransactionOpen: true, ...request };
+      else if (this.#status & STATUS.inTransaction && /^set .*\bautocommit ?= ?(?:1|on|true)\b/i.test(request.text))
+        request = { ...request, kind: 'commit' };
+    }
+    this.#expect(read, { request });
+    return { request };
+  }
+
+  #expect(read: (reply: SqlReply) => Response, purpose: Pick<Pending, 'request' | 'text'>): void {
+    const reply = new SqlReply();
+    const response = read(reply);
+    response.next();
+    this.#pending.push({ response, reply, ...purpose });
+  }
+
+  readServer(input: Buffer): ServerPart | undefined {
+    const packet = readPacket(input);
+    if (packet === undefined) return undefined;
+    const { length, payload } = packet;
+    if (payload[0] === HEADER.error) return this.#readError(packet);
+    if (this.#offer === undefined) return { length, text: this.#readGreeting(packet) };
+    const first = this.#pending[0];
+    if (first === undefined) throw new Error('a response without a command');
+    const step = first.response.next(packet);
+    this.#isUploading ||= step.value === 'upload';
+    if (!step.done) return { length, isInterim: step.value === 'upload' };
+    this.#status = step.value ?? this.#status;
+    const isInTransaction = step.value === undefined ? undefined : (step.value & STATUS.inTransaction) !== 0;
+    return { length, text: this.#answer(), isInTransaction };
+  }
+
+  #readGreeting({ payload }: Packet): string {
+    if (payload[0] !== PROTOCOL_VERSION) throw new Error('not a greeting');
+    // The fields of fixed size follow the name of the server's version.
+    const fields = payload.subarray(payload.indexOf(0) + 1);
+    this.#offer = [fields.readUInt16LE(13) | (fields.readUInt16LE(18) << 16), fields.readUInt32LE(27)];
+    return 'greeting';
+  }
+
+  #readError(packet: Packet): ServerPart {
+    const { length } = packet;
+    const code = packet.skip(1).integer(2);
+    if (code === PROGRESS) return { length };
+    const message = packet.bytes().toString();
+    const text = `ERROR ${code}: ${message.replace(/^#.{5}/, '')}`;
+    this.#pending[0]?.reply.fail(text);
+    this.#answer();
+    // An error has no status, but this state means that the transaction was rolled back, as after a deadlock.
+    if (!message.startsWith('#40001')) return { length, text };
+    this.#status &= ~STATUS.inTransaction;
+    return { length, text, isInTransaction: false };
+  }
+
+  /** Returns a line for pages. */
+  #answer(): string | undefined {
+    const first = this.#pending.shift();
+    if (first?.request === undefined) return first?.text;
+    first.request.reply = first.reply.summary();
+    return first.request.reply.text;
+  }
+}
+
+function statementOf(sql: string): Statement {
+  return { sql, parameters: [], columns: [], longData: new Set() };
+}
+
+function readParameters(packet: Packet, statement: Statement): string[] {
+  const { parameters, longData } = statement;
+  if (parameters.length === 0) return [];
+  // The flags and the count of iterations come first.
+  const nulls = packet.skip(5).bytes(Math.ceil(parameters.length / 8));
+  if (packet.integer(1) === 1) statement.parameters = parameters.map(() => packet.integer(2));
+  return statement.parameters.map((type, i) => {
+    if (longData.delete(i)) return '<long data>';
+    return hasBit(nulls, i) ? 'NULL' : showBinary(packet, type, "'");
+  });
+}

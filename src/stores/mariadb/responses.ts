@@ -1,0 +1,111 @@
+// Each reader is a generator that takes the packets of one response. Errors end a response anywhere, and never reach it.
+import type { SqlReply } from '../sql/reply.ts';
+import { columnTypeOf, showRow } from './values.ts';
+import { HEADER, type Packet } from './wire.ts';
+
+export const STATUS = { inTransaction: 1, autocommit: 2, moreResults: 8, cursorExists: 0x40 } as const;
+
+/** What client and server have agreed on. */
+export interface Features {
+  readonly omitsEof: boolean;
+  readonly cachesMetadata: boolean;
+}
+
+export interface Statement {
+  readonly sql: string;
+  /** The types, which either side may send only once. */
+  parameters: readonly number[];
+  columns: readonly number[];
+  /** The parameters of the next execution that were sent in advance. */
+  readonly longData: Set<number>;
+}
+
+/** It yields `upload` if the client is to send a file, and returns the flags of the server's status, if it has any. */
+export type Response<T = number | undefined> = Generator<'upload' | undefined, T, Packet>;
+
+export function* readLogin(): Response {
+  for (;;) {
+    const packet = yield;
+    if (packet.payload[0] === HEADER.ok) return readOk(packet).status;
+  }
+}
+
+export function* readSinglePacket(): Response {
+  const packet = yield;
+  return packet.payload[0] === HEADER.ok ? readOk(packet).status : undefined;
+}
+
+export function* readFieldList(): Response {
+  while (!(yield).isEof);
+  return undefined;
+}
+
+export function* readPrepared(features: Features, statement: Statement, onId: (id: number) => void): Response {
+  const packet = yield;
+  onId(packet.skip(1).integer(4));
+  const counts = { columns: packet.integer(2), parameters: packet.integer(2) };
+  for (const list of ['parameters', 'columns'] as const) {
+    statement[list] = yield* readTypes(counts[list]);
+    if (counts[list] > 0 && !features.omitsEof) yield;
+  }
+  return undefined;
+}
+
+/** @param statement set for the binary protocol */
+export function* readResults(features: Features, reply: SqlReply, statement?: Statement): Response {
+  for (;;) {
+    let packet = yield;
+    if (packet.payload[0] === HEADER.null) packet = yield 'upload';
+    const ok = packet.payload[0] === HEADER.ok ? readOk(packet) : undefined;
+    if (ok !== undefined) reply.endResult(ok.rows === 0 ? 'OK' : `OK, ${showCount(ok.rows)}`, ok.rows);
+    const status = ok?.status ?? (yield* readResultSet(packet, features, reply, statement));
+    if (!(status & STATUS.moreResults)) return status;
+  }
+}
+
+function* readResultSet(first: Packet, features: Features, reply: SqlReply, statement?: Statement): Response<number> {
+  const count = first.count();
+  const isCached = features.cachesMetadata && first.integer(1) === 0;
+  const columns = isCached ? statement!.columns : yield* readTypes(count);
+  if (statement !== undefined) statement.columns = columns;
+  const status = features.omitsEof ? 0 : statusOfEof(yield, features);
+  if (!(status & STATUS.cursorExists)) return yield* readRows(features, reply, columns, statement !== undefined);
+  reply.endResult('cursor', undefined);
+  return status;
+}
+
+export function* readRows(
+  features: Features,
+  reply: SqlReply,
+  columns: readonly number[],
+  isBinary: boolean,
+): Response<number> {
+  for (;;) {
+    const packet = yield;
+    if (packet.isEof) {
+      reply.endResult(showCount(reply.rowCount), reply.rowCount);
+      return statusOfEof(packet, features);
+    }
+    reply.addRow(() => showRow(packet, columns, isBinary));
+  }
+}
+
+function* readTypes(count: number): Response<number[]> {
+  const types: number[] = [];
+  while (types.length < count) types.push(columnTypeOf(yield));
+  return types;
+}
+
+function readOk(packet: Packet): { readonly rows: number; readonly status: number } {
+  const rows = packet.skip(1).count();
+  packet.count(); // the generated id
+  return { rows, status: packet.integer(2) };
+}
+
+function statusOfEof(packet: Packet, { omitsEof }: Features): number {
+  return omitsEof ? readOk(packet).status : packet.skip(3).integer(2);
+}
+
+function showCount(rows: number): string {
+  return rows === 1 ? '1 row' : `${rows} rows`;
+}

@@ -1,0 +1,65 @@
+import { quote } from '../../definition/calls/abbreviate.ts';
+import type { Packet } from './wire.ts';
+
+const TYPE = { decimal: 246, float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, datetime: 12 } as const;
+/** Of TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
+const UNSIGNED_PARAMETER = 0x80_00;
+const UNSIGNED_COLUMN = 0x20;
+
+/** The type in the definition of a column, in the form of that of a parameter. */
+export function columnTypeOf({ payload }: Packet): number {
+  // The fields before it vary between servers.
+  return payload.at(-6)! | (payload.at(-5)! & UNSIGNED_COLUMN ? UNSIGNED_PARAMETER : 0);
+}
+
+export function hasBit(bitmap: Buffer, index: number): boolean {
+  return (bitmap[index >> 3]! & (1 << (index % 8))) !== 0;
+}
+
+export function showRow(packet: Packet, types: readonly number[], isBinary: boolean): string[] {
+  if (!isBinary) return types.map(() => showString(packet, ''));
+  // The first two bits are reserved.
+  const nulls = packet.skip(1).bytes(Math.ceil((types.length + 2) / 8));
+  return types.map((type, i) => (hasBit(nulls, i + 2) ? 'NULL' : showBinary(packet, type, '')));
+}
+
+/** Reads and shows a value of the binary protocol. */
+export function showBinary(packet: Packet, typeWithSign: number, mark: string): string {
+  const type = typeWithSign & 0xff;
+  const size = INTEGER_BYTES[type];
+  if (size !== undefined) {
+    const value = size === 8 ? packet.bytes(size).readBigUInt64LE() : BigInt(packet.integer(size));
+    return String(typeWithSign & UNSIGNED_PARAMETER ? value : BigInt.asIntN(8 * size, value));
+  }
+  switch (type) {
+    case TYPE.null:
+      return 'NULL';
+    case TYPE.float:
+      return String(Number(packet.bytes(4).readFloatLE().toPrecision(7)));
+    case TYPE.double:
+      return String(packet.bytes(8).readDoubleLE());
+    case TYPE.timestamp:
+    case TYPE.date:
+    case TYPE.time:
+    case TYPE.datetime:
+      // Fields at the end are left out if they are zero.
+      return mark + showTime(Buffer.concat([packet.bytes(packet.count())], 8), type) + mark;
+    default:
+      return showString(packet, type === TYPE.decimal ? '' : mark);
+  }
+}
+
+function showString(packet: Packet, mark: string): string {
+  const bytes = packet.string();
+  return bytes === undefined ? 'NULL' : quote(bytes, mark);
+}
+
+function showTime(bytes: Buffer, type: number): string {
+  const join = (separator: string, ...fields: number[]): string =>
+    fields.map((field) => String(field).padStart(2, '0')).join(separator);
+  if (type === TYPE.time)
+    return (bytes[0] ? '-' : '') + join(':', 24 * bytes.readUInt32LE(1) + bytes[5]!, ...bytes.subarray(6));
+  const date = join('-', bytes.readUInt16LE(), ...bytes.subarray(2, 4));
+  return type === TYPE.date ? date : `${date} ${join(':', ...bytes.subarray(4, 7))}`;
+}

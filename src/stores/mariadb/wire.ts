@@ -1,0 +1,64 @@
+// The framing and the basic types of the protocol of MySQL and MariaDB.
+const HEADER_BYTES = 4;
+/** A payload of this size continues in the next packet. */
+const MAX_PAYLOAD_BYTES = 0xff_ff_ff;
+const INTEGER_BYTES: Readonly<Record<number, number>> = { 0xfc: 2, 0xfd: 3, 0xfe: 8 };
+
+/** The first byte of some packets of a server. `null` is also a request for a local file. */
+export const HEADER = { ok: 0, null: 0xfb, eof: 0xfe, error: 0xff } as const;
+
+/** A message, and a position in its payload. */
+export class Packet {
+  readonly payload: Buffer;
+  /** With its headers. */
+  readonly length: number;
+  #offset = 0;
+
+  constructor(payload: Buffer, length: number) {
+    this.payload = payload;
+    this.length = length;
+  }
+
+  /** A row begins with the same byte only if it is huge. */
+  get isEof(): boolean {
+    return this.payload[0] === HEADER.eof && this.payload.length < MAX_PAYLOAD_BYTES;
+  }
+
+  /** By default, all that remain. */
+  bytes(count: number = this.payload.length - this.#offset): Buffer {
+    return this.payload.subarray(this.#offset, (this.#offset += count));
+  }
+
+  skip(count: number): this {
+    this.#offset += count;
+    return this;
+  }
+
+  integer(size: number): number {
+    return this.bytes(size).readUIntLE(0, Math.min(size, 6));
+  }
+
+  /** An integer whose first byte gives its size. */
+  count(): number {
+    const first = this.integer(1);
+    return first in INTEGER_BYTES ? this.integer(INTEGER_BYTES[first]!) : first;
+  }
+
+  /** Bytes that follow their count; undefined for NULL. */
+  string(): Buffer | undefined {
+    return this.payload[this.#offset] === HEADER.null ? void this.skip(1) : this.bytes(this.count());
+  }
+}
+
+/** Returns undefined if the first message is incomplete. */
+export function readPacket(input: Buffer): Packet | undefined {
+  const pieces: Buffer[] = [];
+  for (let offset = 0; offset + HEADER_BYTES <= input.length;) {
+    const size = input.readUIntLE(offset, 3);
+    offset += HEADER_BYTES + size;
+    if (offset > input.length) break;
+    pieces.push(input.subarray(offset - size, offset));
+    if (size < MAX_PAYLOAD_BYTES) return new Packet(pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces), offset);
+  }
+  return undefined;
+}

@@ -1,0 +1,73 @@
+import { exists, getKeyIndexes, hasFlag } from '@ioredis/commands';
+import { abbreviate, MAX_CALL_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
+import type { Request } from '../../definition/calls/protocol.ts';
+import type { CallKind } from '../../history/call.ts';
+import { patternOf } from './key-pattern.ts';
+
+const MAX_WORDS = 100;
+const MAX_NAMED_KEYS = 3;
+const SHOWN_DIGITS = 8;
+const WITH_SUBCOMMANDS =
+  /^(?:acl|client|cluster|command|config|function|memory|object|pubsub|script|sentinel|xgroup|xinfo)$/;
+/** The kinds that do not follow from the flags of a command. */
+const KINDS = new Map(
+  Object.entries<CallKind>({
+    ...{ multi: 'begin', exec: 'commit', discard: 'rollback', watch: 'read', sentinel: 'other' },
+    ...{ eval: 'write', evalsha: 'write', fcall: 'write', eval_ro: 'read', evalsha_ro: 'read', fcall_ro: 'read' },
+    ...{ xgroup: 'write', xinfo: 'read', object: 'read', wait: 'other', waitaof: 'other' },
+  }),
+);
+
+/** Describes a command. Its text is as it is typed in redis-cli. */
+export function redisRequest(words: readonly Buffer[]): Request {
+  const [first = '', ...args] = words.map(String);
+  const command = first.toLowerCase();
+  const effect = KINDS.get(command) ?? effectOf(command);
+  const keys = effect === 'other' ? [] : [...new Set(keysOf(command, args).map(patternOf))];
+  const digest = command.startsWith('evalsha') ? args[0]?.slice(0, SHOWN_DIGITS) : undefined;
+  // A client sends a script by EVAL once on each connection, and later by EVALSHA.
+  const verb = command.replace('evalsha', 'eval').toUpperCase();
+  const detail = WITH_SUBCOMMANDS.test(command) ? args[0]?.toUpperCase() : command.startsWith('fcall') && args[0];
+  const channel = command.endsWith('publish') && patternOf(args[0] ?? '');
+  const named =
+    keys.length > MAX_NAMED_KEYS
+      ? [...keys.slice(0, MAX_NAMED_KEYS), `and ${keys.length - MAX_NAMED_KEYS} more`]
+      : keys;
+  return {
+    name: [verb, detail, channel, ...named].filter(Boolean).join(' '),
+    text: showCommand(command.toUpperCase(), digest === undefined ? words : words.with(1, Buffer.from(digest))),
+    kind: effect !== 'other' && mayBlock(command, args) ? 'wait' : effect,
+    reads: keys,
+    writes: effect === 'write' ? keys : [],
+    ...(command === 'watch' && { locks: true }),
+    ...(/^(?:multi|exec|discard|reset)$/.test(command) && { leavesTransactionOpen: command === 'multi' }),
+  };
+}
+
+function effectOf(command: string): CallKind {
+  if (!exists(command) || hasFlag(command, 'write')) return 'write';
+  return hasFlag(command, 'readonly') ? 'read' : 'other';
+}
+
+function mayBlock(command: string, args: readonly string[]): boolean {
+  if (command.startsWith('xread')) return args.some((arg) => /^block$/i.test(arg));
+  return exists(command) && hasFlag(command, 'blocking');
+}
+
+function keysOf(command: string, args: string[]): readonly string[] {
+  // The commands of modules begin with their key.
+  if (!exists(command) || command === 'keys') return args.slice(0, 1);
+  if (command === 'scan') return args.filter((_, i) => /^match$/i.test(args[i - 1] ?? ''));
+  if (WITH_SUBCOMMANDS.test(command)) return args.slice(1, 2);
+  // A wrong count of keys must not make the list of indexes huge.
+  const bounded = args.map((arg, i) => (i < 2 && Number(arg) > args.length ? '0' : arg));
+  return getKeyIndexes(command, bounded).flatMap((index) => args[index] ?? []);
+}
+
+function showCommand(command: string, words: readonly Buffer[]): string {
+  const args = words.slice(1, MAX_WORDS).map((bytes) => quote(bytes, /^[^\s"]+$/.test(bytes.toString()) ? '' : '"'));
+  const shown = [command, ...args, ...(words.length > MAX_WORDS ? ['…'] : [])];
+  // Pages are shared, and a test may use a real password.
+  const auth = command === 'AUTH' || command === 'HELLO' ? shown.findIndex((word) => /^auth$/i.test(word)) : -1;
+  return abbreviate((auth < 0 ? shown : [...shown.slice(0, auth + 1), '…']).join(' '), MAX_CALL_LENGTH);
+}
