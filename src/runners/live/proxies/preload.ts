@@ -41,10 +41,14 @@ function redirectServers(files: HostFiles): void {
     const [backlog] = rest;
     if (files.readTable().realPorts.includes(port)) return listen.call(this, LOOPBACK, port, 4, backlog);
     listen.call(this, LOOPBACK, 0, 4, backlog);
-    const real = Server.prototype.address.call(this) as AddressInfo | null;
+    const real = this.address() as AddressInfo | null;
     if (real === null) return;
     files.notify({ type: 'listening', port, realPort: real.port });
-    this.address = () => (this.listening ? { ...real, port } : null);
+    // The program, and `node:cluster`, expect the port that they asked for.
+    Reflect.set(Reflect.get(this, '_handle') as object, 'getsockname', (name: object) => {
+      Object.assign(name, real, { port });
+      return 0;
+    });
   };
   Reflect.set(Server.prototype, '_listen2', redirected);
 }
