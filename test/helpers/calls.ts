@@ -1,3 +1,5 @@
+import fc from 'fast-check';
+import { expect } from 'vitest';
 import { CallLayer } from '../../src/definition/calls/call-layer.ts';
 import type { HeldCall } from '../../src/definition/calls/interceptor.ts';
 import type { Protocol } from '../../src/definition/calls/protocol.ts';
@@ -59,4 +61,19 @@ export function replay(
     for (let offset = 0; offset < bytes.length;)
       connection[direction](bytes.subarray(offset, (offset += sizes[count++ % sizes.length]!)));
   return { connection, output };
+}
+
+/** Checks that traffic passes unchanged, and gives the same calls however it is split. Returns these. */
+export function expectSameInPieces(protocol: Protocol, traffic: Traffic): RecordedCalls {
+  const whole = new RecordedCalls(protocol);
+  replay(whole, traffic);
+  const sent = { fromClient: '', fromServer: '' };
+  for (const [direction, bytes] of traffic) sent[direction] += bytes.toString('latin1');
+  const property = fc.property(fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }), (sizes) => {
+    const split = new RecordedCalls(protocol);
+    expect(replay(split, traffic, sizes).output).toEqual(sent);
+    expect(split.calls).toEqual(whole.calls);
+  });
+  fc.assert(property, { numRuns: 20, examples: [[[1]]] });
+  return whole;
 }

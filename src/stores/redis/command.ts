@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { exists, getKeyIndexes, hasFlag } from '@ioredis/commands';
 import { abbreviate, MAX_CALL_LENGTH, quote } from '../../definition/calls/abbreviate.ts';
 import type { Request } from '../../definition/calls/protocol.ts';
@@ -24,24 +25,34 @@ export function redisRequest(words: readonly Buffer[]): Request {
   const command = first.toLowerCase();
   const effect = KINDS.get(command) ?? effectOf(command);
   const keys = effect === 'other' ? [] : [...new Set(keysOf(command, args).map(patternOf))];
-  const digest = command.startsWith('evalsha') ? args[0]?.slice(0, SHOWN_DIGITS) : undefined;
+  const detail = detailOf(command, args[0] ?? '');
   // A client sends a script by EVAL once on each connection, and later by EVALSHA.
   const verb = command.replace('evalsha', 'eval').toUpperCase();
-  const detail = WITH_SUBCOMMANDS.test(command) ? args[0]?.toUpperCase() : command.startsWith('fcall') && args[0];
-  const channel = command.endsWith('publish') && patternOf(args[0] ?? '');
   const named =
     keys.length > MAX_NAMED_KEYS
       ? [...keys.slice(0, MAX_NAMED_KEYS), `and ${keys.length - MAX_NAMED_KEYS} more`]
       : keys;
   return {
-    name: [verb, detail, channel, ...named].filter(Boolean).join(' '),
-    text: showCommand(command.toUpperCase(), digest === undefined ? words : words.with(1, Buffer.from(digest))),
+    name: [verb, detail, ...named].filter(Boolean).join(' '),
+    text: showCommand(
+      command.toUpperCase(),
+      command.startsWith('evalsha') ? words.toSpliced(1, 1, Buffer.from(detail)) : words,
+    ),
     kind: effect !== 'other' && mayBlock(command, args) ? 'wait' : effect,
     reads: keys,
     writes: effect === 'write' ? keys : [],
     ...(command === 'watch' && { locks: true }),
     ...(/^(?:multi|exec|discard|reset)$/.test(command) && { leavesTransactionOpen: command === 'multi' }),
   };
+}
+
+/** What the first argument adds to the name of a command, unless it is a key. */
+function detailOf(command: string, first: string): string {
+  if (command.startsWith('evalsha')) return first.slice(0, SHOWN_DIGITS);
+  if (command.startsWith('eval')) return createHash('sha1').update(first).digest('hex').slice(0, SHOWN_DIGITS);
+  if (command.startsWith('fcall')) return first;
+  if (command.endsWith('publish')) return patternOf(first);
+  return WITH_SUBCOMMANDS.test(command) ? first.toUpperCase() : '';
 }
 
 function effectOf(command: string): CallKind {

@@ -71,7 +71,7 @@ function analyze(sql: string, dialect: Dialect): Analysis {
 function describeStatement(tokens: readonly Token[], dialect: Dialect): Statement {
   const name = nameOf(withShortColumnLists(tokens));
   const verb = tokens[0]!.key;
-  const control = controlKindOf(tokens) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
+  const control = controlKindOf(tokens, dialect) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
   if (control !== undefined) return { name, kind: control, reads: [], writes: [], locks: false };
   // Sequelize inserts through a temporary function, which it creates and calls in one query.
   const body = verb === 'DO' || verb === 'CREATE' ? tokens.find(({ text }) => /^\$\w*\$/.test(text)) : undefined;
@@ -84,13 +84,14 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
   return { name, kind, reads, writes, locks };
 }
 
-function controlKindOf(tokens: readonly Token[]): CallKind | undefined {
+function controlKindOf(tokens: readonly Token[], dialect: Dialect): CallKind | undefined {
   const start = tokens
     .slice(0, 3)
     .map(({ key }) => `${key} `)
     .join('');
   if (/^(?:BEGIN (?!NOT )|START TRANSACTION |XA (?:START|BEGIN) )/.test(start)) return 'begin';
-  if (/^(?:(?:XA )?COMMIT|END(?! IF| LOOP)|PREPARE TRANSACTION) /.test(start)) return 'commit';
+  if (/^(?:(?:XA )?COMMIT|PREPARE TRANSACTION) /.test(start) || (dialect === 'postgres' && start.startsWith('END ')))
+    return 'commit';
   if (/^(?:(?:XA )?ROLLBACK|ABORT) /.test(start)) return start.includes(' TO ') ? 'other' : 'rollback';
   return undefined;
 }

@@ -12,11 +12,15 @@ interface Scope {
   verb?: string;
 }
 
-const VERBS = keywords('select insert replace update delete merge load');
-const MODIFIERS = keywords('only lateral table into ignore low_priority high_priority delayed if not exists');
+const VERBS = keywords('select insert replace update delete merge');
+const MODIFIERS = {
+  postgres: keywords('only lateral table into if not exists'),
+  mysql: keywords('lateral table into if not exists ignore low_priority high_priority delayed'),
+};
 const QUERY_STARTS = keywords('select with');
 const LIST_ENDS = keywords('where group order having limit union intersect except returning set values when ;');
-/** After these, UPDATE, DELETE and INSERT name no table. */
+const BEFORE_COLUMNS = keywords('select , = on and or not as');
+/** After these, UPDATE names no table. */
 const BEFORE_ACTIONS = keywords('for key do on');
 
 /** The tables in some statements. It may also return other names, such as those of common table expressions. */
@@ -34,8 +38,8 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: s
       scope.expectsTable = false;
     } else if (key === ')' || key === ']' || (key === 'END' && !scope.use))
       scopes.length = Math.max(1, scopes.length - 1);
-    else if (scope.expectsTable && !QUERY_STARTS.has(key) && !(VERBS.has(key) && next === 'FROM')) {
-      if (key === '.' || next === '.' || MODIFIERS.has(key)) continue;
+    else if (scope.expectsTable && !QUERY_STARTS.has(key)) {
+      if (key === '.' || next === '.' || MODIFIERS[dialect].has(key)) continue;
       scope.expectsTable = false;
       if (key === 'SET' || (key === 'VALUES' && next === '(')) scope.use = undefined;
       const isName = type === 'word' || type === 'quoted' || token.text.startsWith('"');
@@ -44,7 +48,7 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: s
       if (scope.use !== 'read') writes.add(nameOf(token, dialect));
     } else if (key !== '') {
       const use = useAfter(tokens, i, scope, dialect);
-      const isVerb = VERBS.has(key) && (next !== '(' || key === 'SELECT' || key === 'UPDATE');
+      const isVerb = isVerbAt(tokens, i);
       const endsList = isVerb || (LIST_ENDS.has(key) && tokens[i - 1]?.key !== 'FOR');
       if (isVerb) scope.verb = key;
       if (use !== undefined || endsList) scope.use = use;
@@ -52,6 +56,13 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: s
     }
   }
   return { reads: [...reads], writes: [...writes] };
+}
+
+/** Most verbs are also allowed as names of columns or functions. */
+function isVerbAt(tokens: readonly Token[], i: number): boolean {
+  const { key } = tokens[i]!;
+  if (key === 'SELECT' || key === 'UPDATE') return true;
+  return VERBS.has(key) && tokens[i + 1]?.key !== '(' && !BEFORE_COLUMNS.has(tokens[i - 1]?.key);
 }
 
 /** The use of the table that follows a token, if one does. */
@@ -68,7 +79,7 @@ function useAfter(tokens: readonly Token[], i: number, { use, verb }: Scope, dia
       if (verb === undefined || previous === 'DISTINCT') return undefined;
       return verb === 'DELETE' ? 'change' : 'read';
     case 'USING':
-      if (verb !== 'DELETE' && verb !== 'MERGE') return undefined;
+      if ((verb !== 'DELETE' && verb !== 'MERGE') || (dialect === 'mysql' && next === '(')) return undefined;
       return dialect === 'mysql' ? 'change' : 'read';
     case 'UPDATE':
       return BEFORE_ACTIONS.has(previous) || next === 'FROM' || next === ',' ? undefined : 'change';
