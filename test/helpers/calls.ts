@@ -1,79 +1,33 @@
-import fc from 'fast-check';
-import { expect } from 'vitest';
-import { CallLayer } from '../../src/definition/calls/call-layer.ts';
-import type { HeldCall } from '../../src/definition/calls/interceptor.ts';
-import type { Protocol } from '../../src/definition/calls/protocol.ts';
-import type { Call, CallReply } from '../../src/history/call.ts';
+import type { OperationRecord } from '../../src/history/read.ts';
 
-export type Decision = 'forward' | 'loseReply' | 'lose' | 'hold';
+const CALL =
+  /^(?:(\d+): )?(\S+)( final)?(?: @(\S+))?(?: (?!→|fails |times out)(\S+))?(?: → (\S+)| fails (\S+)| (times out))?$/;
 
-/** A layer between the hosts `app` and `db` that records its calls. */
-export class RecordedCalls {
-  readonly layer: CallLayer;
-  /** `reply` is null if the call has ended without one. */
-  readonly calls: (Call & { reply?: CallReply | null })[] = [];
-  readonly #held: (() => void)[] = [];
-
-  constructor(protocol: Protocol, decide: (call: Call) => Decision = () => 'forward') {
-    this.layer = new CallLayer({ nodes: { app: { count: 1 }, db: { count: 1, protocol } } });
-    this.layer.intercept((held: HeldCall) => {
-      const record = this.calls[this.calls.push({ ...held.call }) - 1]!;
-      const onEnd = (reply: CallReply | undefined): void => void (record.reply = reply ?? null);
-      const decision = decide(held.call);
-      if (decision === 'hold') this.#held.push(() => held.forward(onEnd));
-      else held[decision](onEnd);
-    });
-  }
-
-  get lines(): readonly string[] {
-    return this.calls.map(({ text, reply }) => `${text} → ${reply === null ? 'lost' : (reply?.text ?? 'pending')}`);
-  }
-
-  release(): void {
-    for (const forward of this.#held.splice(0)) forward();
-  }
-}
-
-export type Traffic = readonly (readonly ['fromClient' | 'fromServer', Buffer])[];
-
-/** Passes traffic through a layer, in pieces whose sizes repeat. Returns the connection, and what comes out as Latin-1. */
-export function replay(
-  { layer }: RecordedCalls,
-  traffic: Traffic,
-  sizes: readonly number[] = [Infinity],
-): {
-  readonly connection: ReturnType<CallLayer['open']>;
-  readonly output: Readonly<Record<Traffic[number][0], string>>;
-} {
-  const output = { fromClient: '', fromServer: '' };
-  const connection = layer.open(
-    { from: 'app', to: 'db' },
-    {
-      toServer: (bytes) => (output.fromClient += bytes.toString('latin1')),
-      toClient: (bytes) => (output.fromServer += bytes.toString('latin1')),
-      endToServer: () => (output.fromClient += '<end>'),
-      endToClient: () => (output.fromServer += '<end>'),
-      reset: () => (output.fromServer += '<reset>'),
-    },
-  );
-  let count = 0;
-  for (const [direction, bytes] of traffic)
-    for (let offset = 0; offset < bytes.length;)
-      connection[direction](bytes.subarray(offset, (offset += sizes[count++ % sizes.length]!)));
-  return { connection, output };
-}
-
-/** Checks that traffic passes unchanged, and gives the same calls however it is split. Returns these. */
-export function expectSameInPieces(protocol: Protocol, traffic: Traffic): RecordedCalls {
-  const whole = new RecordedCalls(protocol);
-  replay(whole, traffic);
-  const sent = { fromClient: '', fromServer: '' };
-  for (const [direction, bytes] of traffic) sent[direction] += bytes.toString('latin1');
-  const property = fc.property(fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }), (sizes) => {
-    const split = new RecordedCalls(protocol);
-    expect(replay(split, traffic, sizes).output).toEqual(sent);
-    expect(split.calls).toEqual(whole.calls);
+/**
+ * The entries of calls that run one after another. A call is `[PROCESS: ]F[ final][ @KEY][ ARGUMENT]`, followed by
+ * `→ RESULT`, `fails ERROR` or `times out`; without any of these, it succeeds and repeats its argument. Values are JSON
+ * without spaces, in which `'` may stand for `"`.
+ */
+export function calls(...lines: readonly string[]): OperationRecord[] {
+  const parse = (text: string): unknown => JSON.parse(text.replaceAll("'", '"'));
+  return lines.flatMap((line): OperationRecord[] => {
+    const match = CALL.exec(line);
+    if (match === null) throw new SyntaxError(`invalid call ${line}`);
+    const [, process = '0', f = '', final, key, argument = 'null', result = argument, error, timeout] = match;
+    const common = { process: Number(process), f };
+    const type = timeout === undefined ? (error === undefined ? 'ok' : 'fail') : 'info';
+    return [
+      { ...common, type: 'invoke', value: parse(argument), ...(key && { key }), ...(final && { 'final?': true }) },
+      { ...common, type, value: parse(result), ...(error && { error: parse(error) }) },
+    ];
   });
-  fc.assert(property, { numRuns: 20, examples: [[[1]]] });
-  return whole;
+}
+
+/** The same calls, all invoked before the first one completes. Each needs a process of its own. */
+export function concurrently(...lines: readonly string[]): OperationRecord[] {
+  return calls(...lines).sort((a, b) => Number(b.type === 'invoke') - Number(a.type === 'invoke'));
+}
+
+export function jsonLinesOf(records: readonly object[]): string {
+  return records.map((record) => `${JSON.stringify(record)}\n`).join('');
 }

@@ -8,7 +8,7 @@ import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
 import { mysqlProtocol } from '../../src/stores/mariadb/protocol.ts';
 import { hasProgram } from '../../src/support/machine.ts';
-import { expectSameInPieces, type Traffic } from '../helpers/calls.ts';
+import { expectSameInPieces, type Traffic } from '../helpers/recorded-calls.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 /** Returns the path of its socket. Without grants, it needs no system tables. */
@@ -51,11 +51,11 @@ test('the calls of mysql2 to MariaDB', async ({ skip }) => {
   await db.execute('insert into t values (?, ?, ?)', [-1, 'é', new Date('2030-01-02T03:04:05Z')]);
   await db.execute('insert into t values (?, ?, ?)', [2, null, null]);
   await db.ping();
-  await expect(db.query('insert into t (id) values (2)')).rejects.toThrow();
+  await expect(db.query('insert into t (id) values (2)')).rejects.toThrow('Duplicate');
   await db.commit();
   await db.execute('select * from t where id < ?', [5]);
   await db.query('set autocommit = 1');
-  await expect(db.execute('nonsense')).rejects.toThrow();
+  await expect(db.execute('nonsense')).rejects.toThrow('syntax');
   await db.query("load data local infile 'f' into table t (id)");
   await db.query("select '', null; delete from t");
   await db.end();

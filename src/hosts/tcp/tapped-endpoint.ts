@@ -12,7 +12,7 @@ export type Tap = (transport: Transport) => CallConnection;
 export class TappedEndpoint extends Endpoint {
   readonly #owner: EndpointOwner;
   readonly #calls: CallConnection;
-  /** What goes into the layer, and what has come out. */
+  /** The pending inputs and outputs of the layer. */
   readonly #inputs: (() => void)[] = [];
   readonly #outputs: (() => void)[] = [];
   #isScheduled = false;

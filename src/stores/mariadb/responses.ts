@@ -5,7 +5,7 @@ import { HEADER, type Packet } from './wire.ts';
 
 export const STATUS = { inTransaction: 1, autocommit: 2, moreResults: 8, cursorExists: 0x40 } as const;
 
-/** What client and server have agreed on. */
+/** The capabilities that client and server share. */
 export interface Features {
   readonly omitsEof: boolean;
   readonly cachesMetadata: boolean;

@@ -46,7 +46,7 @@ export function redisRequest(words: readonly Buffer[]): Request {
   };
 }
 
-/** What the first argument adds to the name of a command, unless it is a key. */
+/** The part of a name that comes from the first argument, unless it is a key. */
 function detailOf(command: string, first: string): string {
   if (command.startsWith('evalsha')) return first.slice(0, SHOWN_DIGITS);
   if (command.startsWith('eval')) return createHash('sha1').update(first).digest('hex').slice(0, SHOWN_DIGITS);

@@ -4,7 +4,7 @@ import { serialize } from 'pg-protocol';
 import { expect, it } from 'vitest';
 import type { PreparedNode } from '../../../src/definition/nodes/node-implementation.ts';
 import { postgresProtocol } from '../../../src/stores/postgres/protocol.ts';
-import { type Decision, RecordedCalls } from '../calls.ts';
+import { type Decision, RecordedCalls } from '../recorded-calls.ts';
 import { runClient, until } from './run-client.ts';
 
 const UPDATE = 'update accounts set balance = $1 where id = 1';

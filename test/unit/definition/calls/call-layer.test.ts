@@ -3,7 +3,7 @@ import { httpProtocol } from '../../../../src/definition/calls/http-protocol.ts'
 import { postgresProtocol } from '../../../../src/stores/postgres/protocol.ts';
 import { patternOf } from '../../../../src/stores/redis/key-pattern.ts';
 import { redisProtocol } from '../../../../src/stores/redis/protocol.ts';
-import { expectSameInPieces, RecordedCalls, replay, type Traffic } from '../../../helpers/calls.ts';
+import { expectSameInPieces, RecordedCalls, replay, type Traffic } from '../../../helpers/recorded-calls.ts';
 
 /** Client and server take turns. */
 function dialogue(...turns: readonly string[]): Traffic {

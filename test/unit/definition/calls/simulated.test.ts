@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { httpProtocol } from '../../../../src/definition/calls/http-protocol.ts';
-import { RecordedCalls } from '../../../helpers/calls.ts';
+import { RecordedCalls } from '../../../helpers/recorded-calls.ts';
 import { on, runPrograms } from '../../../helpers/service-run.ts';
 
 const ECHO = `require('http').createServer(async (q, r) => r.end(Buffer.concat(await q.toArray()))).listen(80);`;
