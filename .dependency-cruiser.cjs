@@ -40,10 +40,10 @@ module.exports = {
     },
     {
       name: 'runners-are-independent',
-      comment: 'Code that runners share is directly in src/runners, or in a lower layer.',
+      comment: 'Code that runners share is directly in src/runners, in src/runners/experiments, or in a lower layer.',
       severity: 'error',
       from: { path: '^src/runners/([^/]+)/' },
-      to: { path: '^src/runners/[^/]+/', pathNot: '^src/runners/$1/' },
+      to: { path: '^src/runners/[^/]+/', pathNot: '^src/runners/($1|experiments)/' },
     },
     {
       name: 'search-knows-no-runner',

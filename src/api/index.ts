@@ -77,6 +77,8 @@ export { type PhaseLengths, phasesOf } from '../workloads/client-program.ts';
 // Workloads
 export * as workloads from './workloads.ts';
 export type { BankWorkloadOptions, LevelOptions, Transfer } from '../workloads/catalogue/anomalies.ts';
+export type { AtomicOptions } from '../workloads/catalogue/atomic.ts';
+export type { AcceptedDifference } from '../checkers/atomicity/options.ts';
 export type { WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 export type { ConvergentOptions } from '../workloads/catalogue/convergent.ts';
 export type { LimitOptions, Take } from '../workloads/catalogue/limit.ts';
@@ -96,7 +98,7 @@ export type { Hold, SemaphoreOptions } from '../workloads/catalogue/semaphore.ts
 export type { ReadStep, TransactionCalls, TransactionOptions, WriteStep } from '../workloads/catalogue/transactions.ts';
 export { defineWorkload, type InputContext, type OperationDefinition } from '../workloads/define-workload.ts';
 export type { Completion, PlannedOperation } from '../workloads/planned-operation.ts';
-export type { OperationGenerator, Workload } from '../workloads/workload.ts';
+export type { AtomicContext, OperationGenerator, Workload } from '../workloads/workload.ts';
 
 // Guarantees, and what a guarantee of your own needs
 export { entry, ignoringMisses, type KeyOperations } from '../checkers/core/operations/accesses.ts';

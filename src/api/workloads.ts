@@ -1,5 +1,6 @@
 // The namespace `workloads` of the entry `capcheck`.
 export { bank, causalReverse, g2, longFork } from '../workloads/catalogue/anomalies.ts';
+export { atomic } from '../workloads/catalogue/atomic.ts';
 export { workloadNamed as named } from '../workloads/catalogue/catalogue.ts';
 export { convergent } from '../workloads/catalogue/convergent.ts';
 export { healthCheck } from '../workloads/catalogue/health-check.ts';

@@ -1,3 +1,4 @@
+import type { Interruption, Race } from '../checkers/atomicity/experiment.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 import type { Deviation } from '../simulation/deviations.ts';
@@ -50,6 +51,8 @@ export interface Plan {
   readonly durationMicros?: number;
   /** Set if time 0 is the first start of the services, instead of the end of the setup phase. */
   readonly isColdStart?: true;
+  /** For an atomicity test. Without it, a run derives all its experiments from the seed and the calls of the operations. */
+  readonly experiments?: readonly (Race | Interruption)[];
 }
 
 /** A time at which the run gets a new seed. Steady latencies end there. */

@@ -10,6 +10,11 @@ export function effectF(name: string): string {
   return `effect:${name}`;
 }
 
+/** Whether an observation records an effect. */
+export function isEffect(f: string): boolean {
+  return f.startsWith(effectF(''));
+}
+
 /**
  * Returns a function that takes the standard output of one process in pieces, and calls `observe` for each effect. A
  * value that is not JSON is a string, and a missing one is `null`.

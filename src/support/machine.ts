@@ -20,9 +20,10 @@ function homebrewFolders(): readonly string[] {
 
 /** The `bin` of each matching entry of a folder, with the newest version first. */
 export function versionedPrograms(folder: string, pattern: RegExp): readonly string[] {
+  const versionOf = (name: string): number => Number(/\d+/.exec(name)?.[0]);
   return (existsSync(folder) ? readdirSync(folder) : [])
     .filter((name) => pattern.test(name))
-    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+    .sort((a, b) => versionOf(b) - versionOf(a))
     .map((name) => join(folder, name, 'bin'));
 }
 

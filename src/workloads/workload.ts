@@ -1,5 +1,7 @@
+import type { AtomicityOptions } from '../checkers/atomicity/options.ts';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { Vocabulary } from '../history/text/vocabulary.ts';
+import type { Untyped } from '../support/json-data.ts';
 import type { DrawnOperation, PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
 
@@ -15,11 +17,34 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   generator(random: Random): OperationGenerator;
   /** Set if drawn values only stand for inputs that depend on earlier results. Called once for each run. */
   inputs?(): Inputs;
+  /** Set by `workloads.atomic`. Runners then perform experiments, and use neither the generator nor a client. */
+  readonly atomic?: AtomicOperations;
   /**
    * Never set. Its type has the argument and the result of each operation, by its name in camel case, as in
    * `{ add(amount: number): unknown; read(): number }`. It types the client functions of `defineTest`.
    */
   readonly calls?: Calls;
+}
+
+/** The argument of an operation of `workloads.atomic`. */
+export interface AtomicContext<Setup = Untyped> {
+  /** A copy of the result of the test's `setup`. */
+  readonly setup: Setup;
+  /** 0 or 1. The two requests of a race have different callers, so they can send different data. */
+  readonly caller: number;
+  /** The host name of a node of a role. If it has several, each race runs with the same one and with different ones. */
+  readonly pick: (role: string) => string;
+  /** The host names of all nodes of a role. */
+  readonly hosts: (role: string) => readonly string[];
+}
+
+/** Sends one request, and resolves with its reply. */
+export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) => unknown;
+
+/** The arguments of `workloads.atomic`. */
+export interface AtomicOperations extends AtomicityOptions {
+  readonly operations: Readonly<Record<string, AtomicOperation>>;
+  readonly reset?: AtomicOperation;
 }
 
 /** Computes the inputs of one run. All clients share it. */

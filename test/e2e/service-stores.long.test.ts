@@ -30,7 +30,7 @@ test('a case records the engine of each store, and a replay on another is refuse
 
 test('every report of a violation names the substitute, and advises the real server', async () => {
   const cwd = temporaryFolder();
-  const advice = /js-redis-server 0\.3\.0, a substitute.*engine: (.{1,6})server\1/;
+  const advice = /js-redis-server, a substitute.*engine: (.{1,6})server\1/;
   const outputOf = async (...args: readonly string[]): Promise<string> =>
     (await runBuiltCli([...args, '--module', TEST], { cwd })).out;
   const search = ['campaign', '--seeds', '1..4', '--workers', '1'];

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { runConfined } from '../helpers/live/atomic-examples.ts';
 import { besideNeighbours } from '../helpers/live/neighbours.ts';
 
 test.for([
@@ -18,4 +19,15 @@ test.for([
 test('a connection to a foreign store stops the run before its setup', async (context) => {
   const output = await besideNeighbours(context, 'hard-coded-store', [6379]);
   expect(output).toContain('api has connected to 127.0.0.1:6379, which is not a store of this test');
+});
+
+test.for([
+  ['payments', []],
+  ['checkout', ['openssl']],
+  ['flask', ['gunicorn']],
+  ['fastapi', ['uvicorn', 'redis-server']],
+] as const)('on a confined machine, %s is violated until it is fixed', async ([example, programs], context) => {
+  expect((await runConfined(context, example, 'buggy', programs)).output).toMatch(/atomic\w* +violated/);
+  const { code, output } = await runConfined(context, example, 'fixed', programs);
+  expect(code, output).toBe(0);
 });

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { type OwnedSocket, socketsFromLsof, socketsFromProc } from '../../src/runners/live/proxies/socket-table.ts';
 import { hasProgram } from '../../src/support/machine.ts';
 import { treeFromPs, treeOf } from '../../src/support/processes.ts';
+import { runConfined } from '../helpers/live/atomic-examples.ts';
 import { besideNeighbours } from '../helpers/live/neighbours.ts';
 
 test("the user's own servers on the same ports get no connection", async (context) => {
@@ -30,4 +31,10 @@ test('ps and lsof agree with /proc', async ({ skip, onTestFinished }) => {
   const expected = own(socketsFromProc(hosts));
   expect(expected.size).toBe(3);
   expect(own(await socketsFromLsof(hosts))).toEqual(expected);
+});
+
+test('an ordinary user finds a race without namespaces, ptrace, /proc, a compiler and further addresses', async (context) => {
+  const { code, output } = await runConfined(context, 'payments', 'buggy');
+  expect(output).toMatch(/atomic\w* +violated/);
+  expect(code).toBe(1);
 });

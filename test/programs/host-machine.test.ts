@@ -1,4 +1,5 @@
 // The machine that a supervised program sees: equal in each run, and separate from the real one.
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -36,6 +37,26 @@ describe('a run with random interruptions repeats every stop', () => {
     print(signal.SIGCONT in signal.sigpending())`);
     expect((await runHosts({ a }, { isInterrupted: true })).output).toEqual({ a: ['True'] });
   });
+});
+
+test('a program finds no transactional memory, and the other features of the real processor', async ({ skip }) => {
+  const flags = readFileSync('/proc/cpuinfo', 'utf8');
+  skip(!/ rtm\b/.test(flags) || !flags.includes(' cpuid_fault'), 'the processor lacks rtm or cpuid_fault');
+  const program = join(temporaryFolder(), 'features');
+  const input = `#include <cpuid.h>
+    #include <stdio.h>
+    void commit() { asm("xend"); }
+    int main() {
+      unsigned a, b, c, d;
+      __cpuid_count(7, 0, a, b, c, d);
+      printf("%s %x %x %x %x", b & bit_RTM ? "with" : "without", a, b & ~(bit_RTM | bit_HLE), c, d);
+    }`;
+  execFileSync('cc', ['-xc', '-o', program, '-'], { input });
+  const { output } = await runHosts(
+    { a: command(['sh', '-c', `${program}; echo; sleep 1000`]) },
+    { isInterrupted: true },
+  );
+  expect(output).toEqual({ a: [String(execFileSync(program)).replace('with ', 'without ')] });
 });
 
 test('hosts that start together read different times', async () => {

@@ -139,6 +139,7 @@ test('each limit of sockets is noted when a program reaches it', async () => {
     'message-batch': `s = connect(); ctypes.CDLL(None).sendmmsg(s.fileno(), ctypes.create_string_buffer(128), 2, 0)`,
     backlog: `listener.listen(1); connect()`,
     'socket-option': `option(socket(), IPPROTO_TCP, TCP_CORK)`,
+    'tcp-info': `socket().getsockopt(IPPROTO_TCP, TCP_INFO, 104)`,
     'socket-reuse': `s = socket(); s.connect_ex(('', 81)); s.listen()`,
     'second-connect': `s = socket(); s.setblocking(False); [s.connect_ex(('', 81)) for _ in range(3)]`,
     multicast: `udp.sendto(b'x', ('239.0.0.1', 80))`,

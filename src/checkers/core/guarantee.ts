@@ -27,6 +27,8 @@ export interface Guarantee {
   readonly anomalies: Readonly<Record<string, string>>;
   /** Deterministic: the same history always gets the same verdict. */
   readonly check: (history: History) => Verdict;
+  /** Sentences about what the check has left out or tolerated. They appear in the result, whatever the verdict. */
+  readonly notes?: (history: History) => readonly string[];
   /** The same check for a history that is still being recorded (see `createMonitor`). Absent if it needs all of it. */
   readonly online?: OnlineCheck;
   /** The same check for a file, without keeping its operations. A guarantee that replaces `check` must not keep it. */

@@ -22,6 +22,8 @@ export interface Anomaly extends Sentence {
   readonly kind: string;
   /** The consequence for a user, if the guarantee's description of `kind` is not specific enough or not true of this case. */
   readonly headline?: Sentence;
+  /** Set if the check has grouped its anomalies by cause: a short name, such as `cancel + pay in orders`. */
+  readonly cause?: string;
   /** For a broken invariant: the file and line of its assertion. Histories and case files do not have it. */
   readonly source?: string;
   /** The argument step by step, if one sentence is not enough. */

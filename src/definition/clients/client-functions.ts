@@ -154,7 +154,7 @@ export function setupFailureOf(value: unknown, setup: PromiseRejectedResult | un
 }
 
 /** The message of an error and of its cause, which is where `fetch` puts the reason. */
-function textOf(error: unknown): string {
+export function textOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const { message, cause } = error;
   return cause instanceof Error && !message.includes(cause.message) ? `${message}: ${cause.message}` : message;

@@ -19,6 +19,7 @@ export const NETWORK_LIMITS: Readonly<Record<string, Limit>> = {
     feature: 'a TCP option such as TCP_CORK, TCP_DEFER_ACCEPT or TCP_NOTSENT_LOWAT',
     difference: 'it can be read back, but has no effect',
   },
+  'tcp-info': { feature: 'TCP_INFO', difference: 'all fields except the state are zero' },
   'urgent-data': { feature: 'MSG_OOB on a TCP socket', difference: 'urgent data arrives as ordinary data' },
   'socket-reuse': unsupported('connect to disconnect a TCP socket, or listen on one that was used before'),
   'second-connect': {

@@ -18,7 +18,7 @@ export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'they are constants that show no load',
   },
   'node-shared-objects': {
-    feature: 'changed prototypes of built-in classes',
+    feature: 'changed prototypes of built-in classes, or changed exports of modules such as util',
     difference: 'all processes of a run see the changes',
   },
   'node-vm-context': {

@@ -3,6 +3,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { StoreSessions } from '../../simulation/operating-system.ts';
 import type { Protocol } from '../calls/protocol.ts';
 import type { LiveRole } from './live-role.ts';
+import type { Snapshot } from './snapshot.ts';
 
 /** The content of a `NodeDefinition`: how its hosts are simulated, and how they run live. */
 export interface NodeImplementation {
@@ -24,6 +25,8 @@ export interface NodeImplementation {
   readonly query?: Querier;
   /** Splits the traffic to this node into calls, and makes it readable on pages. Default: HTTP/1. */
   readonly protocol?: Protocol;
+  /** Set if atomicity tests can restore its data. Called in the process of the experiments, in either runner. */
+  readonly save?: (host: string) => Promise<Snapshot>;
   /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
   readonly hasSessions?: true;
   /** Set for a program that the fault `shutdown` can hit: the time between SIGTERM and the kill. */
@@ -42,6 +45,8 @@ export interface NodeImplementation {
 }
 
 export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
+  /** A C file of this package to preload into the processes, but not into the programs that they execute. */
+  readonly extension?: string;
   /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
   front?(machine: Machine): BootedStore;
 }

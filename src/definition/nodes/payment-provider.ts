@@ -1,8 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
+import { http } from '../clients/http/http.ts';
 import { node } from './node.ts';
 import { defineNode, implementationOf, type NodeDefinition } from './node-definition.ts';
+import type { Snapshot } from './snapshot.ts';
 
 export interface PaymentProviderOptions {
   /** The host names under which it answers, besides that of its role. Default: `api.stripe.com`. */
@@ -20,5 +22,11 @@ export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefin
   checkOptions('paymentProvider', options, { aliases: undefined });
   const { aliases = ['api.stripe.com'] } = options;
   const server = node(fileURLToPath(entryFile(PROGRAMS.paymentProvider)), { aliases });
-  return defineNode({ ...implementationOf(server), isVolatile: true });
+  return defineNode({ ...implementationOf(server), isVolatile: true, save });
+}
+
+/** Its payments are compared as effects, but a used idempotency key must not outlast an experiment. */
+async function save(host: string): Promise<Snapshot> {
+  await http.post(`http://${host}/capcheck/save`);
+  return { restore: () => http.post(`http://${host}/capcheck/restore`).then(() => []) };
 }

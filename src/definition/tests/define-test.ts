@@ -9,8 +9,9 @@ import { invariant } from '../invariants/invariant.ts';
 import { linearizableModel } from '../model/linearizable-model.ts';
 import type { ClientCalls } from './call-types.ts';
 import { finalQueriesOf } from './final-queries.ts';
-import { allHosts, hasPrograms, isDependency, librariesOf, type TestContent } from './test.ts';
+import { allHosts, hasPrograms, isAtomic, isDependency, librariesOf, type TestContent } from './test.ts';
 import type { ClientFunctions, GuaranteeFactories, TestDefinition } from './test-definition.ts';
+import { hasUpgrade } from './test-faults.ts';
 
 /** The result of `defineTest`. */
 export interface DefinedTest<
@@ -41,6 +42,15 @@ const PROGRAM_OPTIONS: readonly string[] = ['messages', 'maelstrom'];
 const OPTIONS: readonly string[] = [
   ...['name', 'description', 'expect', 'nodes', 'workload', 'guarantees', 'faults', 'targets'],
   ...new Set([...Object.keys(MINIMA), ...SERVICE_OPTIONS, ...PROGRAM_OPTIONS]),
+];
+const ATOMIC_OPTIONS: readonly string[] = [
+  'name',
+  'description',
+  'expect',
+  'nodes',
+  'setup',
+  'workload',
+  'timeoutMillis',
 ];
 const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 const ALIAS = /^[a-z0-9-]+(?:\.[a-z0-9-]+)*$/i;
@@ -77,7 +87,8 @@ export function defineTest<
   checkAliases(untyped);
   checkCommonOptions(untyped);
   checkGuarantees(untyped);
-  if (hasPrograms(untyped)) refuseOptions(untyped, SERVICE_OPTIONS, 'does not apply to');
+  if (isAtomic(untyped)) checkAtomicOptions(untyped);
+  else if (hasPrograms(untyped)) refuseOptions(untyped, SERVICE_OPTIONS, 'does not apply to');
   else checkServiceOptions(untyped);
   return test;
 }
@@ -156,9 +167,22 @@ function checkCommonOptions(definition: TestContent): void {
   checkNumbers(definition, MINIMA, '');
   if (typeof workload !== 'string' && typeof workload?.generator !== 'function')
     throw new TypeError(`"workload" must be a workload, such as workloads.payments(), or a name, such as 'lin-kv'.`);
+  if (definition.setup !== undefined && typeof definition.setup !== 'function')
+    throw new TypeError('"setup" must be a function.');
   if (expect !== undefined) requireKnown('expected verdict', expect, ['holds', 'violated']);
   if (!Array.isArray(faults)) throw new TypeError(`"faults" must be a list, such as ['partition', 'crash'].`);
   resolveFaults(faults, { presets: hasPrograms(definition) ? PRESETS : [...PRESETS, STARTUP] });
+}
+
+/** Experiments replace clients and faults, and no invariant could follow data that is restored all the time. */
+function checkAtomicOptions(definition: TestContent): void {
+  const given = Object.keys(definition).find((option) => !ATOMIC_OPTIONS.includes(option));
+  if (given !== undefined)
+    throw new TypeError(
+      `"${given}" does not apply to workloads.atomic(), which chooses its own requests and faults; remove it.`,
+    );
+  if (hasPrograms(definition) || hasUpgrade(definition))
+    throw new TypeError('workloads.atomic() can test neither maelstromNode() nor a node with an upgrade.');
 }
 
 function checkServiceOptions(definition: TestContent): void {
@@ -168,8 +192,6 @@ function checkServiceOptions(definition: TestContent): void {
     throw new TypeError(
       '"client" must be a function that returns one function for each operation. Only a test with one library() can omit it.',
     );
-  if (definition.setup !== undefined && typeof definition.setup !== 'function')
-    throw new TypeError('"setup" must be a function.');
   for (const [option, value] of Object.entries({ singleRequests, 'live.proxies': live.proxies }))
     if (value !== undefined && typeof value !== 'boolean')
       throw new TypeError(`"${option}" must be true or false, not ${JSON.stringify(value)}.`);

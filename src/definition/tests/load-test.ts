@@ -7,6 +7,7 @@ import { contentOf, type DefinedTest, isDefinedTest } from './define-test.ts';
 import {
   allHosts,
   hasPrograms,
+  isAtomic,
   isDependency,
   librariesOf,
   type ServiceTest,
@@ -18,6 +19,8 @@ import { defaultFaultsOf } from './test-faults.ts';
 import { toWords, variantName } from './test-names.ts';
 
 const DEFAULT_CLIENTS = 4;
+/** A request may be held, wait for the detection of a deadlock, or load the code of a large application. */
+const ATOMIC_TIMEOUT_MILLIS = 30_000;
 
 /**
  * Applies the defaults and the overrides to a definition. The name of a test that is not the default export ends with
@@ -34,6 +37,7 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
     faults: defaultFaultsOf({ nodes, targets }),
     targets,
     timeoutMillis: 2_000,
+    ...(isAtomic(definition) && { faults: [], operations: 0, timeoutMillis: ATOMIC_TIMEOUT_MILLIS }),
     ...definition,
     ...origin,
     name: exportName === 'default' ? name : `${name}/${variantName(exportName)}`,
@@ -53,7 +57,7 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
  */
 export function asServiceTest(test: Test): ServiceTest {
   const workload = typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
-  if (test.client !== undefined) return { ...(test as ServiceTest), workload };
+  if (test.client !== undefined || isAtomic(test)) return { ...(test as ServiceTest), workload };
   const client = libraryClient(librariesOf(test)[0]!, Object.keys(workload.operations));
   return { singleRequests: true, ...test, workload, client };
 }

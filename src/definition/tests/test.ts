@@ -72,6 +72,11 @@ export function librariesOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {
   return Object.keys(nodes).filter((role) => nodes[role]!.isLibrary === true);
 }
 
+/** Whether the workload of a test is `workloads.atomic`. */
+export function isAtomic({ workload }: Partial<Pick<Test, 'workload'>>): boolean {
+  return typeof workload === 'object' && workload.atomic !== undefined;
+}
+
 /** Whether the nodes of a test are programs that speak Maelstrom's protocol. */
 export function hasPrograms({ nodes }: Pick<Test, 'nodes'>): boolean {
   return Object.values(nodes).some(({ program }) => program !== undefined);

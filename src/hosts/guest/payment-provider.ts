@@ -42,9 +42,11 @@ const PROCESSING_MILLIS = 200;
 /** Stripe's test cards that are declined, such as `pm_card_chargeDeclined` and `tok_visa_chargeDeclined`. */
 const DECLINED = /chargeDeclined/;
 
-const payments = new Map<string, Payment>();
-const requests = new Map<string, { readonly fingerprint: string; reply?: Reply }>();
+let payments = new Map<string, Payment>();
+let requests = new Map<string, { readonly fingerprint: string; reply?: Reply }>();
 let ids = 0;
+/** The state to which atomicity tests return. Ids are never reused. */
+let saved = { payments, requests };
 
 const invalid = (code: string | undefined, message: string, status = 400): ApiError =>
   new ApiError(status, 'invalid_request_error', code, message);
@@ -164,6 +166,9 @@ function execute(method: string, path: string, parameters: Form): Reply {
 }
 
 async function answer({ method = '', url = '', headers }: IncomingMessage, body: string): Promise<Reply> {
+  if (url === '/capcheck/save') saved = structuredClone({ payments, requests });
+  if (url === '/capcheck/restore') ({ payments, requests } = structuredClone(saved));
+  if (url.startsWith('/capcheck/')) return { status: 200, body: '{}' };
   const form = new URLSearchParams(body);
   form.sort();
   const key = method === 'POST' ? headers['idempotency-key']?.toString() : undefined;

@@ -7,6 +7,7 @@ import { hashOf } from '../../support/disk-cache.ts';
 import { packageFile } from '../../support/package-files.ts';
 
 const SOURCES = 'src/hosts/linux';
+const LIBRARY_FLAGS = ['-std=gnu11', '-O2', '-shared', '-fPIC'];
 
 /**
  * Compiles the supervisor unless the cache has it, and returns its path.
@@ -14,17 +15,21 @@ const SOURCES = 'src/hosts/linux';
  * @throws Error if there is no working C compiler, or the cache is not writable
  */
 export function buildSupervisor(): string {
-  const files = readdirSync(packageFile(`${SOURCES}/c`)).map((name) => `c/${name}`);
+  const files = readdirSync(packageFile(`${SOURCES}/c`)).map((name) => `${SOURCES}/c/${name}`);
   return build('supervisor', files.sort(), ['-std=gnu11', '-D_GNU_SOURCE', '-O1']);
 }
 
 /** The same for the library of `preload/mutex.c`. It names no C library, so that it works with the program's own. */
 export function buildPreload(): string {
-  return build('preload', ['preload/mutex.c', 'c/shared.h'], ['-std=gnu11', '-O2', '-shared', '-fPIC', '-nostdlib']);
+  return build('preload', [`${SOURCES}/preload/mutex.c`, `${SOURCES}/c/shared.h`], [...LIBRARY_FLAGS, '-nostdlib']);
 }
 
-function build(name: string, files: readonly string[], flags: readonly string[]): string {
-  const sources = files.map((file) => `${SOURCES}/${file}`);
+/** The same for the library of a store's C file, whose path is from the root of the package. */
+export function buildExtension(source: string): string {
+  return build('extension', [source, `${SOURCES}/preload/extension.c`, 'src/hosts/extension.h'], LIBRARY_FLAGS);
+}
+
+function build(name: string, sources: readonly string[], flags: readonly string[]): string {
   const hash = hashOf(compilerInputs(sources, flags));
   const path = join(cacheFolder(), `${name}-${hash.slice(0, 16)}`);
   if (existsSync(path)) return path;

@@ -2,7 +2,7 @@
    process ids come from the simulation. Its processes take turns: where one would block in `epoll_wait`, it reports
    that it is idle and until when, and continues only when the simulation wakes it. */
 #define _GNU_SOURCE
-#include "library.h"
+#include "../extension.h"
 
 #include <dlfcn.h>
 #include <errno.h>
@@ -76,7 +76,7 @@ static void wait_for_turn(int64_t deadline) {
   sigprocmask(SIG_SETMASK, &before, 0);
 }
 
-void sleep_in_lockstep(int64_t micros, const volatile sig_atomic_t *is_interrupted) {
+void sleep_in_simulation(int64_t micros, const volatile sig_atomic_t *is_interrupted) {
   int64_t deadline = table->monotonic + micros;
   while (table->monotonic < deadline && !*is_interrupted) wait_for_turn(deadline);
 }

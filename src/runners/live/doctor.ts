@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Requirement } from '../../definition/nodes/live-role.ts';
 import { describeMissing, missingRequirements } from '../../definition/nodes/requirements.ts';
-import type { Test } from '../../definition/tests/test.ts';
+import { isAtomic, type Test } from '../../definition/tests/test.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { failureInNamespaces, rights, whyNoNamespaces } from '../../support/machine.ts';
 import { needsOwnAddress } from './proxies/layout.ts';
@@ -56,9 +56,8 @@ export function missingFor(test: Test): readonly string[] {
 type Settings = Pick<Test, 'nodes' | 'live'> & Partial<Pick<Test, 'workload'>>;
 
 /** Whether hosts are connected by loopback proxies instead of network namespaces. Only proxies see calls. */
-export function usesProxies({ live, workload }: Settings): boolean {
-  const isAtomic = typeof workload === 'object' && workload.atomic !== undefined;
-  return isAtomic || (live.proxies ?? whyNoNamespaces() !== undefined);
+export function usesProxies(test: Settings): boolean {
+  return isAtomic(test) || (test.live.proxies ?? whyNoNamespaces() !== undefined);
 }
 
 /** Why a kind of fault cannot be injected into this test on this machine; undefined if it can. */

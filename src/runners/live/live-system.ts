@@ -1,7 +1,7 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
-import { hostsOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { hostsOf, isAtomic, type ServiceTest } from '../../definition/tests/test.ts';
 import { rolesHitBy } from '../../definition/tests/test-faults.ts';
 import { choosePartitions } from '../../definition/tests/test-partitions.ts';
 import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
@@ -9,6 +9,7 @@ import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { phasesOf } from '../../workloads/client-program.ts';
+import { atomicSystem } from '../experiments/atomic-system.ts';
 import { missingFor, whyNotLive } from './doctor.ts';
 import { runLive } from './run-live.ts';
 
@@ -21,6 +22,7 @@ const DEFAULTS = { timeLimitMillis: 45_000, faultMillis: 2_000 };
  * @param run executes one plan
  */
 export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): System {
+  if (isAtomic(test)) return atomicSystem(test, liveRunner(test, run));
   const {
     links,
     faultMillis = test.faultMillis ?? DEFAULTS.faultMillis,
@@ -67,8 +69,6 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
     },
     run: (plan, context) => run(test, plan, context),
     tryOut() {
-      if (test.workload.atomic !== undefined && test.live.proxies === false)
-        throw new ModuleError(`${test.name}: a test of atomicity always uses proxies; remove "live.proxies".`);
       const missing = missingFor(test);
       if (missing.length > 0) throw new ModuleError(`${test.name} requires ${missing.join(', ')}.`);
     },

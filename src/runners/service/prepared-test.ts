@@ -1,10 +1,11 @@
 import { dirname } from 'node:path';
 import { PROBE, type ProbeResult } from '../../checkers/recovery/probes.ts';
+import { CallLayer } from '../../definition/calls/call-layer.ts';
 import { httpProtocol } from '../../definition/calls/http-protocol.ts';
 import type { Protocol } from '../../definition/calls/protocol.ts';
 import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../definition/plan.ts';
-import type { SimulateOptions } from '../../definition/run.ts';
+import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { buildTestTopology } from '../../definition/tests/describe-test.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
@@ -13,6 +14,7 @@ import {
   aliasesOf,
   allHosts,
   hostsOf,
+  isAtomic,
   type ServiceTest,
   supervisedRolesOf,
   type TestOrigin,
@@ -26,7 +28,7 @@ import { addClients, type Client } from '../../workloads/client-program.ts';
 import { probeOptionsOf } from '../recovery-probes.ts';
 import { runPhases } from '../run-phases.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, type ClusterOptions } from './cluster.ts';
 import { prepareSupervised } from './commands/supervised-role.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalQueries } from './final-queries.ts';
@@ -35,6 +37,7 @@ import { HOOK_HOST, RoleOperator } from './role-operator.ts';
 import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
 import { runTask, SETUP_HOST, SetupPhase } from './setup-phase.ts';
+import { simulateExperiments } from './simulated-experiments.ts';
 import { loadSharedModules } from './test-process.ts';
 import type { PlainRun } from './thread-protocol.ts';
 import { checkColdStart, coldSetupMicros, servicePhases, type Survey, turnsOf } from './timing.ts';
@@ -123,6 +126,34 @@ class PreparedTest {
 
   /** @throws SimulationError when the run failed. If the user's code is at fault, its cause is a ServiceError. */
   run(plan: Plan, options: WatchedOptions): PlainRun {
+    const { history, trace, ...run } = isAtomic(this.#test)
+      ? this.#runExperiments(plan, options)
+      : this.#runClients(plan, options);
+    const engines = [...this.#nodes].flatMap(([role, { engine }]) =>
+      engine === undefined ? [] : [[role, engine] as const],
+    );
+    return {
+      ...run,
+      operations: history.operations,
+      trace: trace && this.#readable(trace),
+      ...(engines.length > 0 && { engines: Object.fromEntries(engines) }),
+    };
+  }
+
+  #runExperiments(plan: Plan, options: WatchedOptions): RunOutput {
+    const test = this.#test;
+    return runPhases(plan, { ...options, system: this.#system }, (simulation) => {
+      const calls = new CallLayer(test);
+      const { cluster, operator } = this.#assemble(simulation, plan, false, { ...options, calls });
+      cluster.run(() => {
+        operator?.start();
+        simulateExperiments(simulation, cluster, { test, plan, calls, sharedModules: this.#sharedModules });
+      });
+      this.#noteWiring(simulation, cluster);
+    });
+  }
+
+  #runClients(plan: Plan, options: WatchedOptions): RunOutput {
     const test = this.#test;
     const isColdStart = plan.isColdStart === true;
     if (isColdStart) checkColdStart(test);
@@ -131,7 +162,7 @@ class PreparedTest {
     const isMigrated = survey?.isMigrated === true && !isColdStart;
     const system = { ...this.#system, phases: { ...servicePhases(test, plan.durationMicros), marksFinal: true } };
     let waits: readonly string[] = [];
-    const { history, trace, ...run } = runPhases(plan, { ...options, system }, (simulation, phases) => {
+    const run = runPhases(plan, { ...options, system }, (simulation, phases) => {
       system.build(simulation, plan);
       simulation.hasRemoteClients = turnsOf(test) !== undefined;
       const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, options);
@@ -165,16 +196,7 @@ class PreparedTest {
       });
       this.#noteWiring(simulation, cluster);
     });
-    const engines = [...this.#nodes].flatMap(([role, { engine }]) =>
-      engine === undefined ? [] : [[role, engine] as const],
-    );
-    return {
-      ...run,
-      operations: history.operations,
-      trace: trace && this.#readable(trace),
-      ...(waits.length > 0 && { waits }),
-      ...(engines.length > 0 && { engines: Object.fromEntries(engines) }),
-    };
+    return { ...run, ...(waits.length > 0 && { waits }) };
   }
 
   /** A service that misses its store, for example because it reads another variable, may still answer. */
@@ -232,7 +254,7 @@ class PreparedTest {
     simulation: Simulation,
     plan: Plan | undefined,
     isMigrated: boolean,
-    { onEvent, interrupt = false }: WatchedOptions,
+    { onEvent, interrupt = false, calls }: WatchedOptions & Pick<ClusterOptions, 'calls'>,
   ): { cluster: Cluster; operator?: RoleOperator } {
     const test = this.#test;
     const output = supervisedRolesOf(test).length > 0 ? new LastOutput() : undefined;
@@ -241,6 +263,7 @@ class PreparedTest {
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || output !== undefined),
       isInterrupted: interrupt,
       aliases: aliasesOf(test),
+      ...(calls && { calls }),
       onOutput: output && ((host, _stream, text) => text.match(/.+/g)?.forEach((line) => output.add(host, line))),
     });
     this.#addServers(simulation, cluster, plan?.seed ?? 0, isMigrated, onEvent);

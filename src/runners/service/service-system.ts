@@ -1,10 +1,11 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { buildTestTopology, describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
-import { isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
+import { isAtomic, isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
 import { STARTUP } from '../../nemesis/preset.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
+import { atomicSystem } from '../experiments/atomic-system.ts';
 import { RunThread } from './run-thread.ts';
 import { describeFaults, supportsFault } from './service-faults.ts';
 import { fitTiming, servicePhases, type Survey } from './timing.ts';
@@ -28,6 +29,18 @@ export function serviceSystem(test: ServiceTest): System {
     return test.hasFixedClients ? test.clients : Math.min(max, random.pick(CLIENT_COUNTS));
   };
   const hasCommands = Object.values(test.nodes).some(isSupervised);
+  const runner = {
+    name: 'service',
+    replay: 'exact',
+    capabilities: { usesKernelNetwork: true, canInspect: true, isSlow: hasCommands, mayDiverge: hasCommands },
+    advice: {
+      // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
+      divergence: 'A service, a package or Node has probably changed since.',
+      engine: "set the store's option `engine`, or CAPCHECK_REDIS or CAPCHECK_POSTGRES, to `server` or `embedded`",
+    },
+  } as const;
+  if (isAtomic(test))
+    return atomicSystem(test, { ...runner, run: (plan, options) => thread().simulate(plan, options) });
   return defineSystem({
     ...basics,
     workload: withAllGuarantees(test),
@@ -38,15 +51,8 @@ export function serviceSystem(test: ServiceTest): System {
     drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
     measure: (isColdStart) => fitTiming(test, () => (survey ??= thread().survey()), isColdStart),
     runner: {
-      name: 'service',
-      replay: 'exact',
+      ...runner,
       supports: (kind) => supportsFault(test, kind),
-      capabilities: { usesKernelNetwork: true, canInspect: true, isSlow: hasCommands, mayDiverge: hasCommands },
-      advice: {
-        // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
-        divergence: 'A service, a package or Node has probably changed since.',
-        engine: "set the store's option `engine`, or CAPCHECK_REDIS or CAPCHECK_POSTGRES, to `server` or `embedded`",
-      },
       run: (plan, options) => trial.run(plan, options),
       tryOut: (plan, { deadline }, drawFirst) => trial.check(plan, drawFirst?.(), deadline),
     },

@@ -1,3 +1,4 @@
+import { TRIAL } from '../../checkers/atomicity/experiment.ts';
 import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
 import { type ClaimResult, untestedResult } from '../../checkers/core/claims/claim-result.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
@@ -26,8 +27,9 @@ export interface CheckedRun {
 export function checkRun(system: System, run: Run): CheckedRun {
   const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending } = run;
   const { whyUntested = whyNotAsPlanned(system, run) } = run;
-  // The errors of a model are part of its design.
-  const errorsWithoutFaults = system.runner === undefined ? [] : countErrorsWithoutFaults(run.history);
+  // The errors of a model are part of its design, and experiments provoke theirs.
+  const areErrorsExpected = system.runner === undefined || run.history.observations(TRIAL).length > 0;
+  const errorsWithoutFaults = areErrorsExpected ? [] : countErrorsWithoutFaults(run.history);
   const { variant, preset, outsideFaultModel, seed, scenario } = plan;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
   const checked = withWaits(withSources(checkClaim(run.history, claimFor(system, run)), run), run);

@@ -1,9 +1,9 @@
 import type * as Mysql from 'mysql2/promise';
 import { importPackage } from '../../support/machine.ts';
 
-export async function connect(host: string): Promise<Mysql.Connection> {
+export async function connect(host: string, options: Mysql.ConnectionOptions = {}): Promise<Mysql.Connection> {
   const { createConnection } = await importPackage<typeof Mysql>('mysql2/promise');
-  return (await createConnection({ host, user: 'root' })).on('error', () => undefined);
+  return (await createConnection({ host, user: 'root', ...options })).on('error', () => undefined);
 }
 
 /** The first value of a query's result; undefined if it has no rows. */

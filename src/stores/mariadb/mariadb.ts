@@ -6,6 +6,7 @@ import { execute } from '../../support/processes.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
 import { query } from './connection.ts';
 import { mysqlProtocol } from './protocol.ts';
+import { saveTables } from './tables.ts';
 
 export const REQUIREMENTS: readonly Requirement[] = [
   { program: 'mariadbd', install: 'apt-get install mariadb-server' },
@@ -46,5 +47,5 @@ export function mariadb(options: Pick<StoreOptions, 'settings'> = {}): NodeDefin
     ready: ({ host }) => query(host.name, 'select 1'),
   });
   const { live, ...node } = implementationOf(store);
-  return defineNode({ ...node, live: { ...live!, storePort, noSyncFlags: NO_SYNC } });
+  return defineNode({ ...node, save: saveTables, live: { ...live!, storePort, noSyncFlags: NO_SYNC } });
 }

@@ -6,30 +6,55 @@ import { Parser } from 'pg-protocol/dist/parser.js';
 import { importPackage } from '../../support/machine.ts';
 import { PORT, POSTGRES, SOCKET } from './engine.ts';
 
-/**
- * Runs SQL as the superuser, on a connection of its own. Each text is one transaction. Returns the first value of the
- * last row; an empty text without one.
- *
- * @param host an address, or the folder of the server's Unix socket
- * @throws DatabaseError; Error if the connection fails
- */
-export async function query(host: string, ...texts: string[]): Promise<string> {
+/** A connection of the superuser. */
+export interface AdminSession {
+  /**
+   * Runs SQL in one transaction. Returns the first value of the last row; an empty text without one. Calls must not overlap.
+   *
+   * @throws DatabaseError; Error if the connection fails
+   */
+  readonly query: (sql: string) => Promise<string>;
+  readonly close: () => void;
+}
+
+/** @param host an address, or the folder of the server's Unix socket */
+export async function openSession(host: string): Promise<AdminSession> {
   const { connect } = await importPackage<typeof Net>('node:net');
   const socket = host.startsWith('/') ? connect(join(host, SOCKET)) : connect(PORT, host);
   const parser = new Parser();
-  return new Promise<string>((resolve, reject) => {
-    let value = '';
-    const receive = (message: BackendMessage): void => {
-      if (message instanceof DatabaseError) {
-        texts.length = 0;
-        reject(message);
-      } else if (message.name === 'dataRow') value = String((message as DataRowMessage).fields[0] ?? '');
-      else if (message.name === 'copyInResponse') socket.write(serialize.copyFail('use INSERT instead'));
-      else if (message.name === 'readyForQuery' && texts.length > 0) socket.write(serialize.query(texts.shift()!));
-      else if (message.name === 'readyForQuery') resolve(value);
-    };
-    socket.on('data', (bytes: Buffer) => parser.parse(bytes, receive));
-    socket.on('error', reject).on('close', () => reject(new Error('the server closed the connection')));
-    socket.write(serialize.startup({ user: POSTGRES, database: POSTGRES }));
-  }).finally(() => socket.end(serialize.end()));
+  let [value, failure]: [string, Error?] = [''];
+  let settle: () => void;
+  const fail = (error: Error): void => {
+    failure ??= error;
+    settle();
+  };
+  const receive = (message: BackendMessage): void => {
+    if (message instanceof DatabaseError) failure = message;
+    else if (message.name === 'dataRow') value = String((message as DataRowMessage).fields[0] ?? '');
+    else if (message.name === 'copyInResponse') socket.write(serialize.copyFail('use INSERT instead'));
+    else if (message.name === 'readyForQuery') settle();
+  };
+  const send = (bytes: Buffer): Promise<string> =>
+    new Promise((resolve, reject) => {
+      [value, failure] = ['', undefined];
+      settle = () => (failure === undefined ? resolve(value) : reject(failure));
+      socket.write(bytes, (error) => error && fail(error));
+    });
+  socket.on('data', (bytes: Buffer) => parser.parse(bytes, receive));
+  socket.on('error', fail).on('close', () => fail(new Error('the server closed the connection')));
+  // `pauses.c` spares the sessions with this name.
+  await send(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: 'capcheck-internal' }));
+  return { query: (sql) => send(serialize.query(sql)), close: () => void socket.end(serialize.end()) };
+}
+
+/** Runs each text with `AdminSession.query`, on a connection of its own, and returns the last result. */
+export async function query(host: string, ...texts: string[]): Promise<string> {
+  const session = await openSession(host);
+  let value = '';
+  try {
+    for (const text of texts) value = await session.query(text);
+  } finally {
+    session.close();
+  }
+  return value;
 }

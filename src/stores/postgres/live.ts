@@ -68,6 +68,7 @@ function serverOf({ data }: LiveHost, { count = 1, settings }: StoreOptions, fix
 /** Under the supervisor, the front is a part of the simulation, and reaches the server on a second port. */
 export function supervisedPostgres(options: StoreOptions): SupervisedRole {
   return {
+    extension: 'src/stores/postgres/pauses.c',
     processes: ({ host }) => [serverOf(host, options, { listen_addresses: host.bind, port: INNER_PORT })],
     front: (machine) => serveFront(machine, INNER_PORT),
   };

@@ -1,8 +1,8 @@
-/* Lets the requests of PostgreSQL in lockstep overlap, although computing takes no virtual time. A backend sometimes
+/* Lets the requests of a simulated PostgreSQL overlap, although computing takes no virtual time. A backend sometimes
    sleeps after a statement has taken its snapshot, and before a commit. The hooks of the server see every statement:
    also those in a text with several, in a pipeline and in a function. Their signatures are the same in all versions, so
    its headers are not needed. */
-#include "../../hosts/lockstep/library.h"
+#include "../../hosts/extension.h"
 
 #include <pthread.h>
 #include <stdint.h>
@@ -33,7 +33,7 @@ static void maybe_pause(uint32_t one_in) {
   uint32_t draw;
   if (pauses == MAX_PAUSES_PER_REQUEST || getrandom(&draw, sizeof draw, 0) < 0 || draw % one_in != 0) return;
   pauses++;
-  sleep_in_lockstep(draw / one_in % MAX_PAUSE_MICROS, &ProcDiePending);
+  sleep_in_simulation(draw / one_in % MAX_PAUSE_MICROS, &ProcDiePending);
 }
 
 static void on_statement(void *query, int flags) {

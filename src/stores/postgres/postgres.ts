@@ -10,6 +10,7 @@ import { postgresProtocol } from './protocol.ts';
 import { applySchema, readSchema } from './schema.ts';
 import { serve } from './serve.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
+import { saveTables } from './tables.ts';
 
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
@@ -52,6 +53,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     isStore: true,
     query: queryPostgres,
     protocol: postgresProtocol,
+    save: saveTables,
     hasSessions: true,
     live: livePostgres(schema, options),
   };

@@ -1,5 +1,6 @@
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { BootedStore, Machine } from '../../definition/nodes/node-implementation.ts';
+import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
@@ -9,6 +10,7 @@ import { AppendOnlyFile } from './append-only-file.ts';
 import { PORT } from './connection.ts';
 import { embeddedRedis } from './embedded.ts';
 import type { RedisEngine } from './engine.ts';
+import { saveKeys } from './keys.ts';
 import { LIVE_REPLICA, liveRedis } from './live.ts';
 import { redisProtocol } from './protocol.ts';
 import { bootReplica, replicationProtocol, ReplicaLink } from './replication.ts';
@@ -56,7 +58,16 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     throw new Error('redis() takes `replica` or `persistence`, not both: a failover discards the data of the primary');
   if (count > 1 && (replica ?? password) !== undefined)
     throw new Error('redis() takes neither `replica` nor `password` with a `count` above 1');
-  const store = { count, isStore: true, hasSessions: true, protocol: redisProtocol, live: liveRedis(options) } as const;
+  const save = (host: string): Promise<Snapshot> =>
+    saveKeys(host, password ?? options.settings?.['requirepass']?.toString());
+  const store = {
+    count,
+    save,
+    isStore: true,
+    hasSessions: true,
+    protocol: redisProtocol,
+    live: liveRedis(options),
+  } as const;
   const isCommand = needsCommand('redis', options);
   if (isCommand && replica === undefined) return defineNode(store);
   return defineNode({

@@ -28,7 +28,8 @@ export function checkClaim(
   const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
     resultOf(guarantee, labelVerdict(withoutCertificate(requireVerdict(guarantee, guarantee.check(history))), labels)),
   );
-  const caveats = [...(claim.caveats ?? []), ...caveatsOf(history)];
+  const notes = claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []);
+  const caveats = [...(claim.caveats ?? []), ...notes, ...caveatsOf(history)];
   return {
     verdict: combinedVerdict(guarantees),
     guarantees,

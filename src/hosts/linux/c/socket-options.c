@@ -235,6 +235,7 @@ static int get_tcp_option(const Thread *thread, int copy, Socket *socket) {
   if (args.level == SOL_SOCKET) value.number = own_value(socket, copy, args.optname, value.number);
   if (args.level == IPPROTO_TCP && args.optname == TCP_INFO) {
     // The other fields have real times.
+    if (length > sizeof value.info.tcpi_state) report_limit("tcp-info");
     memset(&value, 0, sizeof value);
     value.info.tcpi_state = tcp_state_of(socket);
   }

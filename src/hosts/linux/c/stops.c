@@ -15,6 +15,7 @@
 #include "spin.h"
 #include "timers.h"
 #include "tracee.h"
+#include "transactions.h"
 #include "vdso.h"
 
 #include <signal.h>
@@ -127,6 +128,11 @@ void resume(Thread *thread) {
       signal = WSTOPSIG(status);
       if (signal == SIGSEGV && emulate_rdtsc(thread)) return trace_stop(thread, "rdtsc");
       if (signal == SIGILL && emulate_rdrand(thread)) return trace_stop(thread, "rdrand");
+      if (signal == SIGSEGV && emulate_cpuid(thread)) {
+        // Other processors do not stop here, so the thread keeps its turn.
+        signal = 0;
+        continue;
+      }
       trace_stop(thread, "signal");
       signal = signal_to_deliver(thread, signal);
     }

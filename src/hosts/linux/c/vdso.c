@@ -7,7 +7,9 @@
 #include "failure.h"
 #include "shared.h"
 #include "tracee.h"
+#include "transactions.h"
 
+#include <asm/prctl.h>
 #include <elf.h>
 #include <errno.h>
 #include <signal.h>
@@ -118,19 +120,27 @@ static void redirect(const Thread *thread, Address base, const char *name, const
   patch(thread, base, name, SHARED + offsetof(Shared, code) + (code - shared_clock_gettime), "\xff\xe0");
 }
 
-// Makes a thread that is stopped in its exec attach the memory, with the SYSCALL instruction at the given address.
-static void attach(Thread *thread, Address instruction) {
+// Makes a thread that is stopped after a call run another one, with the SYSCALL instruction at the given address.
+static int64_t inject(Thread *thread, Address instruction, int call, const Register args[ARGUMENTS]) {
+  thread->registers.rip = instruction;
+  answer(thread, call);
+  while (continue_thread(thread, PTRACE_SYSCALL, 0) >> 8 == SIGSTOP) thread->probe_steps = 0;
+  return execute(thread, call, args);
+}
+
+// Sets up what does not survive an exec, in a thread that is stopped in one.
+static void finish_exec(Thread *thread, Address instruction) {
   continue_thread(thread, PTRACE_SYSCALL, 0);
   struct user_regs_struct start = thread->registers;
-  thread->registers.rip = instruction;
-  answer(thread, SYS_shmat);
   // Signals that were pending at the exec must wait. Only that of the watchdog cannot be blocked.
   uint64_t mask;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){UINT64_MAX});
-  while (continue_thread(thread, PTRACE_SYSCALL, 0) >> 8 == SIGSTOP) thread->probe_steps = 0;
-  int64_t address = execute(thread, SYS_shmat, (Register[ARGUMENTS]){segment, SHARED, SHM_EXEC});
+  int64_t address = inject(thread, instruction, SYS_shmat, (Register[ARGUMENTS]){segment, SHARED, SHM_EXEC});
   if (address != SHARED) fail("cannot share the clock with the program: %s", strerror(-address));
+  // Some hypervisors cannot trap CPUID. The program then still works, but may not repeat.
+  if (may_use_transactions(thread))
+    inject(thread, instruction, SYS_arch_prctl, (Register[ARGUMENTS]){ARCH_SET_CPUID, 0});
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
   thread->registers = start;
 }
@@ -143,5 +153,5 @@ void redirect_vdso(Thread *thread, Address base) {
   redirect(thread, base, "__vdso_clock_gettime", shared_clock_gettime);
   redirect(thread, base, "__vdso_gettimeofday", shared_gettimeofday);
   redirect(thread, base, "__vdso_time", shared_time);
-  attach(thread, getcpu + 5);
+  finish_exec(thread, getcpu + 5);
 }

@@ -1,6 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
-import http from 'node:http';
 import realProcess from 'node:process';
 import type { ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
@@ -13,6 +12,7 @@ import { NET_PATCHES } from './net/sockets.ts';
 import { checkType } from './node-errors.ts';
 import { type Patch, patchMethod } from './patch.ts';
 import { realResourceHook } from './real-resources.ts';
+import { WATCHED } from './shared-objects.ts';
 import { threadPoolPatches } from './thread-pool.ts';
 import { TIME_PATCHES } from './time.ts';
 
@@ -21,12 +21,8 @@ type Callback = (...args: unknown[]) => void;
 /** Shared objects that programs and polyfills often change. Restoring them keeps a run from affecting the next. */
 const OFTEN_CHANGED: readonly object[] = [
   globalThis,
-  JSON,
-  ...[Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set, EventEmitter].flatMap((type) => [
-    type,
-    type.prototype as object,
-  ]),
-  ...[http.IncomingMessage, http.ServerResponse, http.Server].map(({ prototype }) => prototype as object),
+  ...[Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set],
+  ...WATCHED,
 ];
 
 function jobOf(process: ProcessContext, callback: unknown, args?: readonly unknown[]): () => void {

@@ -1,7 +1,30 @@
+import buffer from 'node:buffer';
 import { EventEmitter } from 'node:events';
+import http from 'node:http';
+import { Server, Socket } from 'node:net';
+import path from 'node:path';
+import querystring from 'node:querystring';
+import stream, { Readable, Writable } from 'node:stream';
+import url from 'node:url';
+import util from 'node:util';
+import zlib from 'node:zlib';
 
-const CLASSES = [Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set, Date, EventEmitter];
-const WATCHED: readonly object[] = [JSON, Math, ...CLASSES.map(({ prototype }) => prototype as object)];
+const CLASSES = [
+  ...[Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set, Date],
+  ...[Buffer, EventEmitter, Readable, Writable, Server, Socket],
+  ...[http.ClientRequest, http.IncomingMessage, http.ServerResponse, http.Server],
+];
+
+/** Common modules of which a process has no copy of its own. */
+const MODULES = [buffer, EventEmitter, path, querystring, stream, url, util, zlib];
+
+/** They must be restored after each run, or only the first run of a thread would see a change. */
+export const WATCHED: readonly object[] = [
+  JSON,
+  Math,
+  ...MODULES,
+  ...CLASSES.map(({ prototype }) => prototype as object),
+];
 
 /** Without getters, which throw on a prototype. */
 const METHODS = WATCHED.map((owner) =>

@@ -7,17 +7,16 @@ import {
   ClientContract,
   type Functions,
   type Outcome,
-  SETUP_TIMEOUT_MILLIS,
   setupFailureOf,
 } from '../../../definition/clients/client-functions.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import type { ServiceTest } from '../../../definition/tests/test.ts';
 import type { ClientContext } from '../../../definition/tests/test-definition.ts';
-import { within } from '../../../support/within.ts';
 import type { Completion, DrawnOperation, PlannedOperation } from '../../../workloads/planned-operation.ts';
 import { Random } from '../../../workloads/random.ts';
 import type { Inputs, OperationGenerator } from '../../../workloads/workload.ts';
 import { type Probe, probeOptionsOf, RecoveryProbes } from '../../recovery-probes.ts';
+import { settle } from '../../run-setup.ts';
 import type { Journal } from './journal.ts';
 import { countingSockets } from './socket-counts.ts';
 import { WarmUp } from './warm-up.ts';
@@ -128,19 +127,6 @@ export class Clients {
       if (operation !== undefined) yield operation;
     }
   }
-}
-
-/**
- * Calls the test's `setup`, and returns its result.
- *
- * @throws ServiceError if it fails
- */
-export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Promise<unknown> {
-  const random = new Random(`${test.name}/${seed}/setup`);
-  const contract = new ClientContract(test, { connects: 0, writes: 0 });
-  const { pick, hosts } = contract.context(0, undefined, (names) => random.pick(names));
-  const call = async (): Promise<unknown> => test.setup?.({ pick, hosts, clients: topology.clients.length });
-  return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, call()));
 }
 
 type Resolved = Pick<PlannedOperation, 'id' | 'f' | 'value'>;
@@ -328,10 +314,4 @@ class Client {
 /** The pauses grow, since on a busy machine a healthy cluster can be without a leader for several seconds. */
 function pauseAfter(attempts: number): Promise<void> {
   return sleep((attempts * RETRY_MICROS) / 1000);
-}
-
-/** The outcome of an action; undefined after the timeout. The action itself continues. */
-async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<Outcome<T>> {
-  const settled = await within(timeoutMillis, Promise.allSettled([promise])).catch(() => undefined);
-  return settled?.[0];
 }

@@ -14,7 +14,7 @@ import {
   startOrderOf,
 } from '../../../definition/nodes/role-life.ts';
 import type { Plan } from '../../../definition/plan.ts';
-import { hostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
+import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { asNobody, spawnAsNobody } from '../../../support/machine.ts';
@@ -89,16 +89,12 @@ export class Cluster {
     this.disks = new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
     this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
     this.calls = new CallLayer(test);
-    const calls = this.#isAtomic ? this.calls : undefined;
+    const calls = isAtomic(this.test) ? this.calls : undefined;
     const onUnknown = (name: string): void => journal.caveat(describeUnresolved(name));
     this.network = proxies
       ? new ProxyNetwork({ test, hosts: this.hosts, disks: this.disks, calls, onUnknown, onFailure })
       : new NamespaceNetwork(test, this.disks.root, onUnknown);
     if (proxies) journal.advise = adviceFor;
-  }
-
-  get #isAtomic(): boolean {
-    return this.test.workload.atomic !== undefined;
   }
 
   /**
@@ -123,7 +119,7 @@ export class Cluster {
       await Promise.all(hosts.map((host) => this.awaitHost(host)));
       await this.network.refresh?.();
       await this.#call(role, 'afterReady');
-      if (this.#isAtomic) for (const host of hosts) host.restartMillis = QUICK_RESTART_MILLIS;
+      if (isAtomic(this.test)) for (const host of hosts) host.restartMillis = QUICK_RESTART_MILLIS;
     }
     await this.disks.sync();
   }
@@ -193,7 +189,7 @@ export class Cluster {
     const whyNotReady = async (): Promise<string | undefined> => {
       if (!host.isRunning) return 'it is not running';
       // No experiment harms a store, and each probe would cost a session.
-      if (this.#isAtomic && this.#readyStores.get(name) === host.groups.join()) return undefined;
+      if (isAtomic(this.test) && this.#readyStores.get(name) === host.groups.join()) return undefined;
       if (live.ready !== undefined) {
         const context = { ...this.#contextOf(role), host: this.describe(name) };
         const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
@@ -231,7 +227,7 @@ export class Cluster {
     const { role, version } = this.host(name);
     const context = { ...this.#contextOf(role), host: this.describe(name), isFirstStart, version };
     const live = this.#liveOf(role);
-    const flags = this.#isAtomic ? (live.noSyncFlags ?? []) : [];
+    const flags = isAtomic(this.test) ? (live.noSyncFlags ?? []) : [];
     return this.network.adapt(name, live.processes(context)).map((command, i) => {
       const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
       const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);

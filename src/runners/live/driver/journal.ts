@@ -9,6 +9,8 @@ const MAX_QUOTE = 160;
 
 /** Stamps the entries of the history and the output of hosts with the time, and sends them out of the driver. */
 export class Journal {
+  /** Also receives each effect. */
+  onEffect: ((f: string, value: unknown) => void) | undefined = undefined;
   /** Returns advice for a line of output that shows a known problem. */
   advise: ((line: string) => string | undefined) | undefined;
   readonly #advice = new Map<string, string>();
@@ -64,6 +66,7 @@ export class Journal {
   /** Returns a function that takes the standard output of one process, and records its effects. */
   effectsOf(host: string): (text: string) => void {
     return effectReader((f, value) => {
+      this.onEffect?.(f, value);
       if (this.#recordsEffects) this.keep(host, f, value);
     });
   }

@@ -4,8 +4,13 @@ import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { ServiceTest } from '../../../definition/tests/test.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
-import { Clients, runSetup } from './clients.ts';
+import type { Environment } from '../../experiments/environment.ts';
+import { runExperiments } from '../../experiments/run-experiments.ts';
+import { ServiceUnderTest } from '../../experiments/service-under-test.ts';
+import { runSetup } from '../../run-setup.ts';
+import { Clients } from './clients.ts';
 import { type Cluster, NotReadyError } from './cluster.ts';
 import { performQueries } from './final-queries.ts';
 import type { Journal } from './journal.ts';
@@ -40,8 +45,15 @@ export async function runPhases(
     });
     journal.observe('nemesis', 'setup', setup);
   }
-  const clients = new Clients(test, plan, journal, setup);
   if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
+  if (test.workload.atomic !== undefined) {
+    await runExperiments(
+      new ServiceUnderTest(test, test.workload.atomic, setup, environmentOf(cluster, journal)),
+      plan,
+    );
+    return undefined;
+  }
+  const clients = new Clients(test, plan, journal, setup);
   const load = clients.start();
   // The load ends early only with an error, which must end the run at once.
   const underLoad = <T>(phase: Promise<T>): Promise<T> => Promise.race([phase, load.then(() => phase)]);
@@ -77,4 +89,18 @@ export async function runPhases(
   journal.ignoreEffects();
   await clients.probe();
   return undefined;
+}
+
+function environmentOf(cluster: Cluster, journal: Journal): Environment {
+  const effects: Pick<Operation, 'f' | 'value'>[] = [];
+  journal.onEffect = (f, value) => effects.push({ f, value });
+  return {
+    calls: cluster.calls,
+    nowMillis: () => performance.now(),
+    enter: (action) => action(),
+    record: (...entry) => journal.record(...entry),
+    takeEffects: () => effects.splice(0),
+    awaitReady: () => cluster.awaitReady(),
+    progress: (message) => journal.progress(message),
+  };
 }

@@ -1,6 +1,6 @@
 import type { LiveHost } from '../../../definition/nodes/live-role.ts';
 import type { NodeImplementation } from '../../../definition/nodes/node-implementation.ts';
-import { hostsOf, type ServiceTest } from '../../../definition/tests/test.ts';
+import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/test.ts';
 import { LOOPBACK } from './ports.ts';
 import { hasLoopbackAddresses } from './socket-table.ts';
 
@@ -16,7 +16,7 @@ export function needsOwnAddress({ isStore, live }: NodeImplementation): boolean 
 export function layOut(test: ServiceTest): ReadonlyMap<string, Pick<LiveHost, 'address' | 'bind'>> {
   // It differs between concurrent runs.
   const subnet = `127.${64 + ((process.pid >> 8) % 128)}.${process.pid % 256}`;
-  const haveAllTheirOwn = test.workload.atomic === undefined && hasLoopbackAddresses();
+  const haveAllTheirOwn = !isAtomic(test) && hasLoopbackAddresses();
   const hosts = Object.entries(test.nodes).flatMap(([role, node]) =>
     hostsOf(test, role).map((name) => ({ name, hasOwn: haveAllTheirOwn || needsOwnAddress(node) })),
   );

@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { DISK_MEBIBYTES, type LiveRole } from '../../../definition/nodes/live-role.ts';
 import type { PreparedNode } from '../../../definition/nodes/node-implementation.ts';
@@ -6,7 +6,8 @@ import { missingRequirements } from '../../../definition/nodes/requirements.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
 import { whyNoHosts } from '../../../hosts/linux/availability.ts';
-import type { Launch, Session } from '../../../hosts/linux/session.ts';
+import { buildExtension } from '../../../hosts/linux/build-supervisor.ts';
+import { HOST_FOLDER, type Launch, type Session } from '../../../hosts/linux/session.ts';
 import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import { hashOf } from '../../../support/disk-cache.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
@@ -17,6 +18,7 @@ import { openHost, USE_LIVE, withAdvice } from './open-host.ts';
 import { prepareData } from './prepare-data.ts';
 import { describeHost, roleContext } from './role-context.ts';
 
+const EXTENSION = `${HOST_FOLDER}/extension.so`;
 const LIVE_NEEDS =
   'That needs only loopback and ordinary processes, so it works on macOS, on ARM and in Docker: see docs/reference/proxies.md.';
 
@@ -50,14 +52,16 @@ class SupervisedHosts implements PreparedNode {
   readonly #test: Test;
   readonly #role: string;
   readonly #live: LiveRole;
+  readonly #extension: string | undefined;
   readonly #data: ReadonlyMap<string, Image>;
   readonly #sessions = new Map<string, Session>();
 
   constructor(test: Test, role: string, data: ReadonlyMap<string, Image>) {
-    const { live, graceMillis } = test.nodes[role]!;
+    const { live, supervised, graceMillis } = test.nodes[role]!;
     this.#test = test;
     this.#role = role;
     this.#live = live!;
+    this.#extension = supervised?.extension && buildExtension(supervised.extension);
     this.#data = data;
     const launches = this.#launchesOf(hostsOf(test, role)[0]!, true, 1);
     this.engine = `command with arguments, PATH and environment ${hashOf([JSON.stringify(launches)]).slice(0, 8)}`;
@@ -99,6 +103,7 @@ class SupervisedHosts implements PreparedNode {
       reportStops: isLogged,
     });
     this.#sessions.set(name, session);
+    if (this.#extension !== undefined) copyFileSync(this.#extension, root + EXTENSION);
     const folder = join(root, describeHost(this.#test, name).data);
     mkdirSync(folder, { recursive: true });
     if (this.#data.has(name)) writeImage(folder, this.#data.get(name)!);
@@ -106,6 +111,8 @@ class SupervisedHosts implements PreparedNode {
 
   #launchesOf(name: string, isFirstStart: boolean, version: number): readonly Launch[] {
     const host = describeHost(this.#test, name);
-    return launchesOf(this.#live, { ...roleContext(this.#test, this.#role), host, isFirstStart, version });
+    const launches = launchesOf(this.#live, { ...roleContext(this.#test, this.#role), host, isFirstStart, version });
+    if (this.#extension === undefined) return launches;
+    return launches.map((launch) => ({ ...launch, env: { ...launch.env, LD_PRELOAD: EXTENSION } }));
   }
 }

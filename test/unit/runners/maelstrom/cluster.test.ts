@@ -247,3 +247,24 @@ test('shrinking removes only the last nodes, since a program may compute ids', a
   const shrunk = await shrinkPlan(system, failed.plan, { signature: signaturesOf(result.claimResult)[0]! });
   expect(shrunk!.plan.topology.servers.map(({ name }) => name)).toEqual(['n0', 'n1', 'n2', 'n3']);
 });
+
+test.for([
+  ['holds', false],
+  ['violated', true],
+] as const)('recovery probes the writes of a program after its final reads: %s', ([verdict, staysReadOnly]) => {
+  const elements: unknown[] = [];
+  const { processes, run } = fakeProgram(
+    (node, message) => {
+      const { type, element } = message.body;
+      const hasRestarted = processes.indexOf(node) >= NODES.length;
+      if (type === 'add' && hasRestarted && staysReadOnly) return;
+      if (type === 'add') elements.push(element);
+      node.reply(message, type === 'read' ? { value: elements } : {});
+    },
+    { workload: 'g-set', nemesis: 'kill', timeLimit: 20 },
+  );
+  const { claimResult } = run().result;
+  expect(processes.length).toBeGreaterThan(NODES.length);
+  expect(claimResult.verdict).toBe(verdict);
+  expect(JSON.stringify(claimResult).includes('The operation add no longer worked')).toBe(staysReadOnly);
+});

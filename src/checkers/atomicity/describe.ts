@@ -1,0 +1,60 @@
+import { canonicalText } from '../../history/canonical.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import type { Anomaly } from '../core/verdict.ts';
+import type { Finding } from './analysis.ts';
+import { type Difference, tablesOf } from './differences.ts';
+import { nameExperiment, operationsOf, type Row } from './experiment.ts';
+
+const MAX_ROWS = 3;
+const MAX_COLUMNS = 4;
+const MAX_VALUE_LENGTH = 80;
+
+/** The anomaly of the findings with one cause. Its evidence is the trial of the first. */
+export function anomalyOf(findings: readonly Finding[]): Anomaly {
+  const { trial, entry, diagnosis, differences, serial } = findings[0]!;
+  const { experiment } = trial;
+  const [name, ...others] = new Set(findings.map((finding) => nameExperiment(finding.trial.experiment)));
+  const [one, other] = operationsOf(experiment);
+  const tables = tablesOf(differences);
+  const subject =
+    other === undefined
+      ? sentence`An interrupted ${one!} leaves`
+      : one === other
+        ? sentence`Two concurrent ${other} requests leave`
+        : sentence`Concurrent ${one!} and ${other} requests leave`;
+  const nearest = nameExperiment({ kind: 'serial', requests: serial[0]!.experiment.requests });
+  const more =
+    differences.length > MAX_ROWS ? [sentence`and ${cite.count(differences.length - MAX_ROWS, 'more row')}`] : [];
+  const rows = cite.join([...differences.slice(0, MAX_ROWS).map(describeDifference), ...more], '; ');
+  const also = others.length === 0 ? sentence`` : sentence` Also in ${cite.list(others, Infinity)}.`;
+  return {
+    kind: diagnosis.kind,
+    headline: sentence`${subject} ${cite.list(tables)} in a state that no serial order gives.`,
+    ...sentence`Compared with the nearest serial order (${nearest}): ${rows}.${also}`,
+    operations: [entry.index],
+    cause: `${name} in ${tables.join(', ')}`,
+  };
+}
+
+function describeDifference({ table, identity, key, actual, expected, columns }: Difference): Sentence {
+  if (expected === null) return sentence`${table} has an extra row (${describeRow(actual!)})`;
+  if (actual === null) return sentence`${table} lacks a row (${describeRow(expected)})`;
+  const row =
+    identity === undefined ? sentence`a new row of ${table}` : sentence`${table} (${describeRow(actual, key)})`;
+  const values = columns.map(
+    (column) => sentence`${column} ${textOf(actual[column])} instead of ${textOf(expected[column])}`,
+  );
+  return sentence`${row} has ${cite.list(values, MAX_COLUMNS)}`;
+}
+
+/** Placeholders and empty columns say little, so they come last. */
+function describeRow(row: Row, columns: readonly string[] = Object.keys(row)): string {
+  const rank = (column: string): number => Number(/^(<.*>|null|""|\[\]|\{\})$/.test(textOf(row[column])));
+  const shown = columns.toSorted((a, b) => rank(a) - rank(b)).map((column) => `${column} ${textOf(row[column])}`);
+  return [...shown.slice(0, MAX_COLUMNS), ...(shown.length > MAX_COLUMNS ? ['…'] : [])].join(', ');
+}
+
+function textOf(value: unknown): string {
+  return clipped(canonicalText(value).replaceAll(/"(<(?:time|generated|new id|id \w+)>)"/g, '$1'), MAX_VALUE_LENGTH);
+}

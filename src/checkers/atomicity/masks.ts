@@ -1,0 +1,75 @@
+import { canonicalText } from '../../history/canonical.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { RowChange } from './experiment.ts';
+import { isQuantity, isTime, type Leaf, mapValue, newIdsOf } from './values.ts';
+
+interface Sample {
+  readonly path: string;
+  readonly value: Leaf;
+  /** False for a value that must repeat. If a balance differs between equal runs, the service has hidden state. */
+  readonly mayBeGenerated: boolean;
+}
+
+/**
+ * Learns which values a service generates anew each time, from repetitions of serial orders. A path is a table with a
+ * column, and further names for the fields of JSON.
+ */
+export class Masks {
+  readonly #generated = new Set<string>();
+  readonly #unordered = new Set<string>();
+  /** Values that have repeated. A column may refer to a new row in one operation, and to an old row in another. */
+  readonly #constants = new Set<string>();
+
+  /** The paths with generated values. */
+  get paths(): readonly string[] {
+    return [...this.#generated].sort();
+  }
+
+  /** Compares two runs of one serial order. */
+  learn(one: readonly RowChange[], other: readonly RowChange[]): void {
+    const [first, second] = [samplesOf(one), samplesOf(other)];
+    for (const [path, ones] of first.leaves) {
+      const others = second.leaves.get(path) ?? [];
+      const values = new Set(others.map(({ value }) => value));
+      const common = new Set(ones.map(({ value }) => value).filter((value) => values.has(value)));
+      for (const value of common) this.#constants.add(`${path} ${value}`);
+      const isNew = ({ value, mayBeGenerated }: Sample): boolean => mayBeGenerated && !common.has(value);
+      if (ones.some(isNew) && others.some(isNew)) this.#generated.add(path);
+    }
+    for (const [content, { path, order }] of first.lists)
+      if ((second.lists.get(content)?.order ?? order) !== order) this.#unordered.add(path);
+  }
+
+  /** A time counts even if it has repeated, since two runs may fall into one second. */
+  isGenerated(value: Leaf, path: string): boolean {
+    if (value === null || typeof value === 'boolean' || !this.#generated.has(path)) return false;
+    return isTime(value) || !this.#constants.has(`${path} ${value}`);
+  }
+
+  /** Whether the order of a list differs between equal runs, as that of a hash set does. */
+  isUnordered(path: string): boolean {
+    return this.#unordered.has(path);
+  }
+}
+
+function samplesOf(changes: readonly RowChange[]) {
+  const leaves: Sample[] = [];
+  const lists = new Map<string, { readonly path: string; readonly order: string }>();
+  const ids = newIdsOf(changes);
+  for (const { table, before, after } of changes)
+    for (const [column, content] of Object.entries(after ?? {}))
+      mapValue(content, `${table}.${column}`, {
+        leaf(value, path) {
+          const isFlag = value === null || typeof value === 'boolean';
+          const isId = ids.has(String(value)) || (before === null && /(\b|_)p?id$|Id$/.test(path));
+          leaves.push({ path, value, mayBeGenerated: !isFlag && (isId || !isQuantity(value)) });
+          return value;
+        },
+        list(items, path) {
+          const texts = items.map((item) => canonicalText(item));
+          lists.set(`${path} ${texts.toSorted().join()}`, { path, order: texts.join() });
+          return items;
+        },
+      });
+  return { leaves: groupBy(leaves, ({ path }) => path), lists };
+}

@@ -1,0 +1,59 @@
+import { type Baseline, type Experiment, operationsOf, type RowChange, type Trial } from './experiment.ts';
+
+/** Learns how a service uses its tables. Only what two runs of a serial order have in common counts. */
+export class Tables {
+  readonly #baseline: Baseline;
+  readonly #read: Set<string>;
+  readonly #written = new Set<string>();
+  readonly #changed = new Set<string>();
+  /** The tables that each operation changes when it runs alone. */
+  readonly #changedBy = new Map<string, readonly string[]>();
+
+  /** @param compared tables that never count as write-only */
+  constructor(baseline: Baseline, compared: readonly string[]) {
+    this.#baseline = baseline;
+    this.#read = new Set([...baseline.reads, ...compared.map((table) => table.toLowerCase())]);
+  }
+
+  /** The tables that change without any request, and to which no operation writes. They are not compared. */
+  get ofBackground(): readonly string[] {
+    return this.#baseline.changed.filter((table) => !this.#written.has(table.toLowerCase()));
+  }
+
+  /** The tables that operations change. */
+  get changed(): readonly string[] {
+    return [...this.#changed];
+  }
+
+  /** Compares two runs of one serial order. */
+  learn(one: Trial, other: Trial): void {
+    const common = (namesOf: (trial: Trial) => readonly string[]): readonly string[] => {
+      const others = new Set(namesOf(other));
+      return [...new Set(namesOf(one))].filter((name) => others.has(name));
+    };
+    for (const table of common(({ reads }) => reads)) this.#read.add(table);
+    for (const table of common(({ writes }) => writes)) this.#written.add(table);
+    const changed = common(({ changes }) => changes.map(({ table }) => table));
+    for (const table of changed) this.#changed.add(table);
+    if (one.replies.length === 1) this.#changedBy.set(one.replies[0]!.operation, changed);
+  }
+
+  /**
+   * Returns a test for the changes that only give notes in an experiment: new rows of a log, and keys such as locks, which
+   * no serial order leaves behind and which will expire. If an operation changes nothing but write-only tables, they are
+   * its purpose and no log.
+   */
+  minorIn(experiment: Experiment): (change: RowChange) => boolean {
+    const purposes = operationsOf(experiment).flatMap((operation) => {
+      const changed = this.#changedBy.get(operation) ?? [];
+      return changed.every((table) => this.#isWriteOnly(table)) ? changed : [];
+    });
+    return ({ table, before, expires }) =>
+      before === null && (expires ? !this.#changed.has(table) : this.#isWriteOnly(table) && !purposes.includes(table));
+  }
+
+  /** A table that no call names is used by a trigger or a procedure, which may read it. */
+  #isWriteOnly(table: string): boolean {
+    return this.#written.has(table.toLowerCase()) && !this.#read.has(table.toLowerCase());
+  }
+}

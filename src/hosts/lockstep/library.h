@@ -1,8 +1,0 @@
-/* For the extensions of the library that a store adds. */
-#pragma once
-
-#include <signal.h>
-#include <stdint.h>
-
-/* Lets the other processes take their turns for this much virtual time, or until a signal handler sets the flag. */
-void sleep_in_lockstep(int64_t micros, const volatile sig_atomic_t *is_interrupted);

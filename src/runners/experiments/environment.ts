@@ -1,0 +1,59 @@
+import type { CallSource } from '../../definition/calls/interceptor.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+
+/** All that experiments need from a runner, besides the timers and sockets of the process in which they run. */
+export interface Environment {
+  readonly calls: CallSource;
+  /** A monotonic clock that also works in the callbacks of `calls`. */
+  nowMillis(): number;
+  /** Calls a function in the process of the experiments. In the simulation, the callbacks of `calls` run outside of it. */
+  enter(action: () => void): void;
+  record(
+    process: number | string,
+    type: Operation['type'],
+    f: string,
+    value: unknown,
+    fields?: Readonly<Record<string, unknown>>,
+  ): void;
+  /** The effects that were recorded since the last call. */
+  takeEffects(): readonly Pick<Operation, 'f' | 'value'>[];
+  /** Waits for services that have exited, and are being restarted. */
+  awaitReady(): Promise<void>;
+  progress(message: string): void;
+}
+
+/** Lets the one task of the experiments wait for a condition that callbacks make true. */
+export class Waiter {
+  readonly #environment: Environment;
+  #check: (() => void) | undefined;
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+  }
+
+  /** Returns whether the condition holds, as soon as it does or the time is up. */
+  async until(isMet: () => boolean, millis: number): Promise<boolean> {
+    if (isMet()) return true;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, Math.max(1, millis));
+      this.#check = () => {
+        if (!isMet()) return;
+        this.#check = undefined;
+        this.#environment.enter(resolve);
+      };
+    });
+    clearTimeout(timer);
+    this.#check = undefined;
+    return isMet();
+  }
+
+  async sleep(millis: number): Promise<void> {
+    await this.until(() => false, millis);
+  }
+
+  /** To be called after each change on which a condition may depend. */
+  notify(): void {
+    this.#check?.();
+  }
+}

@@ -1,0 +1,162 @@
+import { isComparable, repeatedAmong } from '../../checkers/atomicity/analysis.ts';
+import { placesOf } from '../../checkers/atomicity/differences.ts';
+import {
+  type Experiment,
+  EXPERIMENTER,
+  type ExperimentRequest,
+  nameExperiment,
+  type Trial,
+  TRIAL,
+} from '../../checkers/atomicity/experiment.ts';
+import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
+import { MIN_REPEATS, ordersOf, type Specification } from '../../checkers/atomicity/specification.ts';
+import type { Call } from '../../history/call.ts';
+import { intersect, type Profile } from './profile.ts';
+import type { ServiceUnderTest } from './service-under-test.ts';
+import { type TrialResult, TrialRun } from './trial-run.ts';
+
+/** The most trials of one experiment, and of a serial order that does not repeat. */
+const MAX_TRIALS = 8;
+const MAX_SERIAL_RUNS = 5;
+
+type Order = readonly ExperimentRequest[];
+
+/** Performs and records trials, and adds those that the checker will need to decide about them. */
+export class Experimenter {
+  readonly #service: ServiceUnderTest;
+  readonly #specification: Specification;
+  readonly #profiles = new Map<string, Profile>();
+  /** The differences that have repeated, by their operations and columns. */
+  readonly #confirmed = new Set<string>();
+
+  constructor(service: ServiceUnderTest, specification: Specification) {
+    this.#service = service;
+    this.#specification = specification;
+  }
+
+  readonly profileOf = ({ operation, caller }: ExperimentRequest): Profile | undefined =>
+    this.#profiles.get(`${operation}/${caller}`) ?? this.#profiles.get(`${operation}/${1 - caller}`);
+
+  /** Runs a request alone, and learns its calls. */
+  async observe(request: ExperimentRequest): Promise<void> {
+    const key = `${request.operation}/${request.caller}`;
+    let result = await this.#runOrder([request]);
+    if (result.released.length > 0) result = await this.#findSharedCalls(request, key);
+    const earlier = this.#profiles.get(key);
+    this.#profiles.set(key, earlier === undefined ? result.profile : intersect(earlier, result.profile));
+  }
+
+  /** For a request that does nothing alone: its profile after another one, if it then writes. */
+  async observeAfter(first: ExperimentRequest, request: ExperimentRequest): Promise<Profile | undefined> {
+    const { trial, profile } = await this.#runOrder([first, request]);
+    if (trial.replies[1]!.outcome !== 'ok') return undefined;
+    const known = this.profileOf(request)!.calls.map(({ name }) => name);
+    if (profile.calls.every(({ kind, name }) => kind !== 'write' && known.includes(name))) return undefined;
+    const common = intersect(profile, (await this.#runOrder([first, request])).profile);
+    return common.calls.some(({ kind }) => kind === 'write') ? common : undefined;
+  }
+
+  /** Runs a serial order until it has a usual outcome. Returns whether it can serve as a specification. */
+  async stabilize(order: Order): Promise<boolean> {
+    const specification = this.#specification;
+    const isStable = (): boolean =>
+      specification.repeats(order) && whyNotRepeatable(specification, specification.runsOf(order)) === undefined;
+    const limit = Math.max(MAX_SERIAL_RUNS, specification.repeats(order) ? specification.runsOf(order).length + 1 : 0);
+    while (!isStable() && specification.runsOf(order).length < limit) await this.#runOrder(order);
+    return isStable();
+  }
+
+  /** Performs an experiment. If no serial order explains its outcome, it is repeated in turns with these orders. */
+  async perform(experiment: Experiment): Promise<void> {
+    const specification = this.#specification;
+    const { trial, durationMillis, released } = await this.#run(experiment);
+    if (!isComparable(trial)) return this.#record(trial, false);
+    const isDifferent = await this.#staysDifferent(trial);
+    this.#record(trial, isDifferent);
+    const key = `${nameExperiment(experiment)} ${placesOf(specification.compare(trial).differences).join()}`;
+    if (!isDifferent || this.#confirmed.has(key)) return;
+    const orders = ordersOf(trial);
+    for (const order of [...orders, ...experiment.requests.map((request) => [request])])
+      if (!(await this.stabilize(order))) return;
+    // A worker that could not be paused may have had more time, or less, than in the serial orders.
+    if (released.length > 0 || this.#hasUnusualWrites(trial))
+      for (const requests of orders)
+        for (const from of requests.keys())
+          await this.#runOrder(
+            requests,
+            requests.map((_, i) => (i < from ? 0 : Math.ceil(durationMillis))),
+          );
+    const trials = [trial];
+    const repeats = (): number =>
+      repeatedAmong(trials.filter(isComparable).map((one) => specification.compare(one))).length;
+    while (repeats() > 0 && repeats() < MIN_REPEATS && MIN_REPEATS - repeats() <= MAX_TRIALS - trials.length) {
+      const { trial: again } = await this.#run(experiment);
+      this.#record(again, isComparable(again) && (await this.#staysDifferent(again)));
+      trials.push(again);
+    }
+    if (repeats() >= MIN_REPEATS) this.#confirmed.add(key);
+  }
+
+  /** Runs serial orders until one explains a trial: first those that have never run, and then the second time, for masks. */
+  async #staysDifferent(trial: Trial): Promise<boolean> {
+    const specification = this.#specification;
+    for (const runs of [0, 1])
+      for (const order of ordersOf(trial)) {
+        const { result, serial } = specification.compare(trial);
+        if (result === 'equal' && (runs > 0 || serial.some((one) => hasSameOutcomes(one, trial)))) return false;
+        if (result === 'equal' && trial.experiment.kind === 'interruption') return false;
+        if (specification.runsOf(order).length === runs) await this.#runOrder(order);
+        if (runs > 0) await this.stabilize(order);
+      }
+    return specification.compare(trial).result === 'different';
+  }
+
+  #hasUnusualWrites({ calls, replies }: Trial): boolean {
+    const usual = new Set(replies.flatMap((reply) => this.profileOf(reply)!.calls.map(({ name }) => name)));
+    return calls!.some(
+      (call) => call.kind === 'write' && (!usual.has(call.name) || this.#service.traffic.isRoutine(call)),
+    );
+  }
+
+  /** A request has stalled while background work was paused. Finds the calls that it needs, if it is not just slow. */
+  async #findSharedCalls(request: ExperimentRequest, key: string): Promise<TrialResult> {
+    const { traffic } = this.#service;
+    this.#profiles.set(key, { ...(await this.#runOrder([request], [1])).profile, calls: [] });
+    const shared = new Map<string, Call>();
+    let result = await this.#run({ kind: 'serial', requests: [request] });
+    for (let round = 0; result.released.length > 0 && round < MAX_TRIALS; round++) {
+      for (const call of result.released) shared.set(`${call.from} ${call.name}`, call);
+      for (const call of shared.values()) traffic.share(call, true);
+      result = await this.#run(result.trial.experiment);
+    }
+    for (const call of shared.values()) {
+      traffic.share(call, false);
+      traffic.share(call, (await this.#run(result.trial.experiment)).released.length > 0);
+    }
+    result = await this.#runOrder([request]);
+    this.#profiles.delete(key);
+    return result;
+  }
+
+  async #runOrder(requests: Order, gapsMillis?: readonly number[]): Promise<TrialResult> {
+    const result = await this.#run({ kind: 'serial', requests, ...(gapsMillis && { gapsMillis }) });
+    this.#record(result.trial, false);
+    return result;
+  }
+
+  #run(experiment: Experiment): Promise<TrialResult> {
+    return new TrialRun(this.#service, this.profileOf).run(experiment);
+  }
+
+  /** The calls of all trials would be most of the history. */
+  #record({ calls, ...trial }: Trial, needsCalls: boolean): void {
+    this.#specification.add(trial);
+    this.#service.environment.record(EXPERIMENTER, 'info', TRIAL, needsCalls ? { ...trial, calls } : trial);
+  }
+}
+
+function hasSameOutcomes(serial: Trial, { replies }: Trial): boolean {
+  return replies.every(({ caller, outcome }) =>
+    serial.replies.some((one) => one.caller === caller && one.outcome === outcome),
+  );
+}

@@ -1,0 +1,126 @@
+import { tablesOf } from '../../checkers/atomicity/differences.ts';
+import {
+  type Baseline,
+  BASELINE,
+  type Experiment,
+  EXPERIMENTER,
+  type ExperimentRequest,
+  LAST_TRIAL,
+} from '../../checkers/atomicity/experiment.ts';
+import { Specification } from '../../checkers/atomicity/specification.ts';
+import type { Plan } from '../../definition/plan.ts';
+import { hostsOf, isDependency } from '../../definition/tests/test.ts';
+import { Random } from '../../workloads/random.ts';
+import { Experimenter } from './experimenter.ts';
+import type { Profile } from './profile.ts';
+import { interruptionsOf, racesOf } from './schedules.ts';
+import type { ServiceUnderTest } from './service-under-test.ts';
+
+/** Time for the work that `setup` has caused. */
+const AFTER_SETUP_MILLIS = 1_100;
+/** Background work with a longer period may go unnoticed. It is not paused, but it rarely hits a repetition too. */
+const IDLE_MILLIS = 2_100;
+/** Between the first two runs of an operation, so that times in whole seconds differ. */
+const REPEAT_AFTER_MILLIS = 1_000;
+const PROGRESS_STEPS = 5;
+
+const requestOf = (operation: string, caller: number): ExperimentRequest => ({ operation, caller, instance: caller });
+
+/**
+ * Performs the experiments of a plan or, if it lists none, all that its seed gives. Simulated and live runs share this code.
+ *
+ * @throws ServiceError if the test is invalid, or data cannot be saved or restored
+ */
+export async function runExperiments(service: ServiceUnderTest, plan: Plan): Promise<void> {
+  const { test, environment, waiter } = service;
+  const names = Object.keys(test.workload.operations);
+  const baseline = { ...(await watchIdle(service)), isCase: plan.experiments !== undefined };
+  environment.record(EXPERIMENTER, 'info', BASELINE, baseline);
+  const experimenter = new Experimenter(service, new Specification(baseline, test.workload.atomic!));
+
+  environment.progress('running each operation alone');
+  const requests = names.flatMap((name) => [requestOf(name, 0), requestOf(name, 1)]);
+  for (const request of requests) await experimenter.observe(request);
+  await waiter.sleep(REPEAT_AFTER_MILLIS);
+  for (const request of requests) await experimenter.observe(request);
+  const usable = new Set(names);
+  for (const request of requests) if (!(await experimenter.stabilize([request]))) usable.delete(request.operation);
+
+  // A case needs this too, since it shows which tables are read.
+  const drawn = await drawExperiments(experimenter, [...usable], new Random(`${test.name}/${plan.seed}/schedules`));
+  const { experiments = drawn } = plan;
+  for (const [i, experiment] of experiments.entries()) {
+    if (i % Math.max(50, Math.ceil(experiments.length / PROGRESS_STEPS)) === 0)
+      environment.progress(`experiment ${i + 1} of ${experiments.length}`);
+    await experimenter.perform(experiment);
+  }
+  const picksHost = requests.some((request) => experimenter.profileOf(request)!.picksHost);
+  // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
+  for (const name of usable) {
+    await experimenter.observe(requestOf(name, 0));
+    await experimenter.stabilize([requestOf(name, 0)]);
+  }
+  environment.record('nemesis', 'info', 'caveats', describeLimits(service, picksHost));
+  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await describeGaps(service));
+}
+
+/** Saves the data, and learns what the service does without requests. */
+async function watchIdle(service: ServiceUnderTest): Promise<Omit<Baseline, 'isCase'>> {
+  const { traffic, waiter } = service;
+  await waiter.sleep(AFTER_SETUP_MILLIS);
+  await service.save();
+  const calls = await traffic.learnBackground(IDLE_MILLIS);
+  traffic.pause();
+  await traffic.drain();
+  const changes = await service.restore();
+  traffic.resume();
+  return { reads: service.resolve(calls.flatMap(({ reads }) => reads)), changed: tablesOf(changes) };
+}
+
+async function drawExperiments(
+  experimenter: Experimenter,
+  names: readonly string[],
+  random: Random,
+): Promise<readonly Experiment[]> {
+  const aloneOf = (request: ExperimentRequest): Profile => experimenter.profileOf(request)!;
+  // A refund does nothing alone, but it can race with the payment that enables it.
+  const profileOf = async (request: ExperimentRequest, partner: ExperimentRequest): Promise<Profile> => {
+    const mayBeEnabled = aloneOf(request).changed.length === 0 && aloneOf(partner).changed.length > 0;
+    return (mayBeEnabled ? await experimenter.observeAfter(partner, request) : undefined) ?? aloneOf(request);
+  };
+  const races: Experiment[] = [];
+  for (const [i, first] of names.entries())
+    for (const second of names.slice(i)) {
+      const [one, other] = [requestOf(first, 0), requestOf(second, 1)];
+      const profiles = [await profileOf(one, other), await profileOf(other, one)] as const;
+      races.push(...racesOf([one, other], profiles, random.stream(`${first} ${second}`)));
+    }
+  // Interruptions come last, since a service may never recover from one.
+  return [...races, ...names.flatMap((name) => interruptionsOf(requestOf(name, 0), aloneOf(requestOf(name, 0))))];
+}
+
+function describeLimits({ test, environment }: ServiceUnderTest, picksHost: boolean): readonly string[] {
+  return Object.entries(test.nodes).flatMap(([role, node]) => {
+    if (node.save !== undefined) return [];
+    if (node.isStore)
+      return [`the data of ${role} is not compared or restored; only that of postgres(), mariadb() and redis() is`];
+    if (hostsOf(test, role).some((host) => environment.calls.opaqueHosts.includes(host)))
+      return [`the protocol of ${role} is unknown, so its calls are not held and its data is not compared`];
+    if (node.count > 1 && !picksHost && !isDependency(node))
+      return [`no operation calls pick('${role}'), which would race its instances`];
+    return [];
+  });
+}
+
+async function describeGaps(service: ServiceUnderTest): Promise<readonly string[]> {
+  const { test, environment } = service;
+  const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
+  return [
+    ...stores
+      .filter((host) => environment.calls.opaqueHosts.includes(host))
+      .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),
+    ...(await service.newTables()).map(
+      (table) => `the table ${table} was created during the experiments; let "setup" create it`,
+    ),
+  ];
+}

@@ -1,0 +1,275 @@
+import type {
+  Experiment,
+  ExperimentRequest,
+  Interruption,
+  Race,
+  RowChange,
+  SerialOrder,
+  Trial,
+  TrialCall,
+} from '../../checkers/atomicity/experiment.ts';
+import type { HeldCall } from '../../definition/calls/interceptor.ts';
+import type { Call } from '../../history/call.ts';
+import { type ActiveRequest, countCalls, isWaiting, type LoggedCall, sendersOf } from './attribution.ts';
+import { isSamePoint, type Profile, profileOf } from './profile.ts';
+import type { ServiceUnderTest } from './service-under-test.ts';
+
+/** A call without a reply for this long may be waiting for a lock, so its store is asked. */
+const POLL_MILLIS = 15;
+/** Time for calls and replies that are already on their way. */
+const IN_FLIGHT_MILLIS = 3;
+/** A request that takes this much longer than three times its usual duration waits for something, such as a mutex. */
+const SLACK_MILLIS = 250;
+/** Longer than PostgreSQL takes to detect a deadlock. */
+const DEADLOCK_MILLIS = 1_500;
+/** The silence after which the work of an unknown operation counts as finished. */
+const UNKNOWN_TAIL_MILLIS = 500;
+const MAX_TAIL_MILLIS = 5_000;
+/** A pool may hand out the broken connection once more. */
+const MAX_ATTEMPTS = 3;
+const RETRY_MILLIS = 25;
+
+export interface TrialResult {
+  /** With all its calls. */
+  readonly trial: Trial;
+  /** That of its last request. */
+  readonly profile: Profile;
+  /** The background calls that were released, since the requests made no progress. */
+  readonly released: readonly Call[];
+  readonly durationMillis: number;
+}
+
+/** One execution of an experiment. It begins and ends with the saved data. */
+export class TrialRun {
+  readonly #service: ServiceUnderTest;
+  readonly #profileOf: (request: ExperimentRequest) => Profile | undefined;
+  /** In the order of their start. */
+  readonly #requests: ActiveRequest[] = [];
+  /** In the order of execution. */
+  readonly #log = new Set<LoggedCall>();
+  readonly #effects: RowChange[] = [];
+  #released: readonly Call[] = [];
+  #activeMillis = 0;
+  #isSerial = true;
+
+  constructor(service: ServiceUnderTest, profiles: (request: ExperimentRequest) => Profile | undefined) {
+    this.#service = service;
+    this.#profileOf = profiles;
+  }
+
+  async run(experiment: Experiment): Promise<TrialResult> {
+    const service = this.#service;
+    const { traffic } = service;
+    await service.reset();
+    traffic.pause();
+    await traffic.drain();
+    if (traffic.hasWritten) await service.restore();
+    service.takeEffects();
+    traffic.onCall = (held) => this.#receive(held);
+    if (experiment.kind === 'serial') await this.#runInOrder(experiment);
+    else if (experiment.kind === 'race') await this.#race(experiment);
+    else await this.#interrupt(experiment);
+    traffic.pause();
+    await traffic.drain();
+    traffic.onCall = undefined;
+    const changes = [...(await service.restore()), ...this.#effects, ...service.takeEffects()];
+    traffic.resume();
+    service.assertValid();
+    if (this.#requests.some(({ reply }) => reply!.outcome === 'error')) await service.environment.awaitReady();
+    return this.#resultOf(experiment, changes);
+  }
+
+  async #runInOrder({ requests, gapsMillis }: SerialOrder): Promise<void> {
+    for (const [i, request] of requests.entries()) {
+      if (gapsMillis?.[i]) this.#service.traffic.resume();
+      this.#start(request);
+      await this.#finish();
+      if (gapsMillis?.[i]) await this.#service.waiter.sleep(gapsMillis[i]);
+    }
+  }
+
+  async #race({ requests, steps }: Race): Promise<void> {
+    const activeOf = (request: ExperimentRequest): ActiveRequest =>
+      this.#requests.find((active) => active.request === request) ?? this.#start(request);
+    for (const { request, until } of steps) {
+      const active = activeOf(requests[request]!);
+      active.stop = until && { at: until, fate: 'held' };
+      active.release?.();
+      await this.#awaitStop(active);
+    }
+    for (const active of requests.map(activeOf)) {
+      active.stop = undefined;
+      active.release?.();
+    }
+    await this.#finish();
+  }
+
+  async #interrupt({ requests: [request], at, loses }: Interruption): Promise<void> {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+      const active = this.#start(request!);
+      if (attempt === 1) active.stop = { at, fate: loses === 'call' ? 'lost' : 'reply-lost' };
+      await this.#finish();
+      await this.#service.waiter.sleep(attempt * RETRY_MILLIS);
+      await this.#service.environment.awaitReady();
+      const { outcome } = active.reply!;
+      // Some services answer with a status of 400 to any exception.
+      if (outcome !== 'error' && !(outcome === 'refused' && attempt === 1)) return;
+    }
+  }
+
+  #start(request: ExperimentRequest): ActiveRequest {
+    const expected = this.#profileOf(request)?.calls.map(({ name }) => name) ?? [];
+    const active: ActiveRequest = { request, expected, avoided: new Set(), calls: [], startMillis: this.#touch() };
+    if (this.#requests.some(({ reply }) => reply === undefined)) this.#isSerial = false;
+    this.#requests.push(active);
+    void this.#service.perform(request, active.avoided).then((reply) => {
+      this.#collectEffects();
+      Object.assign(active, { reply, endMillis: this.#touch() });
+      return this.#service.waiter.notify();
+    });
+    return active;
+  }
+
+  /** Waits until a request is held, has ended, or cannot continue without the other one. */
+  async #awaitStop(active: ActiveRequest): Promise<void> {
+    const { waiter } = this.#service;
+    const isAlone = this.#requests.every((other) => other === active || other.reply !== undefined);
+    const deadline = this.#now() + this.#slowMillis(active);
+    while (!(await waiter.until(() => (active.reply ?? active.release) !== undefined, POLL_MILLIS))) {
+      const slow = active.calls.find(({ hasEnded, atMillis }) => !hasEnded && this.#now() - atMillis >= POLL_MILLIS);
+      if (isAlone) this.#resumeIfStalled();
+      else if (this.#now() >= deadline || (slow && (await this.#service.hasLockWait(slow.call.to)))) {
+        if (slow?.hasEnded === false) slow.fate ??= 'blocked';
+        return;
+      }
+    }
+    // If a request answers although its call is held, the trial is a serial one with late work.
+    const tailMillis = this.#tailMillis(active);
+    if (tailMillis > 0)
+      await waiter.until(() => active.reply !== undefined && active.release !== undefined, tailMillis);
+    else if (active.reply === undefined) await waiter.sleep(IN_FLIGHT_MILLIS);
+  }
+
+  /** Waits for all replies, and for the work that follows them. */
+  async #finish(): Promise<void> {
+    const { waiter } = this.#service;
+    while (!(await waiter.until(() => this.#requests.every(({ reply }) => reply !== undefined), SLACK_MILLIS / 4)))
+      this.#resumeIfStalled();
+    const silenceMillis = Math.max(IN_FLIGHT_MILLIS, ...this.#requests.map((active) => this.#tailMillis(active)));
+    const deadline = this.#now() + MAX_TAIL_MILLIS;
+    do {
+      await waiter.sleep(Math.min(POLL_MILLIS, silenceMillis));
+      this.#collectEffects();
+      await waiter.until(() => !this.#requests.some(isWaiting), deadline - this.#now());
+    } while (this.#now() < Math.min(deadline, this.#activeMillis + silenceMillis - 1));
+  }
+
+  /** A request may need a connection, a lock or a result of the background work. */
+  #resumeIfStalled(): void {
+    const { traffic } = this.#service;
+    const millis = Math.max(
+      ...this.#requests.map((active) => (isWaiting(active) ? DEADLOCK_MILLIS : this.#slowMillis(active))),
+    );
+    if (traffic.paused.length === 0 || this.#now() - this.#activeMillis < millis) return;
+    this.#released = traffic.paused;
+    traffic.resume();
+  }
+
+  #receive(held: HeldCall): void {
+    const { call } = held;
+    const { traffic } = this.#service;
+    const [owner, other] = sendersOf(call, this.#requests) as [ActiveRequest, ActiveRequest?];
+    const occurrence = countCalls(owner, call.name);
+    const logged: LoggedCall = {
+      call,
+      owner,
+      occurrence,
+      isGuessed: other !== undefined,
+      atMillis: this.#now(),
+      hasEnded: false,
+    };
+    const send = (method: 'forward' | 'loseReply' | 'lose'): void => {
+      this.#log.add(logged);
+      traffic.send(held, method, (reply) => {
+        Object.assign(logged, { reply, hasEnded: true });
+        if (logged.fate === 'blocked' && this.#log.delete(logged)) this.#log.add(logged);
+        if (!traffic.isRoutine(call) && call.kind !== 'other') this.#touch();
+      });
+    };
+    owner.calls.push(logged);
+    const { stop } = owner;
+    if (stop === undefined || !isSamePoint(stop.at, { name: call.name, occurrence })) return send('forward');
+    logged.fate = stop.fate;
+    if (stop.fate !== 'held') {
+      this.#isSerial = false;
+      return send(stop.fate === 'lost' ? 'lose' : 'loseReply');
+    }
+    owner.release = () => {
+      owner.release = undefined;
+      this.#touch();
+      send('forward');
+    };
+  }
+
+  #resultOf(experiment: Experiment, changes: readonly RowChange[]): TrialResult {
+    const resolve = (tables: readonly string[]): readonly string[] => this.#service.resolve(tables);
+    const position = ({ request }: ActiveRequest): number => experiment.requests.indexOf(request);
+    const requests = this.#requests.toSorted((a, b) => position(a) - position(b));
+    const log = [...this.#log];
+    // The BEGIN of background work looks like any other.
+    const used = new Set(
+      log.map(({ call }) =>
+        call.kind === 'read' || call.kind === 'write' || call.locks ? call.transaction : undefined,
+      ),
+    );
+    const calls = log
+      .filter(({ call }) => call.transaction === undefined || used.has(call.transaction))
+      .map(({ call, owner, isGuessed, reply, fate }): TrialCall => ({
+        ...{ ...call, request: requests.indexOf(owner) },
+        ...(isGuessed && { isGuessed }),
+        ...(reply && { reply }),
+        ...(fate && { fate }),
+      }));
+    const tables = {
+      reads: resolve(calls.flatMap(({ reads }) => reads)),
+      writes: resolve(calls.flatMap(({ writes }) => writes)),
+    };
+    const observed = { changed: changes.map(({ table }) => table), activeMillis: this.#activeMillis };
+    return {
+      trial: {
+        experiment,
+        replies: requests.map(({ reply }) => reply!),
+        changes,
+        isSerial: this.#isSerial,
+        ...tables,
+        calls,
+      },
+      profile: profileOf(requests.at(-1)!, observed, resolve),
+      released: this.#released,
+      durationMillis: this.#now() - this.#requests[0]!.startMillis,
+    };
+  }
+
+  #collectEffects(): void {
+    const effects = this.#service.takeEffects();
+    this.#effects.push(...effects);
+    if (effects.length > 0) this.#touch();
+  }
+
+  #slowMillis({ request }: ActiveRequest): number {
+    return 3 * (this.#profileOf(request)?.durationMillis ?? 0) + SLACK_MILLIS;
+  }
+
+  #tailMillis({ request }: ActiveRequest): number {
+    const millis = this.#profileOf(request)?.tailMillis;
+    return millis === undefined ? UNKNOWN_TAIL_MILLIS : millis > 0 ? 1.5 * millis + POLL_MILLIS : 0;
+  }
+
+  #touch(): number {
+    return (this.#activeMillis = this.#now());
+  }
+
+  #now(): number {
+    return this.#service.environment.nowMillis();
+  }
+}

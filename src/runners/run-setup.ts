@@ -1,0 +1,24 @@
+import { ClientContract, type Outcome, SETUP_TIMEOUT_MILLIS } from '../definition/clients/client-functions.ts';
+import type { Plan } from '../definition/plan.ts';
+import type { ServiceTest } from '../definition/tests/test.ts';
+import { within } from '../support/within.ts';
+import { Random } from '../workloads/random.ts';
+
+/**
+ * Calls the test's `setup`, and returns its result.
+ *
+ * @throws ServiceError if it fails
+ */
+export async function runSetup(test: ServiceTest, { seed, topology }: Plan): Promise<unknown> {
+  const random = new Random(`${test.name}/${seed}/setup`);
+  const contract = new ClientContract(test, { connects: 0, writes: 0 });
+  const { pick, hosts } = contract.context(0, undefined, (names) => random.pick(names));
+  const call = async (): Promise<unknown> => test.setup?.({ pick, hosts, clients: topology.clients.length });
+  return contract.setupResultOf(await settle(SETUP_TIMEOUT_MILLIS, call()));
+}
+
+/** The outcome of an action; undefined after the timeout. The action itself continues. */
+export async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<Outcome<T>> {
+  const settled = await within(timeoutMillis, Promise.allSettled([promise])).catch(() => undefined);
+  return settled?.[0];
+}

@@ -1,0 +1,104 @@
+// Saves and restores the rows of a running server. A schema of its own has a copy of each table, and triggers mark the
+// tables that change, so that the others cost nothing.
+import { IDS_PER_SEQUENCE, MIN_GENERATED_ID, type Row } from '../../checkers/atomicity/experiment.ts';
+import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
+import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { openSession } from './connection.ts';
+
+/** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
+const MAX_REWRITTEN_ROWS = 100;
+
+const USER_TABLES = `
+  select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
+  where relkind = 'r' and nspname !~ '^(pg_|information_schema$|capcheck$)'`;
+
+const SAVE = `
+set local lock_timeout = '10s';
+set local session_replication_role = replica;
+create schema capcheck;
+create unlogged table capcheck.dirty (id oid);
+create function capcheck.mark() returns trigger language plpgsql security definer as
+  $$ begin insert into capcheck.dirty values (tg_relid); return null; end $$;
+
+create unlogged table capcheck.tables as
+select t.oid as id, nspname as schema, true as is_small,
+  (select relname from pg_class where oid = coalesce(pg_partition_root(t.oid), t.oid)) as name,
+  (select string_agg(quote_ident(attname), ', ') from pg_attribute
+    where attrelid = t.oid and attnum > 0 and not attisdropped and attgenerated = '') as columns,
+  array(select attname::text from pg_index join pg_attribute on attrelid = indrelid and attnum = any(indkey)
+    where indrelid = t.oid and indisprimary order by attnum) as key
+from (${USER_TABLES}) t;
+
+do $$ declare t regclass; size bigint; begin
+  for t in select id from capcheck.tables loop
+    execute format('create trigger capcheck_row after insert or update or delete on %s for each row execute function capcheck.mark()', t);
+    execute format('create trigger capcheck_truncate after truncate on %s execute function capcheck.mark()', t);
+    execute format('select count(*) from only %s', t) into size;
+    execute format('create %s capcheck.%I as select * from only %s %s',
+      case size when 0 then 'view' else 'table' end, t::oid, t, case size when 0 then 'where false' end);
+    update capcheck.tables set is_small = false where id = t and size > ${MAX_REWRITTEN_ROWS};
+  end loop;
+end $$;
+
+create function capcheck.restore() returns setof json language plpgsql
+set session_replication_role = replica set lock_timeout = '10s' as $$
+declare t capcheck.tables; texts text[]; old json; new json;
+begin
+  for t in with marked as (delete from capcheck.dirty returning id)
+    select * from capcheck.tables where id in (table marked) order by name, id
+  loop
+    execute format('select array_agg(text) from (select text from (
+        select (r.*)::text as text, 1 as sign from only %s r union all select (r.*)::text, -1 from capcheck.%I r
+      ) both_versions group by text having sum(sign) <> 0) different', t.id::regclass, t.id) into texts;
+    continue when texts is null;
+    execute format('with rows as (delete from only %s r where $2 or (r.*)::text = any($1) returning r.*)
+      select json_agg(r.*) from rows r where (r.*)::text = any($1)', t.id::regclass) into new using texts, t.is_small;
+    execute format('with rows as (insert into %s (%s) overriding system value
+        select %2$s from capcheck.%3$I r where $2 or (r.*)::text = any($1) returning *)
+      select json_agg(r.*) from rows r where (r.*)::text = any($1)', t.id::regclass, t.columns, t.id) into old using texts, t.is_small;
+    return next json_build_object('table', t.name, 'key', t.key, 'old', old, 'now', new, 'schema',
+      (select t.schema from capcheck.tables o where o.name = t.name and o.schema <> t.schema limit 1));
+  end loop;
+end $$;
+
+select setval(seqrelid, ${MIN_GENERATED_ID} + ${IDS_PER_SEQUENCE} * row_number() over (order by seqrelid)) from pg_sequence
+where seqincrement > 0 and seqmax > 2 * ${MIN_GENERATED_ID} and coalesce(pg_sequence_last_value(seqrelid), seqstart) < ${MIN_GENERATED_ID}`;
+
+const VIEWS = `
+select json_object_agg(view_name, tables) from (
+  select view_name, json_agg(table_name) as tables from information_schema.view_table_usage
+  where view_schema !~ '^(pg_|information_schema$|capcheck$)' group by 1) views`;
+
+const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid not in (select id from capcheck.tables)`;
+
+/** This function also exists in PGlite, which refuses the view `pg_locks`. */
+const HAS_LOCK_WAIT = 'select exists (select from pg_lock_status() where not granted)';
+
+interface ChangedTable {
+  readonly table: string;
+  /** Only if another schema has a table of this name. */
+  readonly schema: string | null;
+  readonly key: readonly string[];
+  readonly old: readonly Row[] | null;
+  readonly now: readonly Row[] | null;
+}
+
+export async function saveTables(host: string): Promise<Snapshot> {
+  const { query } = await openSession(host);
+  const views = JSON.parse((await query(VIEWS)) || '{}') as Record<string, string[]>;
+  await query(SAVE);
+  return {
+    views,
+    async restore() {
+      const json = (await query('select json_agg(r) from capcheck.restore() r')) || '[]';
+      return (JSON.parse(quoteLongNumbers(json)) as ChangedTable[]).flatMap(({ table, schema, key, old, now }) => {
+        if (schema === null) return compareRows(table, key, old ?? [], now ?? []);
+        const qualify = (rows: readonly Row[] | null): readonly Row[] =>
+          (rows ?? []).map((row) => ({ '(schema)': schema, ...row }));
+        return compareRows(table, key.length === 0 ? key : ['(schema)', ...key], qualify(old), qualify(now));
+      });
+    },
+    hasLockWait: async () => (await query(HAS_LOCK_WAIT)) === 't',
+    newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
+  };
+}

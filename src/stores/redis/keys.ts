@@ -1,0 +1,155 @@
+// Saves and restores the keys of a running server, and presents them as rows.
+import { isUtf8 } from 'node:buffer';
+import type { Row, RowChange } from '../../checkers/atomicity/experiment.ts';
+import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { sameValue } from '../../history/canonical.ts';
+import { patternOf } from './key-pattern.ts';
+import { openSession, type Send } from './session.ts';
+
+type Words = readonly string[];
+
+interface Entry {
+  readonly type: string;
+  readonly content: Words;
+  /** Negative if it does not expire. */
+  readonly ttlMillis: number;
+  /** For a type without `write`. */
+  readonly dump?: string;
+}
+
+interface DataType {
+  /** A command without its key. */
+  readonly read: Words;
+  /** Only the real server has DUMP and RESTORE, so the common types are written with their own commands. */
+  write?(content: Words): Words;
+  rows(content: Words): readonly Row[];
+  /** The column that identifies a row within its key, if there are several. */
+  readonly column?: string;
+}
+
+const pairsOf = (words: Words): (readonly [string, string])[] =>
+  words.flatMap((word, i) => (i % 2 === 0 ? [[decode(word), decode(words[i + 1]!)] as const] : []));
+
+const OTHER_TYPE: DataType = { read: ['DUMP'], rows: ([value]) => [{ value: decode(value!) }] };
+
+const TYPES: Readonly<Record<string, DataType>> = {
+  string: { ...OTHER_TYPE, read: ['GET'], write: (content) => ['SET', ...content] },
+  hash: { read: ['HGETALL'], write: (content) => ['HSET', ...content], rows: rowsOfHash, column: '(field)' },
+  list: {
+    read: ['LRANGE', '0', '-1'],
+    write: (content) => ['RPUSH', ...content],
+    rows: (content) => content.map((item) => ({ item: decode(item) })),
+    column: 'item',
+  },
+  set: {
+    read: ['SMEMBERS'],
+    write: (content) => ['SADD', ...content],
+    rows: (content) => content.map((member) => ({ member: decode(member) })),
+    column: 'member',
+  },
+  zset: {
+    read: ['ZRANGE', '0', '-1', 'WITHSCORES'],
+    write: (content) => ['ZADD', ...content.toReversed()],
+    rows: (content) => pairsOf(content).map(([member, score]) => ({ member, score })),
+    column: 'member',
+  },
+  stream: {
+    read: ['XRANGE', '-', '+'],
+    rows: (content) =>
+      (content as unknown as [string, Words][]).map(([id, fields]) => ({
+        '(id)': id,
+        ...Object.fromEntries(pairsOf(fields)),
+      })),
+    column: '(id)',
+  },
+};
+
+/** Fields with fixed names are the columns of one row. Each field that is named by an id is a row. */
+function rowsOfHash(content: Words): readonly Row[] {
+  const pairs = pairsOf(content);
+  const columns = pairs.filter(([field]) => patternOf(field) === field);
+  const others = pairs.flatMap(([field, value]) => (patternOf(field) === field ? [] : [{ '(field)': field, value }]));
+  return columns.length === 0 ? others : [Object.fromEntries(columns), ...others];
+}
+
+function decode(word: string): string {
+  const bytes = Buffer.from(word, 'latin1');
+  return isUtf8(bytes) ? bytes.toString() : word;
+}
+
+export async function saveKeys(host: string, password: string | undefined): Promise<Snapshot> {
+  const send = await openSession(host);
+  if (password) await send('AUTH', Buffer.from(password).toString('latin1'));
+  const saved = new Map<number, ReadonlyMap<string, Entry>>();
+  const databases = async (): Promise<ReadonlySet<number>> => {
+    const used = [...(await send('INFO', 'keyspace')).matchAll(/^db(\d+):/gm)].map(([, number]) => Number(number));
+    return new Set([0, ...saved.keys(), ...used]);
+  };
+  for (const database of await databases()) saved.set(database, await readAll(send, database));
+  return {
+    async restore() {
+      const changes: RowChange[] = [];
+      for (const database of await databases()) {
+        const [old, now] = [saved.get(database) ?? new Map<string, Entry>(), await readAll(send, database)];
+        const keys = [...new Set([...old.keys(), ...now.keys()])].sort();
+        changes.push(...keys.flatMap((key) => compareEntries(database, key, old.get(key), now.get(key))));
+        await Promise.all(keys.flatMap((key) => undo(key, old.get(key), now.get(key))).map((words) => send(...words)));
+      }
+      return changes;
+    },
+  };
+}
+
+/** Leaves the database selected. */
+async function readAll(send: Send, database: number): Promise<ReadonlyMap<string, Entry>> {
+  const [, keys] = await Promise.all([send('SELECT', database), send<Words>('KEYS', '*')]);
+  const entries = keys.toSorted().map(async (key): Promise<(readonly [string, Entry])[]> => {
+    const type = await send('TYPE', key);
+    if (type === 'none') return [];
+    const { read, write } = TYPES[type] ?? OTHER_TYPE;
+    const [content, dump, ttl] = await Promise.all([
+      send<Words | string | null>(read[0]!, key, ...read.slice(1)),
+      write ? undefined : send('DUMP', key),
+      send('PTTL', key),
+    ]);
+    const hasExpired = content === null || ttl === '-2';
+    return hasExpired
+      ? []
+      : [[key, { type, content: [content].flat(), ttlMillis: Number(ttl), ...(dump && { dump }) }]];
+  });
+  return new Map((await Promise.all(entries)).flat());
+}
+
+function compareEntries(
+  database: number,
+  name: string,
+  old: Entry | undefined,
+  now: Entry | undefined,
+): readonly RowChange[] {
+  const place = { ...(database > 0 && { '(database)': database }), '(key)': decode(name) };
+  const rowsOf = (entry: Entry | undefined): readonly Row[] =>
+    entry === undefined
+      ? []
+      : (TYPES[entry.type] ?? OTHER_TYPE)
+          .rows(entry.content)
+          .map((row) => ({ ...place, ...row, '(expires)': entry.ttlMillis >= 0 }));
+  const { column } = TYPES[(now ?? old)!.type] ?? OTHER_TYPE;
+  const changes = compareRows(
+    patternOf(decode(name)),
+    [...Object.keys(place), ...(column ? [column] : [])],
+    rowsOf(old),
+    rowsOf(now),
+  );
+  return changes.map((change) => (now !== undefined && now.ttlMillis >= 0 ? { ...change, expires: true } : change));
+}
+
+/** The commands that turn a key back. Its time to live begins again, so that no later experiment misses it. */
+function undo(key: string, old: Entry | undefined, now: Entry | undefined): readonly Words[] {
+  if (old === undefined) return [['DEL', key]];
+  const expiry = old.ttlMillis < 0 ? ['PERSIST', key] : ['PEXPIRE', key, String(old.ttlMillis)];
+  if (sameValue({ ...old, ttlMillis: 0 }, { ...now, ttlMillis: 0 }))
+    return old.ttlMillis === now!.ttlMillis ? [] : [expiry];
+  if (old.dump !== undefined) return [['RESTORE', key, '0', old.dump, 'REPLACE'], expiry];
+  const [command, ...content] = TYPES[old.type]!.write!(old.content);
+  return [['DEL', key], [command!, key, ...content], expiry];
+}
