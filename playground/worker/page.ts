@@ -7,6 +7,7 @@ declare const PAGE_ASSETS: PageAssets;
 
 /** The same page as the command writes. */
 export async function htmlOf({ title, body, data }: PageContent): Promise<string> {
+  if (data === undefined) return renderDocument(PAGE_ASSETS, title, body);
   const deflated = new Blob([stringifyJson(data)]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   const bytes = new Uint8Array(await new Response(deflated).arrayBuffer());
   return renderDocument(

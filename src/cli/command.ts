@@ -38,5 +38,12 @@ export interface CommandDefinition<Defaulted extends OptionName = never> {
 /** The input of a command, with the defaults that suit the systems that it runs. */
 export function forSystems<Input extends CommandInput>(input: Input, systems: readonly System[]): Input {
   const isSlow = systems.some(({ runner }) => runner?.capabilities?.isSlow === true);
-  return isSlow ? { ...input, flags: { ...input.flags, ...input.slowFlags } } : input;
+  if (!isSlow) return input;
+  // Most experiments are the same for all seeds.
+  const needsOneSeed =
+    systems.every(({ runner }) => runner?.capabilities?.runsExperiments === true) && input.given.seeds === undefined;
+  return {
+    ...input,
+    flags: { ...input.flags, ...input.slowFlags, ...(needsOneSeed && { seeds: { first: 1, last: 1 } }) },
+  };
 }

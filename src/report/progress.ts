@@ -145,7 +145,9 @@ export function narrateRuns(terminal: Terminal): Required<Pick<SaveOptions, 'onS
     onStart(plan) {
       [topology, operations, dueNanos] = [plan.topology, 0, PROGRESS_NANOS];
       const duration = plan.durationMicros === undefined ? '' : ` in ${durationText(plan.durationMicros)}`;
-      terminal.err(`${plan.system}, seed ${plan.seed}: ${countOf(plan.faults.length, 'fault')}${duration}\n`);
+      const faults =
+        plan.faults.length === 0 && duration === '' ? '' : `: ${countOf(plan.faults.length, 'fault')}${duration}`;
+      terminal.err(`${plan.system}, seed ${plan.seed}${faults}\n`);
     },
     onProgress: print,
     onOperation(entry) {

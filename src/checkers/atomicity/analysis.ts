@@ -44,7 +44,8 @@ export function analyze(history: History, options: AtomicityOptions): Analysis |
   const compared = trials.filter(isComparable).map((trial) => ({ trial, ...specification.compare(trial) }));
   const findings = [...groupBy(compared, ({ trial }) => canonicalText(trial.experiment)).values()].flatMap((all) => {
     const alike = repeatedAmong(all);
-    const shown = alike.find(({ trial }) => trial.calls !== undefined);
+    // Only repetitions have source lines.
+    const shown = alike.findLast(({ trial }) => trial.calls !== undefined);
     if (alike.length < MIN_REPEATS || shown === undefined) return [];
     const { trial, differences } = shown;
     const orders = [...ordersOf(trial), ...trial.replies.map((request) => [request])];

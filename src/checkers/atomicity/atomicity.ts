@@ -10,7 +10,6 @@ import { notesOf } from './notes.ts';
 import type { AtomicityOptions } from './options.ts';
 
 export interface AtomicityGuarantee extends Guarantee {
-  /** The details behind its verdict, for pages. */
   analyze(history: History): Analysis | undefined;
 }
 
@@ -46,6 +45,11 @@ export function atomicity(operations: readonly string[], options: AtomicityOptio
       return analysis === undefined ? [] : [...gapsOf(history, analysis), ...notesOf(analysis, operations, options)];
     },
   };
+}
+
+/** The details behind the verdict on atomicity, if that is among the guarantees. Its causes are in the order of the anomalies. */
+export function analysisOf(guarantees: readonly Guarantee[], history: History): Analysis | undefined {
+  return guarantees.find((one): one is AtomicityGuarantee => 'analyze' in one)?.analyze(history);
 }
 
 function whyVacuous({ compared, specification, baseline }: Analysis): string | undefined {

@@ -49,12 +49,17 @@ function describeDifference({ table, identity, key, actual, expected, columns }:
 }
 
 /** Placeholders and empty columns say little, so they come last. */
-function describeRow(row: Row, columns: readonly string[] = Object.keys(row)): string {
+export function describeRow(row: Row, columns: readonly string[] = Object.keys(row)): string {
   const rank = (column: string): number => Number(/^(<.*>|null|""|\[\]|\{\})$/.test(textOf(row[column])));
   const shown = columns.toSorted((a, b) => rank(a) - rank(b)).map((column) => `${column} ${textOf(row[column])}`);
   return [...shown.slice(0, MAX_COLUMNS), ...(shown.length > MAX_COLUMNS ? ['…'] : [])].join(', ');
 }
 
 function textOf(value: unknown): string {
-  return clipped(canonicalText(value).replaceAll(/"(<(?:time|generated|new id|id \w+)>)"/g, '$1'), MAX_VALUE_LENGTH);
+  return clipped(valueText(value), MAX_VALUE_LENGTH);
+}
+
+/** A masked value as JSON, with its placeholders unquoted. */
+export function valueText(value: unknown): string {
+  return canonicalText(value ?? null).replaceAll(/"(<(?:time|generated|new id|id \w+)>)"/g, '$1');
 }

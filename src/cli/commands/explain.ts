@@ -15,6 +15,7 @@ import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { count } from '../../report/reporters/text/words.ts';
 import { loadFailureCase } from '../../report/run/load-failure.ts';
 import { exitCodeOf } from '../../report/terminal.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { canExplain, chooseFailure } from '../../search/cases/recorded-case.ts';
 import { chooseProber } from '../../search/engine/choose-engine.ts';
 import { DEFAULT_LIKELIHOOD, explainPlan } from '../../search/explain/explain-plan.ts';
@@ -24,6 +25,7 @@ import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
+import { showExperiments } from './show-experiments.ts';
 
 export const EXPLAIN: CommandDefinition<'futures' | 'rerunSteps'> = {
   description:
@@ -44,6 +46,7 @@ async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<n
     terminal,
   } = input;
   const opened = await openCase(input, path);
+  if (capabilitiesOf(opened.system).runsExperiments) return showExperiments(input, opened);
   const { system, catalog, recorded } = opened;
   const { flags } = forSystems(input, [system]);
   const failure = isExact(system) ? await loadFailureCase(opened) : undefined;

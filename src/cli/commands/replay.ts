@@ -18,6 +18,7 @@ import { chooseSettings } from '../../search/campaign/choose-settings.ts';
 import { countMarks } from '../../search/campaign/mark-counts.ts';
 import { caseOf, writeCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
+import { keepsOriginal } from '../../search/cases/confirm-failure.ts';
 import { canExplain } from '../../search/cases/recorded-case.ts';
 import { saveRun } from '../../search/cases/saved-run.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
@@ -75,7 +76,7 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
   if (replayed === undefined) return EXIT_INTERRUPTED;
   const { shown } = replayed;
   const { expected, shrunk } = opened?.recorded ?? {};
-  if (flags.case !== undefined && isExact(system) && !mayDiverge)
+  if (flags.case !== undefined && isExact(system) && !keepsOriginal(system))
     writeCase(flags.case, { ...caseOf(system, shown), ...(shrunk && { shrunk }) });
   else if (flags.case !== undefined) await saveRun(system, flags.case, shown, shrunk);
   if (flags.history !== undefined) await writeHistory(flags.history, shown.run.history);
@@ -128,7 +129,7 @@ function formatText(
   const shrunk = opened?.recorded.shrunk;
   const failure = { ...shown, ...(shrunk && { shrunk }), ...(opened && explanationBeside(opened.path)) };
   const caseFile = written ?? opened?.path;
-  const next = shrunk === undefined ? 'shrink' : 'explain';
+  const next = shrunk === undefined && !capabilitiesOf(system).runsExperiments ? 'shrink' : 'explain';
   const hasNext = isViolated(result) && caseFile !== undefined && (next === 'shrink' || canExplain(system, shown.run));
   return [
     formatScore(`${nameSetting(result)}, seed ${result.seed}`, score),

@@ -29,6 +29,7 @@ import { writeAtomically } from '../../support/write-atomically.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
 import { refuseFlags } from '../options/table.ts';
+import { showExperiments } from './show-experiments.ts';
 
 type Defaulted = 'maxRuns' | 'attempts' | 'out';
 
@@ -54,6 +55,7 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     terminal,
   } = input;
   const opened = await openCase(input, path);
+  if (capabilitiesOf(opened.system).runsExperiments) return showExperiments(input, opened);
   const { system, recorded } = opened;
   if (isExact(system)) refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
   else if (flags.workers !== 1) refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');

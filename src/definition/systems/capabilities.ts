@@ -16,6 +16,8 @@ export interface Capabilities {
   readonly hasReliableClientLinks: boolean;
   /** The numbers of the servers must have no gaps, so shrinking removes only the last one. */
   readonly needsConsecutiveServers: boolean;
+  /** One run performs all experiments of an atomicity test, and repeats its own findings. Each of them gets a case. */
+  readonly runsExperiments: boolean;
 }
 
 /** The capabilities of a runner that declares none. */
@@ -28,4 +30,5 @@ export const NO_CAPABILITIES: Capabilities = {
   mayBlock: false,
   hasReliableClientLinks: false,
   needsConsecutiveServers: false,
+  runsExperiments: false,
 };

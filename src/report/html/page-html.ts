@@ -30,7 +30,7 @@ export function historyPage(checked: CheckedHistory): string {
 }
 
 function htmlOf({ title, body, data }: PageContent): string {
-  const packed = deflateRawSync(stringifyJson(data), { level: 9 }).toString('base64');
+  const packed = data && deflateRawSync(stringifyJson(data), { level: 9 }).toString('base64');
   return renderDocument(pageAssets(), title, body, packed);
 }
 

@@ -1,3 +1,5 @@
+import { EXPERIMENTS } from './experiments/styles.ts';
+
 /** Colours by meaning. Text has a contrast of at least 4.5 on the background, signs and bars at least 3. */
 export const COLOURS = `
 :root {
@@ -388,4 +390,4 @@ const INDEX = `
 `;
 
 /** The stylesheet of all pages. */
-export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + INDEX;
+export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + INDEX + EXPERIMENTS;

@@ -87,18 +87,22 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
   return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
 }
 
-/** For each system, its most frequent kind of failure among those that have a page of their own. */
+/** For each system, its most frequent kind of failure among those that have a page of their own; or all its causes. */
 function describeExamples({ systems, failures, report }: CampaignSummary): readonly string[] {
   const hasPage = ({ headline }: KeptGroup): number => Number(headline !== undefined);
   const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
-  const examples = systems.flatMap((system) => ranked.find(({ signature }) => isOf(signature, system)) ?? []);
+  const examples = systems.flatMap((system) =>
+    ranked
+      .filter(({ signature }) => isOf(signature, system))
+      .filter(({ signature }, i) => i === 0 || signature.cause !== undefined),
+  );
   const others = failures.length - examples.length;
   return [
-    ...examples.flatMap((group) => [
+    ...examples.flatMap((group, i) => [
       ...runLines(group, [
         `${shownKind(group.signature.guarantee, group.signature.anomaly)}: ${clipped(group.message, MAX_WITNESS_LENGTH)}`,
       ]),
-      ...(report === null || group.hasPage === false
+      ...(report === null || group.hasPage === false || group.fastest === examples[i + 1]?.fastest
         ? []
         : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),
       '',
@@ -113,9 +117,12 @@ function describeRun(groups: readonly KeptGroup[]): readonly string[] {
   return first === undefined ? [] : runLines(first, groups.map(describeGroup));
 }
 
-function runLines({ fastest, headline, reproduce }: KeptGroup, witnesses: readonly string[]): readonly string[] {
+function runLines(
+  { signature, fastest, headline, reproduce }: KeptGroup,
+  witnesses: readonly string[],
+): readonly string[] {
   return [
-    `${nameSetting(fastest)}, seed ${fastest.seed}:`,
+    `${signature.cause ?? nameSetting(fastest)}, seed ${fastest.seed}:`,
     ...[...(headline === undefined ? [] : [headline]), ...witnesses].map((line) => `  ${line}`),
     `reproduce: ${reproduce}`,
   ];

@@ -7,8 +7,9 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { DiagnosedGroup } from '../../search/campaign/failure-groups.ts';
 import type { KeptGroup } from '../../search/campaign/summary.ts';
 import { caseOf, readCaseFile, writeCase } from '../../search/cases/case-file.ts';
+import { causeFile } from '../../search/cases/cause-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { confirmFailure, unpackRun } from '../../search/cases/confirm-failure.ts';
+import { confirmFailure, keepsOriginal, unpackRun } from '../../search/cases/confirm-failure.ts';
 import { findDivergence } from '../../search/cases/replay.ts';
 import { CASE_FILE, readSavedRun, saveRun } from '../../search/cases/saved-run.ts';
 import type { BrokenRun, SeedResult } from '../../search/engine/run-batch.ts';
@@ -20,7 +21,7 @@ import { hasPassed } from '../../support/deadline.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { caseCommand } from '../command-line.ts';
 import { witnessOf } from '../html/case/case-view.ts';
-import { failureHeadline } from '../html/case/headline.ts';
+import { failureHeadline, violationSentence } from '../html/case/headline.ts';
 import type { FailureCase } from '../html/report-view.ts';
 import { caseName, replayCommand } from '../reporters/text/reproduce.ts';
 
@@ -69,12 +70,26 @@ export async function keepFailures(options: KeepOptions, groups: readonly Diagno
       if (saved.result.digest !== fastest.digest) broken.push(describeDivergence(fastest, saved));
     }
     const failure = cases.get(name)!;
-    const { caseFile } = failure;
-    const isOnPage = witnessOf(failure, system)?.guarantee === signature.guarantee;
-    const reproduce = caseCommand(system, 'replay', caseFile);
-    kept.push({ ...group, caseFile, ...(isOnPage && { headline: failureHeadline(failure, system) }), reproduce });
+    const own = describeCase(system, failure, group);
+    kept.push({ ...group, ...own, reproduce: caseCommand(system, 'replay', own.caseFile) });
   }
   return { groups: kept, shown: [...cases.values()], broken };
+}
+
+/** A page shows one violation of its run, or all causes of an atomicity test. */
+function describeCase(
+  system: System,
+  failure: FailureCase,
+  { signature }: DiagnosedGroup,
+): { caseFile: string; headline?: string } {
+  const { caseFile, run } = failure;
+  const witness = witnessOf(failure, system);
+  if (witness?.guarantee !== signature.guarantee) return { caseFile };
+  if (signature.cause === undefined) return { caseFile, headline: failureHeadline(failure, system) };
+  const { anomalies } = witness.verdict;
+  const position = anomalies.findIndex(({ cause }) => cause === signature.cause);
+  const headline = violationSentence({ ...witness, anomaly: anomalies[position]! }, system.claim);
+  return { caseFile: causeFile(caseFile, run.plan, position), headline };
 }
 
 /**
@@ -88,12 +103,14 @@ async function recoverCase(
 ): Promise<SavedCase | undefined> {
   if (directory === null) return undefined;
   const { original, seed } = result;
-  if (isExact(system) && hasPassed(deadline)) {
+  const { runsExperiments } = capabilitiesOf(system);
+  const needsCase = isExact(system) && !(runsExperiments && result.directory !== undefined);
+  if (needsCase && (runsExperiments || hasPassed(deadline))) {
     if (original === undefined) return undefined;
     const checked = withSkippedFaults(system, unpackRun(system, original));
     return { ...checked, caseFile: await keepCase(system, directory, checked) };
   }
-  if (isExact(system)) {
+  if (needsCase) {
     if (original?.isReplayable === true) onProgress?.(`tracing seed ${seed} for its page`);
     const traced = await (original === undefined
       ? runPlan(system, drawPlan(system, requestOf(result)), { trace: true })
@@ -124,7 +141,7 @@ export async function keepCase(system: System, directory: string, checked: Check
   const suffix = run.unreplayable === undefined ? '' : `-${run.digest}`;
   const caseFile = join(directory, 'cases', caseName(result).replace(/\.json$/, `${suffix}.json`));
   makeFolderFor(caseFile);
-  if (capabilitiesOf(system).mayDiverge) await saveRun(system, caseFile, checked);
+  if (keepsOriginal(system)) await saveRun(system, caseFile, checked);
   else writeCase(caseFile, caseOf(system, checked));
   return caseFile;
 }

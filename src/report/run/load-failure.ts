@@ -4,7 +4,7 @@ import { isExact } from '../../definition/systems/look-up.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { isEdited } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { confirmFailure } from '../../search/cases/confirm-failure.ts';
+import { confirmFailure, keepsOriginal } from '../../search/cases/confirm-failure.ts';
 import { type OpenedCase, runCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside, readSavedRun } from '../../search/cases/saved-run.ts';
 import { type Explanation, explanationBeside } from '../../search/explain/explanation.ts';
@@ -22,9 +22,10 @@ export async function loadFailureCase(
 ): Promise<FailureCase & CheckedRun> {
   const { system, path: caseFile, recorded } = opened;
   const hasOriginal =
-    capabilitiesOf(system).mayDiverge && isEdited(recorded) === false && existsSync(fileBeside(caseFile, 'run.json'));
-  const { run, result } = await (isExact(system) && !hasOriginal
-    ? runCase(opened, { trace: true })
+    keepsOriginal(system) && isEdited(recorded) === false && existsSync(fileBeside(caseFile, 'run.json'));
+  const { runsExperiments } = capabilitiesOf(system);
+  const { run, result } = await ((isExact(system) || runsExperiments) && !hasOriginal
+    ? runCase(opened, { trace: !runsExperiments })
     : confirmFailure(system, await readSavedRun(system, caseFile, recorded.plan), { trace: true }));
   const { shrunk } = recorded;
   const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);

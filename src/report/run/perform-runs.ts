@@ -44,6 +44,9 @@ export async function performRuns(
   const systems = systemsOf(catalog, head.settings);
   const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
   const isRealTime = !systems.every(isExact);
+  // Such a run takes a minute, so it should show its progress and keep its logs.
+  const isOneLongRun = numbers.total === 1 && queue === 'local' && capabilitiesOf(systems[0]!).runsExperiments;
+  const isNarrated = isRealTime || isOneLongRun;
   const limits = { ...options, stopsIfBroken: mayBlock || isRealTime };
   const isReportWanted = options.out !== undefined;
   const finished = {
@@ -55,7 +58,7 @@ export async function performRuns(
     ...(guarantee && { guarantee }),
   };
   tuneV8();
-  if (!isRealTime && options.save !== true) {
+  if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);
     const runs = numbers.countInShard(head.shard) - results.count;
     const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
@@ -75,7 +78,7 @@ export async function performRuns(
   const engine = inPlaceEngine(catalog.systems, {
     directory: join(directory, RUNS_FOLDER),
     signal,
-    ...(isRealTime && narrateRuns(terminal)),
+    ...(isNarrated && narrateRuns(terminal)),
     onSaved: (checked) => void (lastRun = checked),
   });
   // A progress bar would overwrite the lines about each run.
@@ -83,7 +86,7 @@ export async function performRuns(
     results,
     engine,
     limits,
-    isRealTime ? { ...terminal, isInteractive: false } : terminal,
+    isNarrated ? { ...terminal, isInteractive: false } : terminal,
   );
   return { ...finished, ended, lastRun };
 }

@@ -12,7 +12,7 @@ import { isViolated, type Measured, type OtherRuns } from '../html/report-view.t
 export const CAMPAIGN_FILE = 'campaign.jsonl';
 const CASES_FOLDER = 'cases';
 /** JSON files that belong to a case. */
-const BESIDE_CASES = /(^|\.)(explain|run)\.json$/;
+const BESIDE_CASES = /(^|\.)(explain|run|cause-\d+)\.json$/;
 
 /** Reads an optional file of the report. A corrupt file is reported and yields undefined. */
 export type Tolerance = <T>(path: string, read: () => T | Promise<T>) => Promise<T | undefined>;

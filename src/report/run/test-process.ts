@@ -30,8 +30,10 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
   const first = seeds?.[0] ?? 1;
   const preset = faults && { faults: faultListName(faults.join() || 'none') };
   const settings = chooseSettings(catalog, [name], { ...options, ...preset }, first);
-  const isSlow = systemsOf(catalog, settings).some((system) => capabilitiesOf(system).isSlow);
-  const last = seeds?.[1] ?? (live ? first : isSlow ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS);
+  const capabilities = systemsOf(catalog, settings).map(capabilitiesOf);
+  const isSlow = capabilities.some((one) => one.isSlow);
+  const needsOneSeed = live || capabilities.every(({ runsExperiments }) => runsExperiments);
+  const last = seeds?.[1] ?? (needsOneSeed ? first : isSlow ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS);
   const results = new MemoryResults(composeHead(catalog, settings, { first, last }));
   const finished = await performRuns(catalog, results, { ...options, bail: 1 }, terminal);
   const reporters: readonly ChosenReporter[] = [

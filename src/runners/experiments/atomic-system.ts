@@ -1,18 +1,25 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
+import { DEFAULT_PRESET } from '../../definition/systems/look-up.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { describeTest } from '../../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 
-/**
- * The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments.
- *
- * @throws ModuleError for a flag that does not apply
- */
+/** The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments. */
 export function atomicSystem(test: ServiceTest, runner: Omit<Runner, 'supports'>): System {
   const system = defineSystem({
     ...describeTest({ ...test, clients: 2 }),
+    defaults: { preset: DEFAULT_PRESET, operations: 0 },
     workload: test.workload,
-    runner: { ...runner, supports: () => 'an atomicity test interrupts its calls itself' },
+    runner: {
+      ...runner,
+      capabilities: {
+        ...runner.capabilities,
+        isSlow: true,
+        mayBlock: runner.replay === 'exact',
+        runsExperiments: true,
+      },
+      supports: () => 'the only faults of an atomicity test are its interruptions, which `--faults none` turns off',
+    },
   });
   return { ...system, drawOperations: () => [] };
 }

@@ -90,7 +90,10 @@ export class Experimenter {
     const repeats = (): number =>
       repeatedAmong(trials.filter(isComparable).map((one) => specification.compare(one))).length;
     while (repeats() > 0 && repeats() < MIN_REPEATS && MIN_REPEATS - repeats() <= MAX_TRIALS - trials.length) {
+      const { calls } = this.#service.environment;
+      calls.findsSources = true;
       const { trial: again } = await this.#run(experiment);
+      calls.findsSources = false;
       this.#record(again, isComparable(again) && (await this.#staysDifferent(again)));
       trials.push(again);
     }

@@ -1,15 +1,17 @@
 import { tablesOf } from '../../checkers/atomicity/differences.ts';
 import {
-  type Baseline,
   BASELINE,
+  type Baseline,
   type Experiment,
   EXPERIMENTER,
   type ExperimentRequest,
   LAST_TRIAL,
+  nameExperiment,
 } from '../../checkers/atomicity/experiment.ts';
 import { Specification } from '../../checkers/atomicity/specification.ts';
 import type { Plan } from '../../definition/plan.ts';
 import { hostsOf, isDependency } from '../../definition/tests/test.ts';
+import { sameValue } from '../../history/canonical.ts';
 import { Random } from '../../workloads/random.ts';
 import { Experimenter } from './experimenter.ts';
 import type { Profile } from './profile.ts';
@@ -48,7 +50,7 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
 
   // A case needs this too, since it shows which tables are read.
   const drawn = await drawExperiments(experimenter, [...usable], new Random(`${test.name}/${plan.seed}/schedules`));
-  const { experiments = drawn } = plan;
+  const experiments = selectExperiments(plan, drawn);
   for (const [i, experiment] of experiments.entries()) {
     if (i % Math.max(50, Math.ceil(experiments.length / PROGRESS_STEPS)) === 0)
       environment.progress(`experiment ${i + 1} of ${experiments.length}`);
@@ -62,6 +64,13 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   }
   environment.record('nemesis', 'info', 'caveats', describeLimits(service, picksHost));
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await describeGaps(service));
+}
+
+/** A fix usually changes the statements. The schedule of a case then proves little, so all of its operations are added. */
+function selectExperiments({ experiments, preset }: Plan, drawn: readonly Experiment[]): readonly Experiment[] {
+  if (experiments === undefined) return preset === 'none' ? drawn.filter(({ kind }) => kind === 'race') : drawn;
+  const outdated = experiments.filter((one) => !drawn.some((other) => sameValue(one, other))).map(nameExperiment);
+  return [...experiments, ...drawn.filter((one) => outdated.includes(nameExperiment(one)))];
 }
 
 /** Saves the data, and learns what the service does without requests. */

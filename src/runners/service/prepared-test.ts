@@ -5,7 +5,7 @@ import { httpProtocol } from '../../definition/calls/http-protocol.ts';
 import type { Protocol } from '../../definition/calls/protocol.ts';
 import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../definition/plan.ts';
-import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
+import type { RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { buildTestTopology } from '../../definition/tests/describe-test.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
@@ -21,6 +21,7 @@ import {
 } from '../../definition/tests/test.ts';
 import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
+import type { OutputLine } from '../../history/text/output-lines.ts';
 import type { Host } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
@@ -47,7 +48,9 @@ const MIN_MIGRATION_MICROS = 100_000;
 /** Runs begin this long after the migration, so that its timestamps lie in the past and its leases have expired. */
 const MIGRATED_AGE_MICROS = 3_600_000_000;
 
-interface WatchedOptions extends SimulateOptions {
+type LineListener = (line: Pick<OutputLine, 'node' | 'stream' | 'text'>) => void;
+
+interface WatchedOptions extends SimulateOptions, Pick<RunOptions, 'onProgress'> {
   readonly onEvent: () => void;
 }
 
@@ -142,15 +145,21 @@ class PreparedTest {
 
   #runExperiments(plan: Plan, options: WatchedOptions): RunOutput {
     const test = this.#test;
-    return runPhases(plan, { ...options, system: this.#system }, (simulation) => {
+    const { onProgress } = options;
+    const output: OutputLine[] = [];
+    onProgress?.(`starting ${Object.keys(test.nodes).join(', ')}`);
+    const run = runPhases(plan, { ...options, system: this.#system }, (simulation) => {
       const calls = new CallLayer(test);
-      const { cluster, operator } = this.#assemble(simulation, plan, false, { ...options, calls });
+      const onLine: LineListener = (line) =>
+        output.push({ ...line, micros: simulation.kernel.nowMicros, operation: -1 });
+      const { cluster, operator } = this.#assemble(simulation, plan, false, { ...options, calls, onLine });
       cluster.run(() => {
         operator?.start();
-        simulateExperiments(simulation, cluster, { test, plan, calls, sharedModules: this.#sharedModules });
+        simulateExperiments(simulation, cluster, { test, plan, calls, onProgress, sharedModules: this.#sharedModules });
       });
       this.#noteWiring(simulation, cluster);
     });
+    return { ...run, output };
   }
 
   #runClients(plan: Plan, options: WatchedOptions): RunOutput {
@@ -254,7 +263,12 @@ class PreparedTest {
     simulation: Simulation,
     plan: Plan | undefined,
     isMigrated: boolean,
-    { onEvent, interrupt = false, calls }: WatchedOptions & Pick<ClusterOptions, 'calls'>,
+    {
+      onEvent,
+      interrupt = false,
+      calls,
+      onLine,
+    }: WatchedOptions & Pick<ClusterOptions, 'calls'> & { readonly onLine?: LineListener },
   ): { cluster: Cluster; operator?: RoleOperator } {
     const test = this.#test;
     const output = supervisedRolesOf(test).length > 0 ? new LastOutput() : undefined;
@@ -264,7 +278,14 @@ class PreparedTest {
       isInterrupted: interrupt,
       aliases: aliasesOf(test),
       ...(calls && { calls }),
-      onOutput: output && ((host, _stream, text) => text.match(/.+/g)?.forEach((line) => output.add(host, line))),
+      onOutput:
+        (output ?? onLine) &&
+        ((node, stream, lines) => {
+          for (const text of lines.match(/.+/g) ?? []) {
+            output?.add(node, text);
+            onLine?.({ node, stream, text });
+          }
+        }),
     });
     this.#addServers(simulation, cluster, plan?.seed ?? 0, isMigrated, onEvent);
     if (output === undefined) return { cluster };

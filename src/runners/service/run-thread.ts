@@ -1,12 +1,19 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Plan } from '../../definition/plan.ts';
-import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
+import type { RunOptions, RunOutput } from '../../definition/run.ts';
 import type { TestOrigin } from '../../definition/tests/test.ts';
 import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
-import { type PlainRun, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import {
+  type PlainRun,
+  type ProgressReport,
+  REPLIES,
+  type RunReply,
+  type RunRequest,
+  type ThreadData,
+} from './thread-protocol.ts';
 import type { Survey } from './timing.ts';
 import { waitForReply } from './watchdog.ts';
 
@@ -39,15 +46,19 @@ export class RunThread {
     return this.#isAlive;
   }
 
-  /** @throws ModuleError for an invalid test; Error if the run failed or made no progress */
-  simulate(plan: Plan, { log, trace, deviable, breakpoint, interrupt }: SimulateOptions): RunOutput {
+  /** @throws InvalidTestError for an invalid test; Error if the run failed or made no progress */
+  simulate(plan: Plan, { log, trace, deviable, breakpoint, interrupt, onProgress }: RunOptions): RunOutput {
     const options = {
       ...(trace && { trace }),
       ...(deviable && { deviable }),
       ...(breakpoint && { breakpoint }),
       ...(interrupt && { interrupt }),
     };
-    const { operations, ...run } = this.#ask({ plan, options, isLogged: log !== undefined }, log) as PlainRun;
+    const { operations, ...run } = this.#ask(
+      { plan, options, isLogged: log !== undefined },
+      log,
+      onProgress,
+    ) as PlainRun;
     return { ...run, history: new History(operations) };
   }
 
@@ -56,20 +67,24 @@ export class RunThread {
     return this.#ask({ options: {}, isLogged: false }) as Survey;
   }
 
-  #ask(request: RunRequest, log?: EventLog): PlainRun | Survey {
-    const reply = this.#exchange(request);
+  #ask(request: RunRequest, log?: EventLog, onProgress?: RunOptions['onProgress']): PlainRun | Survey {
+    const reply = this.#exchange(request, onProgress);
     for (const entry of reply.log) log?.entries.push(entry);
-    if ('error' in reply) throw reply.isInvalidTest ? new ModuleError(reply.error) : new Error(reply.error);
+    if ('error' in reply) throw reply.isInvalidTest ? new InvalidTestError(reply.error) : new Error(reply.error);
     return reply.result;
   }
 
-  #exchange(request: RunRequest): RunReply {
-    const replies = Atomics.load(this.#counters, REPLIES);
+  #exchange(request: RunRequest, onProgress: RunOptions['onProgress']): RunReply {
+    const before = Atomics.load(this.#counters, REPLIES);
     this.#port.postMessage(request, []);
-    // A debugger may stop the thread for any time.
-    if (request.options.breakpoint !== undefined) Atomics.wait(this.#counters, REPLIES, replies);
-    else if (!waitForReply(this.#counters, replies)) this.#abandon();
-    return receiveMessageOnPort(this.#port)!.message as RunReply;
+    for (let received = before; ; received++) {
+      // A debugger may stop the thread for any time.
+      if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
+      else if (!waitForReply(this.#counters, received)) this.#abandon();
+      const message = receiveMessageOnPort(this.#port)!.message as RunReply | ProgressReport;
+      if (!('progress' in message)) return message;
+      onProgress?.(message.progress);
+    }
   }
 
   #abandon(): never {

@@ -8,7 +8,15 @@ import { EventLog } from '../../simulation/digest.ts';
 import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { prepareTest } from './prepared-test.ts';
-import { PROGRESS, REPLIES, type RunReply, type RunRequest, SUPERVISED, type ThreadData } from './thread-protocol.ts';
+import {
+  PROGRESS,
+  type ProgressReport,
+  REPLIES,
+  type RunReply,
+  type RunRequest,
+  SUPERVISED,
+  type ThreadData,
+} from './thread-protocol.ts';
 
 const { origin, port, counters } = workerData as ThreadData;
 showWaitsIn(counters.subarray(SUPERVISED));
@@ -18,6 +26,14 @@ installPlatform();
 
 const isOfTest = (error: unknown): boolean => error instanceof ServiceError || error instanceof InvalidTestError;
 
+function post(message: RunReply | ProgressReport): void {
+  port.postMessage(message, []);
+  Atomics.add(counters, REPLIES, 1);
+  Atomics.notify(counters, REPLIES);
+}
+
+const onProgress = (progress: string): void => post({ progress });
+
 function run({ plan, options, isLogged }: RunRequest): RunReply {
   const log = new EventLog();
   try {
@@ -25,7 +41,9 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
     const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
     onLongComputation(onEvent);
     const test = prepared.value;
-    const result = plan ? test.run(plan, { ...options, ...(isLogged && { log }), onEvent }) : test.survey(onEvent);
+    const result = plan
+      ? test.run(plan, { ...options, ...(isLogged && { log }), onEvent, onProgress })
+      : test.survey(onEvent);
     return { result, log: log.entries };
   } catch (thrown) {
     const cause = thrown instanceof Error ? thrown.cause : undefined;
@@ -37,9 +55,5 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
 
 port.on('message', (request: RunRequest) => {
   // Promises can be drained only in a callback of the event loop itself.
-  setImmediate(() => {
-    port.postMessage(run(request), []);
-    Atomics.add(counters, REPLIES, 1);
-    Atomics.notify(counters, REPLIES);
-  });
+  setImmediate(() => post(run(request)));
 });

@@ -1,5 +1,6 @@
 import type { CallSource } from '../../definition/calls/interceptor.ts';
 import type { Plan } from '../../definition/plan.ts';
+import type { RunOptions } from '../../definition/run.ts';
 import { allHosts, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
 import { isEffect } from '../../history/effects.ts';
 import { outside } from '../../hosts/node/process/context.ts';
@@ -22,6 +23,7 @@ interface Options {
   readonly plan: Plan;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly calls: CallSource;
+  readonly onProgress: RunOptions['onProgress'];
 }
 
 /**
@@ -33,7 +35,7 @@ interface Options {
 export function simulateExperiments(
   simulation: Simulation,
   cluster: Cluster,
-  { test, plan, sharedModules, calls }: Options,
+  { test, plan, sharedModules, calls, onProgress }: Options,
 ): void {
   const { kernel, recorder } = simulation;
   let seen = 0;
@@ -57,7 +59,7 @@ export function simulateExperiments(
           ),
         );
       },
-      progress: () => undefined,
+      progress: (message) => outside(() => onProgress?.(message)),
     };
     const done = process.call(async () => {
       const { workload, setup } = await load();

@@ -14,7 +14,7 @@ export interface ThreadData {
   readonly counters: Int32Array;
 }
 
-/** Index of the number of replies that the thread has posted. */
+/** Index of the number of replies and reports that the thread has posted. */
 export const REPLIES = 0;
 /** Index of a number that changes whenever the thread makes progress. */
 export const PROGRESS = 1;
@@ -31,6 +31,11 @@ export interface RunRequest {
 /** A run as plain data. */
 export interface PlainRun extends Omit<RunOutput, 'history'> {
   readonly operations: readonly Operation[];
+}
+
+/** Any number of these precede a reply. */
+export interface ProgressReport {
+  readonly progress: string;
 }
 
 export type RunReply = { readonly log: readonly LoggedEvent[] } & (

@@ -15,7 +15,9 @@ export function waitForReply(counters: Int32Array, replies: number): boolean {
   let progress = Atomics.load(counters, PROGRESS);
   let checkedAt = cpuMillis();
   let stuckMillis = 0;
-  while (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) === 'timed-out') {
+  while (Atomics.load(counters, REPLIES) === replies) {
+    // The notification of an earlier message can arrive late.
+    if (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) !== 'timed-out') continue;
     const used = cpuMillis() - checkedAt;
     checkedAt += used;
     // Real time counts only for an idle process, since a busy machine can delay a thread for minutes. The CPU time

@@ -139,7 +139,7 @@ export class SettingTally {
     this.#marks.add(result);
     this.#first = Math.min(this.#first, result.seed);
     this.#last = Math.max(this.#last, result.seed);
-    const guarantees = violationsOf(result).map(({ guarantee }) => guarantee);
+    const guarantees = [...new Set(violationsOf(result).map(({ guarantee }) => guarantee))];
     if (guarantees.length > 0) this.failures.push({ seed: result.seed, guarantees });
   }
 

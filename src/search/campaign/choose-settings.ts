@@ -85,13 +85,20 @@ function selectExport(
   return [[selected.name], others];
 }
 
-function refuseUnreadFlags(system: System, { ops }: PlanOptions): void {
+function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void {
   const { name, options, source, turns } = system;
   if (source?.options['live'] === true && !capabilitiesOf(system).isLive)
     throw new UsageError(`${name} has no live form: only tests of node(), command() and stores have one.`);
   const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
+  const [inapplicable] = Object.entries({ ...source?.options, ops, scenario }).filter(
+    ([flag, value]) => value !== undefined && flag !== 'live' && flag !== 'proxies',
+  );
+  if (inapplicable !== undefined && capabilitiesOf(system).runsExperiments)
+    throw new UsageError(
+      `${flagOf(inapplicable[0])} does not apply to an atomicity test, which chooses its own requests.`,
+    );
   if (ops !== undefined && turns !== undefined)
     throw new UsageError('--ops does not apply to live runs; use --time-limit and --pace.');
 }

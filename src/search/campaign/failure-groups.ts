@@ -43,7 +43,8 @@ export class FailureGroups {
   add(result: SeedResult): void {
     for (const violation of violationsOf(result)) {
       const { system, variant, outsideFaultModel } = result;
-      const key = JSON.stringify([system, variant, outsideFaultModel, violation.guarantee, violation.anomaly.kind]);
+      const { kind, cause = kind } = violation.anomaly;
+      const key = JSON.stringify([system, variant, outsideFaultModel, violation.guarantee, cause]);
       let alike = this.#clusters.get(key);
       if (alike === undefined) this.#clusters.set(key, (alike = new Map()));
       addTo(alike, violation, result);
@@ -103,7 +104,8 @@ function mergeByCommonFaults(clusters: readonly Cluster[]): readonly FailureGrou
     const { system, variant, outsideFaultModel } = fastest;
     const { guarantee, anomaly } = first.violation;
     const signature = { system, variant, outsideFaultModel, guarantee, anomaly: anomaly.kind, faults: common };
-    return { signature, runs, fastest, message };
+    const { cause } = anomaly;
+    return { signature: { ...signature, ...(cause !== undefined && { cause }) }, runs, fastest, message };
   });
 }
 
@@ -126,14 +128,18 @@ export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsi
   readonly guarantee: string;
   /** Kind of the anomaly. */
   readonly anomaly: string;
+  /** See `Anomaly.cause`. */
+  readonly cause?: string;
   /** The kinds of faults that all these failures had, sorted. */
   readonly faults: readonly FaultKind[];
 }
 
-/** The guarantees that a run violates, in the order of the claim. */
+/** The guarantees that a run violates, in the order of the claim; once for each cause, if their checks name causes. */
 export function violationsOf({ claimResult }: Pick<RunResult, 'claimResult'>): readonly Violation[] {
   return claimResult.guarantees.flatMap(({ name, verdict }) =>
-    verdict.verdict === 'violated' ? [{ guarantee: name, anomaly: verdict.anomalies[0] }] : [],
+    (verdict.verdict === 'violated' ? verdict.anomalies : [])
+      .filter(({ cause }, i) => i === 0 || cause !== undefined)
+      .map((anomaly) => ({ guarantee: name, anomaly })),
   );
 }
 
@@ -167,8 +173,8 @@ export async function diagnoseGroups(
 
 /** Groups without a diagnosis keep their own keys, since their signatures differ. */
 function keyOf({ signature, necessary }: DiagnosedGroup): string {
-  const { faults, system, variant, outsideFaultModel, guarantee, anomaly } = signature;
-  return JSON.stringify([system, variant, outsideFaultModel, guarantee, anomaly, necessary ?? { faults }]);
+  const { faults, system, variant, outsideFaultModel, guarantee, anomaly, cause } = signature;
+  return JSON.stringify([system, variant, outsideFaultModel, guarantee, anomaly, cause, necessary ?? { faults }]);
 }
 
 function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {

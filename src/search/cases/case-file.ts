@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
+import { operationsOf } from '../../checkers/atomicity/experiment.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { HasSource } from '../../definition/systems/code-source.ts';
@@ -11,10 +12,10 @@ import { isFields } from '../../history/text/values.ts';
 import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { whyNoRollback } from '../../nemesis/upgrade.ts';
-import { runnerOf } from '../../runners/runner-of.ts';
+import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import { compileSchema } from '../../support/schemas.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { parseName, UnknownNameError } from '../../support/unknown-name-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
@@ -222,6 +223,12 @@ export function validateCase(systems: readonly System[], path: string, given: un
     );
   if (plan.isColdStart !== undefined && system.measure === undefined)
     throw new CaseError(path, 'field "plan.isColdStart" applies only to simulated services.');
+  if (plan.experiments !== undefined && !capabilitiesOf(system).runsExperiments)
+    throw new CaseError(path, 'field "plan.experiments" applies only to atomicity tests.');
+  if (plan.operations.length > 0 && capabilitiesOf(system).runsExperiments)
+    throw new CaseError(path, 'field "plan.operations" must be empty in an atomicity test.');
+  for (const name of plan.experiments?.flatMap(operationsOf) ?? [])
+    lookUp(path, 'experiments', () => parseName('operation', name, Object.keys(system.claim.operations)));
   checkReferences(path, plan, system);
   try {
     system.build(new Simulation(plan.seed), plan);

@@ -14,8 +14,17 @@ import { findDivergence } from './replay.ts';
 const MAX_ENTRY_LENGTH = 200;
 
 /** Whether a run is a failure that the same plan should give again, but might not. */
-export function needsConfirmation(system: System, { result }: CheckedRun): boolean {
-  return capabilitiesOf(system).mayDiverge && isExact(system) && result.claimResult.verdict === 'violated';
+export function needsConfirmation(system: System, { run, result }: CheckedRun): boolean {
+  const { mayDiverge, runsExperiments } = capabilitiesOf(system);
+  // The cases of a run of all experiments have other plans than the run itself.
+  if (runsExperiments && run.plan.experiments === undefined) return false;
+  return mayDiverge && isExact(system) && result.claimResult.verdict === 'violated';
+}
+
+/** Whether a failing run is kept whole, since its plan might not give it again, or only after minutes. */
+export function keepsOriginal(system: System): boolean {
+  const { mayDiverge, runsExperiments } = capabilitiesOf(system);
+  return mayDiverge || runsExperiments;
 }
 
 /**

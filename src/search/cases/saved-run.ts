@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { type Interruption, type Race, type Trial, TRIAL } from '../../checkers/atomicity/experiment.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
 import type { Plan } from '../../definition/plan.ts';
@@ -17,12 +18,14 @@ import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
+import { violationsOf } from '../campaign/failure-groups.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
 import { completeRun } from '../plans/run-plan.ts';
 import { withSkippedFaults } from '../plans/skipped-faults.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { caseOf, readJson, writeCase } from './case-file.ts';
-import { confirmFailure } from './confirm-failure.ts';
+import { causeFile } from './cause-file.ts';
+import { confirmFailure, keepsOriginal } from './confirm-failure.ts';
 
 /** Options of `runAndSave`. */
 export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' | 'onProgress'> {
@@ -67,7 +70,7 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
   const first = check(
     await runnerOf(system).run(plan, {
       system,
-      trace: true,
+      trace: !capabilitiesOf(system).runsExperiments,
       directory: reserved.directory,
       signal: AbortSignal.any([violation.signal, ...(signal ? [signal] : [])]),
       ...(onProgress && { onProgress }),
@@ -183,7 +186,7 @@ export async function saveRun(
 ): Promise<void> {
   const { plan: _, history, invokedAt: __, stacks: ___, ...rest } = checked.run;
   await writeHistory(fileBeside(caseFile, 'history.jsonl'), history);
-  if (!isExact(system) || capabilitiesOf(system).mayDiverge)
+  if (!isExact(system) || keepsOriginal(system))
     writeAtomically(fileBeside(caseFile, 'run.json'), JSON.stringify(rest));
   const isUnreplayable = capabilitiesOf(system).mayDiverge && (!isExact(system) || rest.unreplayable !== undefined);
   writeCase(caseFile, {
@@ -191,6 +194,18 @@ export async function saveRun(
     ...(isUnreplayable && { isUnreplayable }),
     ...(shrunk && { shrunk }),
   });
+  if (checked.run.plan.experiments === undefined) writeCauses(caseFile, checked);
+}
+
+/** The evidence of a cause is one trial. */
+function writeCauses(caseFile: string, { run: { plan, history }, result }: CheckedRun): void {
+  for (const [i, { guarantee, anomaly }] of violationsOf(result).entries()) {
+    const entry = history.observations(TRIAL).find(({ index }) => index === anomaly.operations[0]);
+    if (anomaly.cause === undefined || entry === undefined) continue;
+    const experiments = [(entry.value as Trial).experiment as Race | Interruption];
+    const expected = { guarantee, kind: anomaly.kind };
+    writeCase(causeFile(caseFile, plan, i), { format: 'capcheck-case/1', plan: { ...plan, experiments }, expected });
+  }
 }
 
 /**

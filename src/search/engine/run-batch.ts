@@ -1,13 +1,13 @@
 import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { type PlanRequest, requestOf } from '../../definition/plan.ts';
-import { systemNamed } from '../../definition/systems/look-up.ts';
+import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import { confirmFailure, needsConfirmation, type PackedRun, packRun } from '../cases/confirm-failure.ts';
+import { confirmFailure, keepsOriginal, type PackedRun, packRun } from '../cases/confirm-failure.ts';
 import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
@@ -18,7 +18,7 @@ import { withSkippedFaults } from '../plans/skipped-faults.ts';
 /** The result of a run that was drawn from a request, with all fields of the request. */
 export interface SeedResult extends RunResult {
   readonly operations: number;
-  /** For a failure of supervised processes: the run itself, which its seed might not give again. */
+  /** The run itself, for a failure of a system that `keepsOriginal`. */
   readonly original?: PackedRun;
 }
 
@@ -61,12 +61,13 @@ export async function runBatch(
     try {
       const system = systemNamed(systems, request.system);
       const { run, result } = await runRequest(system, request, saving, deadline);
+      const isKept = isExact(system) && keepsOriginal(system) && result.claimResult.verdict === 'violated';
       outcomes.push({
         result: {
           ...result,
           operations: request.operations,
           claimResult: shortenResult(result.claimResult),
-          ...(needsConfirmation(system, { run, result }) && { original: packRun(run) }),
+          ...(isKept && { original: packRun(run) }),
         },
       });
     } catch (error) {
@@ -105,16 +106,16 @@ function shortenResult(claimResult: ClaimResult): ClaimResult {
 function shortenVerdict(verdict: Verdict): Verdict {
   if (verdict.verdict !== 'violated') return verdict;
   const { exercised, anomalies } = verdict;
-  const [first, ...others] = [...groupBy(anomalies, ({ kind }) => kind).values()]
-    .slice(0, KINDS_SHOWN)
-    .flatMap(describeFirst);
+  const [first, ...others] = [...groupBy(anomalies, ({ kind, cause }) => cause ?? kind).values()]
+    .flatMap(describeFirst)
+    .filter(({ cause }, i) => cause !== undefined || i < KINDS_SHOWN);
   return { verdict: 'violated', exercised, anomalies: [first ?? anomalies[0], ...others] };
 }
 
 function describeFirst(ofOneKind: readonly Anomaly[]): readonly Anomaly[] {
   const [first] = ofOneKind;
   if (first === undefined) return [];
-  const { kind, parts, message, operations, source } = first;
+  const { kind, parts, message, operations, source, cause } = first;
   const found = ofOneKind.reduce((sum, { count = 1 }) => sum + count, 0);
   return [
     {
@@ -123,6 +124,7 @@ function describeFirst(ofOneKind: readonly Anomaly[]): readonly Anomaly[] {
       message,
       operations,
       ...(source !== undefined && { source }),
+      ...(cause !== undefined && { cause }),
       ...(found > 1 ? { count: found } : {}),
     },
   ];

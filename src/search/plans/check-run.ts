@@ -1,4 +1,3 @@
-import { TRIAL } from '../../checkers/atomicity/experiment.ts';
 import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
 import { type ClaimResult, untestedResult } from '../../checkers/core/claims/claim-result.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
@@ -12,6 +11,7 @@ import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { whyNotAsPlanned } from './dropped-operations.ts';
 import { countErrorsWithoutFaults } from './errors-without-faults.ts';
 import { withSources } from './invariant-sources.ts';
@@ -28,7 +28,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
   const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending } = run;
   const { whyUntested = whyNotAsPlanned(system, run) } = run;
   // The errors of a model are part of its design, and experiments provoke theirs.
-  const areErrorsExpected = system.runner === undefined || run.history.observations(TRIAL).length > 0;
+  const areErrorsExpected = system.runner === undefined || capabilitiesOf(system).runsExperiments;
   const errorsWithoutFaults = areErrorsExpected ? [] : countErrorsWithoutFaults(run.history);
   const { variant, preset, outsideFaultModel, seed, scenario } = plan;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
@@ -43,7 +43,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
     ...(whyUntested === undefined ? checked : untestedResult(checked, whyUntested)),
     ...(caveats.length > 0 && { caveats }),
     ...(faultEffects && { faultEffects }),
-    ...(clientErrors && { clientErrors }),
+    ...(clientErrors && !areErrorsExpected && { clientErrors }),
     ...(errorsWithoutFaults.length > 0 && { errorsWithoutFaults }),
   };
   return {

@@ -28,11 +28,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const name = result.system;
   return (
     <header>
-      {!isAlone && (
-        <nav aria-label="Breadcrumb">
-          <a href="index.html">Report</a> / <a href={systemPageName(name)}>{name}</a> / seed {result.seed}
-        </nav>
-      )}
+      {!isAlone && <Breadcrumb result={result} />}
       <div class="opening">
         <div>
           <p class="overline">
@@ -84,7 +80,21 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   );
 }
 
-function Notes({ view, claimResult }: { readonly view: CaseView; readonly claimResult: ClaimResult }): VNode | null {
+export function Breadcrumb({ result: { system, seed } }: { readonly result: RunResult }): VNode {
+  return (
+    <nav aria-label="Breadcrumb">
+      <a href="index.html">Report</a> / <a href={systemPageName(system)}>{system}</a> / seed {seed}
+    </nav>
+  );
+}
+
+export function Notes({
+  view,
+  claimResult,
+}: {
+  readonly view: CaseView;
+  readonly claimResult: ClaimResult;
+}): VNode | null {
   const skipped = view.isSimulated ? [] : describeSkipped(claimResult.skippedFaults);
   const notes = [...(claimResult.caveats ?? []), ...skipped, ...describeClientView(claimResult)];
   if (notes.length === 0) return null;
@@ -193,7 +203,7 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
 }
 
 /** The violation or, without one, the guarantees that hold and those that are undecided. */
-function headlineOf({ witness, claim, guarantees, history }: CaseView): string {
+export function headlineOf({ witness, claim, guarantees, history }: CaseView): string {
   if (witness !== undefined) return violationSentence(witness, claim);
   const operations = countOf(history.invocations.length, 'operation');
   const [open] = guarantees.flatMap(({ name, verdict }) =>

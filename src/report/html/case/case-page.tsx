@@ -1,6 +1,8 @@
 import type { VNode } from 'preact';
+import { analysisOf } from '../../../checkers/atomicity/atomicity.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { words } from '../../../history/text/plain-text.ts';
+import { ExperimentsPage } from '../experiments/experiments-page.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
 import { LinearizationSection } from '../linearization/linearization-section.tsx';
 import { packSubject, type PageData } from '../page-data.ts';
@@ -22,8 +24,8 @@ import { Traffic } from './traffic.tsx';
 export interface PageContent {
   readonly title: string;
   readonly body: VNode;
-  /** For the page's script. */
-  readonly data: PageData;
+  /** For the page's script, if the page has a timeline. */
+  readonly data?: PageData;
 }
 
 /** The page of a run. If `isAlone`, it has no links to the report. */
@@ -36,8 +38,11 @@ export function caseContent(
   const { result } = failure;
   const what = view.witness === undefined ? 'run' : words(view.witness.anomaly.kind);
   const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
+  const title = `${what} in ${who}, seed ${result.seed} · capcheck`;
+  const analysis = analysisOf(system?.claim.guarantees ?? [], view.history);
+  if (analysis !== undefined) return { title, body: <ExperimentsPage {...{ view, failure, analysis, isAlone }} /> };
   return pageOf(
-    `${what} in ${who}, seed ${result.seed} · capcheck`,
+    title,
     view,
     failure,
     <CaseHeader view={view} failure={failure} isAlone={isAlone} />,

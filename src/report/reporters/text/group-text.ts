@@ -10,8 +10,8 @@ export function describeGroup({ signature, necessary, runs, message }: KeptGroup
 }
 
 /** Such as `external-consistency violated, stale-order`. */
-export function titleOf({ guarantee, anomaly }: KeptGroup['signature']): string {
-  return `${guarantee} violated, ${shownKind(guarantee, anomaly)}`;
+export function titleOf({ guarantee, anomaly, cause }: KeptGroup['signature']): string {
+  return `${guarantee} violated, ${shownKind(guarantee, anomaly)}${cause === undefined ? '' : ` (${cause})`}`;
 }
 
 function describeFaults({ faults }: KeptGroup['signature'], runs: number): string {

@@ -1,0 +1,50 @@
+import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
+import { FIXES } from '../../checkers/atomicity/classify.ts';
+import { anomalyOf } from '../../checkers/atomicity/describe.ts';
+import { printable } from '../../history/text/plain-text.ts';
+import { caseCommand } from '../../report/command-line.ts';
+import { FATES, letterOf, shortText, stepsOf } from '../../report/html/experiments/steps.ts';
+import { writeCasePage } from '../../report/html/write-report.ts';
+import { loadFailureCase } from '../../report/run/load-failure.ts';
+import { exitCodeOf } from '../../report/terminal.ts';
+import { causeFile } from '../../search/cases/cause-file.ts';
+import type { OpenedCase } from '../../search/cases/recorded-case.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import type { CommandInput } from '../command.ts';
+import { type OptionName, refuseFlags } from '../options/table.ts';
+
+/**
+ * Stands in for `shrink` and `explain` in an atomicity test. A cause has a minimal case already, and its calls are its
+ * explanation. Returns the exit code.
+ */
+export async function showExperiments({ given, terminal }: CommandInput, opened: OpenedCase): Promise<number> {
+  const { system, path } = opened;
+  const others = (Object.keys(given) as OptionName[]).filter((name) => name !== 'module');
+  refuseFlags(given, others, 'does not apply to an atomicity test, whose cases need no search');
+  const failure = await loadFailureCase(opened);
+  const { run, result } = failure;
+  const causes = analysisOf(system.claim.guarantees, run.history)?.causes ?? [];
+  if (causes.length === 0) throw new UsageError(`${path} violates nothing.`);
+  const lines = causes.flatMap((findings, i) => {
+    const { headline, kind, message } = anomalyOf(findings);
+    const fix = FIXES[findings[0]!.diagnosis.kind];
+    return [
+      headline!.message,
+      ...stepsOf(findings[0]!).flatMap(({ request, calls, isRelevant }) =>
+        (isRelevant ? calls : []).map((call) => {
+          const remarks = [call.fate && FATES[call.fate], call.source].flatMap((text) => (text ? [` (${text})`] : []));
+          return `  ${letterOf(request)}  ${shortText(call)}${call.reply ? ` → ${call.reply.text}` : ''}${remarks.join('')}`;
+        }),
+      ),
+      ...findings[0]!.trial.replies.map(
+        ({ operation, outcome, text }, request) => `  ${letterOf(request)}  ${operation} ends: ${outcome} ${text}`,
+      ),
+      `${kind}: ${message}`,
+      ...(fix === undefined ? [] : [`usual fix: ${fix}`]),
+      `reproduce this one experiment: ${caseCommand(system, 'replay', causeFile(path, run.plan, i))}`,
+      '',
+    ];
+  });
+  terminal.out(`${lines.map(printable).join('\n')}\npage: ${writeCasePage(path, failure, system)}\n`);
+  return exitCodeOf(result.claimResult.verdict);
+}

@@ -1,0 +1,47 @@
+import type { VNode } from 'preact';
+import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
+import { operationsOf, type Trial } from '../../../checkers/atomicity/experiment.ts';
+import { ScrollTable } from '../document.tsx';
+
+/** The number of trials of each pair and of each interrupted operation, with links to the causes that they show. */
+export function ExperimentMatrix({ analysis: { trials, compared, causes } }: { readonly analysis: Analysis }): VNode {
+  const names = [...new Set(trials.flatMap(({ replies }) => replies.map(({ operation }) => operation)))];
+  const cellOf = (...operations: readonly string[]): VNode => {
+    const isOwn = ({ trial }: { readonly trial: Trial }): boolean =>
+      operationsOf(trial.experiment).join() === operations.toSorted().join();
+    const numbers = causes.flatMap((findings, i) => (findings.some(isOwn) ? [i + 1] : []));
+    const count = compared.filter(isOwn).length;
+    return (
+      <td key={operations.join()} class={numbers.length > 0 ? 'heat-2' : count > 0 ? 'heat-0' : 'heat-none'}>
+        {count > 0 ? count : '–'}
+        {numbers.map((number) => (
+          <a key={number} href={`#cause-${number}`}>
+            cause {number}
+          </a>
+        ))}
+      </td>
+    );
+  };
+  return (
+    <ScrollTable caption="The number of trials. Operations that share no data are not raced." class="heat matrix">
+      <thead>
+        <tr>
+          {['operation', 'interrupted', ...names].map((name, i) => (
+            <th key={i} scope="col">
+              {name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {names.map((name, i) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            {cellOf(name)}
+            {names.map((other, j) => (j <= i ? cellOf(name, other) : <td key={other} />))}
+          </tr>
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
+}

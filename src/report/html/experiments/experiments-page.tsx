@@ -1,0 +1,115 @@
+import type { VNode } from 'preact';
+import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
+import { ANOMALIES, FIXES } from '../../../checkers/atomicity/classify.ts';
+import { anomalyOf } from '../../../checkers/atomicity/describe.ts';
+import { tablesOf } from '../../../checkers/atomicity/differences.ts';
+import { nameExperiment, operationsOf } from '../../../checkers/atomicity/experiment.ts';
+import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
+import { causeFile } from '../../../search/cases/cause-file.ts';
+import { caseCommand } from '../../command-line.ts';
+import { CaseFacts } from '../case/case-facts.tsx';
+import { Breadcrumb, headlineOf, Notes } from '../case/case-header.tsx';
+import type { CaseView } from '../case/case-view.ts';
+import type { FailureCase } from '../report-view.ts';
+import { CallsTable } from './calls-table.tsx';
+import { ExperimentMatrix } from './experiment-matrix.tsx';
+import { RowsTable } from './rows-table.tsx';
+
+interface Props {
+  readonly view: CaseView;
+  readonly failure: FailureCase;
+  readonly analysis: Analysis;
+}
+
+/** The page of a run of an atomicity test: each cause with its calls and rows, and then all that was tested. */
+export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
+  const { view, failure, analysis } = props;
+  const { result } = failure;
+  const anomalies = analysis.causes.map(anomalyOf);
+  return (
+    <main id="content">
+      <header>
+        {!isAlone && <Breadcrumb result={result} />}
+        <p class="overline">
+          {result.system} · atomicity {result.claimResult.verdict}
+        </p>
+        <h1 class="sentence">
+          {anomalies.length > 1
+            ? `Requests leave states that no serial order gives, with ${anomalies.length} causes.`
+            : headlineOf(view)}
+        </h1>
+        {anomalies.length > 1 && (
+          <ol>
+            {anomalies.map(({ cause, kind }, i) => (
+              <li key={cause}>
+                <a href={`#cause-${i + 1}`}>{cause}</a>{' '}
+                {kind !== 'not-atomic' && <span class="quiet">{words(kind)}</span>}
+              </li>
+            ))}
+          </ol>
+        )}
+      </header>
+      {anomalies.map(({ cause }, position) => (
+        <Cause key={cause} {...props} title={cause!} position={position} />
+      ))}
+      <section aria-labelledby="experiments">
+        <h2 id="experiments">All experiments</h2>
+        <ExperimentMatrix analysis={analysis} />
+        <Notes view={view} claimResult={result.claimResult} />
+      </section>
+      <CaseFacts view={view} />
+    </main>
+  );
+}
+
+function Cause({
+  view,
+  failure,
+  analysis,
+  title,
+  position,
+}: Props & { readonly title: string; readonly position: number }): VNode {
+  const findings = analysis.causes[position]!;
+  const finding = findings[0]!;
+  const {
+    diagnosis: { kind },
+    trial,
+    differences,
+    repeats,
+    attempts,
+  } = finding;
+  const [, ...others] = new Set(findings.map((one) => nameExperiment(one.trial.experiment)));
+  const names = operationsOf(trial.experiment).map((name) => `'${name}'`);
+  const entries = tablesOf(differences).map(
+    (table) => `{ operations: [${names.join(', ')}], table: '${table}', reason: '…' }`,
+  );
+  const id = `cause-${position + 1}`;
+  return (
+    <section aria-labelledby={id}>
+      <h2 id={id}>
+        {position + 1}. {title}
+      </h2>
+      <p class="standing bug">
+        {kind !== 'not-atomic' && <strong>{asSentence(words(kind))} </strong>}
+        {ANOMALIES[kind]}
+        {kind in FIXES && (
+          <>
+            <br />
+            <strong>Usual fix.</strong> {FIXES[kind]}
+          </>
+        )}
+      </p>
+      <CallsTable finding={finding} />
+      <RowsTable finding={finding} specification={analysis.specification} />
+      <p class="quiet">
+        It happened in {repeats} of {countOf(attempts, 'trial')} of this experiment
+        {others.length > 0 && `, and also in ${others.join(', ')}`}. If it is harmless, add{' '}
+        <code>{entries.join(', ')}</code> to <code>accept</code>.
+      </p>
+      <p class="reproduce">
+        <span>Reproduce:</span>{' '}
+        <code>{caseCommand(view.system ?? {}, 'replay', causeFile(failure.caseFile, failure.run.plan, position))}</code>
+      </p>
+    </section>
+  );
+}

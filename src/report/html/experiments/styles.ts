@@ -1,0 +1,23 @@
+/** The part of the stylesheet for the calls and rows of an atomicity test. */
+export const EXPERIMENTS = `
+.calls, .states { table-layout: fixed; min-width: 44rem; }
+.calls th, .calls td { border-left: 4px solid transparent; padding: .1rem 1rem .1rem .4rem; }
+.calls thead th { padding-bottom: .4rem; }
+.calls thead b { color: var(--ink); font-size: 1rem; }
+.calls td { border-bottom: 0; }
+.calls td.transaction { border-left-color: var(--ok); }
+.calls tfoot td { border-top: 1px solid var(--strong-rule); padding-top: .4rem; }
+.calls summary { padding: 0 .4rem; font-size: .8rem; color: var(--quiet); }
+.call { padding: .15rem .4rem; border: 1px solid transparent; border-radius: 4px; }
+.call > * { display: block; }
+.call.proof { border-color: var(--bad); background: var(--bad-ground); }
+.call:not(.proof) .reply { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
+.call .fate { color: var(--info); font-size: .8rem; font-weight: 600; }
+.call .source { color: var(--quiet); font-size: .8rem; float: right; margin-left: .6rem; overflow-wrap: anywhere; }
+.states th, .states td { padding-left: .5rem; }
+.states .actual { background: var(--bad-ground); }
+.states th.actual { color: var(--bad); font-weight: 600; }
+.states .row + .row { margin-top: .3rem; padding-top: .3rem; border-top: 1px dashed var(--strong-rule); }
+.states .differs, .states .differs * { color: var(--good); font-weight: 700; }
+.matrix a { display: block; color: var(--ink); font-size: .8rem; }
+`;
