@@ -14,6 +14,27 @@ export interface Snapshot {
   newTables?(): Promise<readonly string[]>;
 }
 
+/** Two versions of the rows of an SQL table, or of one of its partitions. Rows that are in both may be left out. */
+export interface TableVersions {
+  readonly table: string;
+  /** Only if another schema has a table of this name. */
+  readonly schema: string | null;
+  readonly key: readonly string[];
+  readonly old: readonly Row[] | null;
+  readonly now: readonly Row[] | null;
+}
+
+/** Calls name tables without their schema, so that becomes a column. */
+export function compareTables(tables: readonly TableVersions[]): readonly RowChange[] {
+  return [...groupBy(tables, ({ schema, table }) => `${schema}.${table}`).values()].flatMap((partitions) => {
+    const { table, schema, key } = partitions[0]!;
+    const place = schema === null ? {} : { '(schema)': schema };
+    const rows = (version: 'old' | 'now'): readonly Row[] =>
+      partitions.flatMap((partition) => partition[version] ?? []).map((row) => ({ ...place, ...row }));
+    return compareRows(table, key.length === 0 ? key : [...Object.keys(place), ...key], rows('old'), rows('now'));
+  });
+}
+
 /** Compares two versions of a table. Without a key, an update appears as a deletion and an insert. */
 export function compareRows(
   table: string,

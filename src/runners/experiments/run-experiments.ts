@@ -77,7 +77,7 @@ function selectExperiments({ experiments, preset }: Plan, drawn: readonly Experi
 async function watchIdle(service: ServiceUnderTest): Promise<Omit<Baseline, 'isCase'>> {
   const { traffic, waiter } = service;
   await waiter.sleep(AFTER_SETUP_MILLIS);
-  await service.save();
+  await traffic.exclusively(() => service.save());
   const calls = await traffic.learnBackground(IDLE_MILLIS);
   traffic.pause();
   await traffic.drain();

@@ -38,6 +38,19 @@ export class Traffic {
     return this.#paused?.map(({ call }) => call) ?? [];
   }
 
+  /** Performs an action between the transactions of the service, which could otherwise deadlock with it. */
+  async exclusively(action: () => Promise<void>): Promise<void> {
+    this.pause();
+    this.onCall = (held) => {
+      if (held.call.kind === 'begin' || held.call.transaction === undefined) this.#paused!.push(held);
+      else this.send(held, 'forward');
+    };
+    await this.drain();
+    await action();
+    this.onCall = undefined;
+    this.resume();
+  }
+
   /** Watches the idle service, and returns the calls of its background work. */
   async learnBackground(millis: number): Promise<readonly Call[]> {
     const calls: Call[] = [];

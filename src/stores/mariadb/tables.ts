@@ -2,8 +2,8 @@
 // triggers for cascading foreign keys.
 import { isUtf8 } from 'node:buffer';
 import type * as Mysql from 'mysql2/promise';
-import { IDS_PER_SEQUENCE, MIN_GENERATED_ID, type Row, type RowChange } from '../../checkers/atomicity/experiment.ts';
-import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { IDS_PER_SEQUENCE, MIN_GENERATED_ID, type Row } from '../../checkers/atomicity/experiment.ts';
+import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { connect } from './connection.ts';
 
@@ -13,76 +13,76 @@ const LOCK_WAIT_TIMEOUT = 1205;
 const TABLES = `select table_schema as db, table_name as name, auto_increment as nextId from information_schema.tables
   where table_schema not in ${SYSTEM} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED') order by 1, 2`;
 
-const COLUMNS = `select table_schema as db, table_name as name, column_name as field, column_key = 'PRI' as isKey,
+const SEQUENCES = `select table_schema as db, table_name as name from information_schema.tables where table_type = 'SEQUENCE' order by 1, 2`;
+
+/** Their partitions may have no room for a large id. */
+const PARTITIONED = `select table_schema as db, table_name as name from information_schema.partitions
+  where table_schema not in ${SYSTEM} and partition_method regexp 'RANGE|LIST'`;
+
+const COLUMNS = `select table_schema as db, table_name as name, column_name as field, column_key = 'PRI' as isKey, data_type = 'float' as isFloat,
     extra regexp '(VIRTUAL|STORED) GENERATED' as isComputed, extra = 'auto_increment' and data_type in ('int', 'bigint') as isId
   from information_schema.columns where table_schema not in ${SYSTEM} order by ordinal_position`;
 
-const TRIGGERS = `select trigger_schema as db, trigger_name as name, event_object_table as target, sql_mode as mode,
-    concat(action_timing, ' ', event_manipulation) as event, action_statement as body
-  from information_schema.triggers where trigger_schema not in ${SYSTEM} order by action_order`;
+const TRIGGERS = `select trigger_schema as db, trigger_name as name from information_schema.triggers
+  where trigger_schema not in ${SYSTEM} order by action_order`;
 
 const VIEWS = `select table_name as name, view_definition as body from information_schema.views where table_schema not in ${SYSTEM}`;
 
 const LOCK_WAITS = `select 1 from information_schema.processlist where state = 'User lock' or state like 'Waiting for %lock'`;
 
 type Named = { readonly db: string; readonly name: string };
-type Column = Named & { readonly field: string } & Readonly<Record<'isKey' | 'isComputed' | 'isId', number>>;
+type Column = Named & { readonly field: string } & Readonly<
+    Record<'isKey' | 'isFloat' | 'isComputed' | 'isId', number>
+  >;
+
+type Table = Named & { readonly nextId: number };
+type Query = <Result = Row>(sql: string) => Promise<Result[]>;
+
+const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+const pathOf = ({ db, name }: Named): string => `${quote(db)}.${quote(name)}`;
+/** The text of a FLOAT has only six digits. */
+const valueOf = ({ field, isFloat }: Column): string => (isFloat ? `(${quote(field)} + 0e0)` : quote(field));
 
 export async function saveTables(host: string): Promise<Snapshot> {
-  const session = await connect(host, { dateStrings: true, supportBigNumbers: true, multipleStatements: true });
-  const query = async <Result = Row>(sql: string): Promise<Result[]> => (await session.query(sql))[0] as Result[];
-  const pathOf = ({ db, name }: Named): string => `${session.escapeId(db)}.${session.escapeId(name)}`;
-  const read = async (path: string): Promise<readonly Row[]> => (await query(`select * from ${path}`)).map(toData);
+  const session = await connect(host, {
+    dateStrings: true,
+    jsonStrings: true,
+    supportBigNumbers: true,
+    multipleStatements: true,
+  });
+  const query: Query = async <Result>(sql: string) => (await session.query(sql))[0] as Result[];
 
-  await query('set lock_wait_timeout = 2, innodb_lock_wait_timeout = 10');
-  await bypassTriggers(session);
+  await query(
+    'set autocommit = 1, lock_wait_timeout = 2, innodb_lock_wait_timeout = 10, system_versioning_alter_history = keep',
+  );
+  await bypassTriggers(query);
   await query(
     "set @capcheck = 1, foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'; create database capcheck",
   );
   const columns = groupBy(await query<Column>(COLUMNS), pathOf);
-  const tables = (await query<Named & { nextId: number }>(TABLES)).map((table, i) => {
-    const own = columns.get(pathOf(table))!;
-    return {
-      ...table,
-      path: pathOf(table),
-      copy: `capcheck.t${i}`,
-      key: own.flatMap(({ isKey, field }) => (isKey ? [field] : [])),
-      stored: own.flatMap(({ isComputed, field }) => (isComputed ? [] : [session.escapeId(field)])).join(),
-      hasSequence: own.some(({ isId }) => isId),
-      rows: [] as readonly Row[],
-    };
-  });
-  for (const [i, table] of tables.entries()) {
-    const { path, copy, stored, hasSequence, nextId } = table;
-    table.rows = await read(path);
-    if (table.rows.length > 0) await query(`create table ${copy} as select ${stored} from ${path}`);
-    if (!hasSequence || nextId >= MIN_GENERATED_ID) continue;
-    // A session that never ends its transaction prevents this. The table's new ids are then still learned as generated.
-    await query(`alter table ${path} auto_increment = ${MIN_GENERATED_ID + i * IDS_PER_SEQUENCE}`).catch(
-      (error: Mysql.QueryError) => {
-        if (error.errno !== LOCK_WAIT_TIMEOUT) throw error;
-      },
-    );
+  const all = await query<Table>(TABLES);
+  await moveSequences(
+    query,
+    all.filter((table) => columns.get(pathOf(table))!.some(({ isId }) => isId)),
+  );
+  const tables: SavedTable[] = [];
+  for (const [i, table] of all.entries()) {
+    const schema = all.some(({ db, name }) => name === table.name && db !== table.db) ? table.db : null;
+    tables.push(await saveTable(query, columns.get(pathOf(table))!, schema, `capcheck.t${i}`));
   }
-  const checksums = async (): Promise<readonly unknown[]> =>
-    tables.length === 0
-      ? []
-      : (await query(`checksum table ${tables.map(({ path }) => path).join()}`)).map((row) => row['Checksum']);
-  const saved = await checksums();
+  const changed = [
+    'select 0 as i from dual where false',
+    ...tables.map(({ ifChanged }, i) => `select ${i} ${ifChanged}`),
+  ];
+  await query(`prepare changed from ${session.escape(changed.join(' union all '))}`);
   const views = await query<{ name: string; body: string }>(VIEWS);
   return {
     views: Object.fromEntries(views.map(({ name, body }) => [name, body.split('`').filter((_, i) => i % 2 === 1)])),
     async restore() {
-      const current = await checksums();
-      const changes: RowChange[] = [];
-      const statements: string[] = [];
-      for (const { name, path, copy, key, stored, rows } of tables.filter((_, i) => current[i] !== saved[i])) {
-        changes.push(...compareRows(name, key, rows, await read(path)));
-        statements.push(`delete from ${path}`);
-        if (rows.length > 0) statements.push(`insert into ${path} (${stored}) select ${stored} from ${copy}`);
-      }
-      if (statements.length > 0) await query(['begin', ...statements, 'commit'].join(';'));
-      return changes;
+      const dirty = (await query<{ i: number }>('execute changed')).map(({ i }) => tables[i]!);
+      const versions = await Promise.all(dirty.map((table) => table.read()));
+      if (dirty.length > 0) await query(['begin', ...dirty.flatMap(({ undo }) => undo), 'commit'].join(';'));
+      return compareTables(versions);
     },
     async hasLockWait() {
       // The table `innodb_trx` would be up to 100 ms old.
@@ -96,13 +96,77 @@ export async function saveTables(host: string): Promise<Snapshot> {
   };
 }
 
+interface SavedTable {
+  /** The end of a query that has a row if the table has changed. */
+  readonly ifChanged: string;
+  readonly undo: readonly string[];
+  read(): Promise<TableVersions>;
+}
+
+async function saveTable(
+  query: Query,
+  columns: readonly Column[],
+  schema: string | null,
+  copy: string,
+): Promise<SavedTable> {
+  const path = pathOf(columns[0]!);
+  const key = columns.flatMap(({ isKey, field }) => (isKey ? [field] : []));
+  const stored = columns.filter(({ isComputed }) => !isComputed);
+  const names = stored.map(({ field }) => quote(field)).join();
+  const values = stored.map((column) => `${valueOf(column)} as ${quote(column.field)}`).join();
+  const rowsOf = async (from: string): Promise<readonly Row[]> =>
+    (await query(`select ${values} from ${from}`)).map(toData);
+  const reader = (old: readonly Row[]) => async () => ({
+    table: columns[0]!.name,
+    schema,
+    key,
+    old,
+    now: await rowsOf(path),
+  });
+  const clear = `delete from ${path}`;
+  if ((await query(`select 1 from ${path} limit 1`)).length === 0)
+    return { ifChanged: `from ${path} having count(*) > 0`, undo: [clear], read: reader([]) };
+
+  await query(`create table ${copy} as select ${names} from ${path}`);
+  // CHECKSUM TABLE ignores the boundaries of columns, and so misses a text that moves to the next one.
+  const checksum = `sum(crc32(md5(concat(${stored.map((column) => `quote(binary ${valueOf(column)})`).join()}))))`;
+  const [saved] = await query<{ sum: string }>(`select ${checksum} as sum from ${copy}`);
+  return {
+    ifChanged: `from ${path} having not (${checksum} <=> ${saved!.sum})`,
+    undo: [clear, `insert into ${path} (${names}) select ${names} from ${copy}`],
+    read: reader(await rowsOf(copy)),
+  };
+}
+
+/** @param tables those with an AUTO_INCREMENT column of at least 32 bits */
+async function moveSequences(query: Query, tables: readonly Table[]): Promise<void> {
+  let start = MIN_GENERATED_ID;
+  // SETVAL ignores a value that is behind the sequence.
+  for (const path of (await query<Named>(SEQUENCES)).map(pathOf))
+    if ((await query(`select 1 from ${path} where maximum_value > ${2 * MIN_GENERATED_ID}`)).length > 0)
+      await query(`do setval(${path}, ${(start += IDS_PER_SEQUENCE)})`);
+  const partitioned = new Set((await query<Named>(PARTITIONED)).map(pathOf));
+  for (const table of tables) {
+    if (table.nextId >= MIN_GENERATED_ID || partitioned.has(pathOf(table))) continue;
+    // A session that never ends its transaction prevents this. The table's new ids are then still learned as generated.
+    await query(`alter table ${pathOf(table)} auto_increment = ${(start += IDS_PER_SEQUENCE)}`).catch(
+      (error: Mysql.QueryError) => {
+        if (error.errno !== LOCK_WAIT_TIMEOUT) throw error;
+      },
+    );
+  }
+}
+
 /** No setting turns triggers off for one session, so each gets a condition. */
-async function bypassTriggers(session: Mysql.Connection): Promise<void> {
-  const [triggers] = await session.query(TRIGGERS);
-  for (const { db, name, target, mode, event, body } of triggers as Record<string, string>[]) {
-    const head = session.format(`create trigger ?? ${event} on ?? for each row`, [name, target]);
-    await session.query('use ??; set sql_mode = ?; drop trigger ??', [db, mode, name]);
-    await session.query(`${head} if @capcheck is null then ${body}\n; end if`);
+async function bypassTriggers(query: Query): Promise<void> {
+  for (const trigger of await query<Named>(TRIGGERS)) {
+    // The body in `information_schema` lacks the escapes of its strings. Without grant tables, the definer is invalid.
+    const [row] = await query<Record<string, string>>(`show create trigger ${pathOf(trigger)}`);
+    const start = row!
+      ['SQL Original Statement']!.replace(/^.*?\strigger\b/is, 'create trigger')
+      .replace(/\bfor\s+each\s+row\b/i, '$& if @capcheck is null then ');
+    await query(`use ${quote(trigger.db)}; set sql_mode = '${row!['sql_mode']}'; drop trigger ${pathOf(trigger)}`);
+    await query(`${start}\n; end if`);
   }
 }
 

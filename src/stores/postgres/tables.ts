@@ -1,8 +1,8 @@
 // Saves and restores the rows of a running server. A schema of its own has a copy of each table, and triggers mark the
 // tables that change, so that the others cost nothing.
-import { IDS_PER_SEQUENCE, MIN_GENERATED_ID, type Row } from '../../checkers/atomicity/experiment.ts';
+import { IDS_PER_SEQUENCE, MIN_GENERATED_ID } from '../../checkers/atomicity/experiment.ts';
 import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
-import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
+import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
 import { openSession } from './connection.ts';
 
 /** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
@@ -11,6 +11,17 @@ const MAX_REWRITTEN_ROWS = 100;
 const USER_TABLES = `
   select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind = 'r' and nspname !~ '^(pg_|information_schema$|capcheck$)'`;
+
+/** The sequences of columns that may have no room for a large number: by their type, their partitions, or a reference. */
+const NARROW_SEQUENCES = `
+  select id from (
+    select refobjid, adrelid, adnum from pg_depend join pg_attrdef d on classid = 'pg_attrdef'::regclass and objid = d.oid
+    union select objid, refobjid, refobjsubid from pg_depend where classid = 'pg_class'::regclass and deptype = 'i'
+  ) uses (id, owner, place) join pg_attribute on attrelid = owner and attnum = place
+  where atttypid in ('int2'::regtype, 'text'::regtype) or atttypmod >= 0
+    or exists (select from pg_partitioned_table where partrelid = owner and partstrat <> 'h' and place = any(partattrs))
+    or (owner, place) in (select confrelid, confkey[1] from pg_constraint
+      join pg_attribute a on a.attrelid = conrelid and a.attnum = conkey[1] where contype = 'f' and a.atttypid = 'int2'::regtype)`;
 
 const SAVE = `
 set local lock_timeout = '10s';
@@ -29,7 +40,10 @@ select t.oid as id, nspname as schema, true as is_small,
     where indrelid = t.oid and indisprimary order by attnum) as key
 from (${USER_TABLES}) t;
 
-do $$ declare t regclass; size bigint; begin
+do $$ declare t regclass; size bigint; always name; begin
+  for t, always in select tgrelid, tgname from pg_trigger where tgenabled = 'A' loop
+    execute format('alter table %s enable trigger %I', t, always);
+  end loop;
   for t in select id from capcheck.tables loop
     execute format('create trigger capcheck_row after insert or update or delete on %s for each row execute function capcheck.mark()', t);
     execute format('create trigger capcheck_truncate after truncate on %s execute function capcheck.mark()', t);
@@ -62,7 +76,8 @@ begin
 end $$;
 
 select setval(seqrelid, ${MIN_GENERATED_ID} + ${IDS_PER_SEQUENCE} * row_number() over (order by seqrelid)) from pg_sequence
-where seqincrement > 0 and seqmax > 2 * ${MIN_GENERATED_ID} and coalesce(pg_sequence_last_value(seqrelid), seqstart) < ${MIN_GENERATED_ID}`;
+where seqincrement > 0 and seqmax > 2 * ${MIN_GENERATED_ID} and coalesce(pg_sequence_last_value(seqrelid), seqstart) < ${MIN_GENERATED_ID}
+  and seqrelid not in (${NARROW_SEQUENCES})`;
 
 const VIEWS = `
 select json_object_agg(view_name, tables) from (
@@ -74,15 +89,6 @@ const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid n
 /** This function also exists in PGlite, which refuses the view `pg_locks`. */
 const HAS_LOCK_WAIT = 'select exists (select from pg_lock_status() where not granted)';
 
-interface ChangedTable {
-  readonly table: string;
-  /** Only if another schema has a table of this name. */
-  readonly schema: string | null;
-  readonly key: readonly string[];
-  readonly old: readonly Row[] | null;
-  readonly now: readonly Row[] | null;
-}
-
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
   const views = JSON.parse((await query(VIEWS)) || '{}') as Record<string, string[]>;
@@ -91,12 +97,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
     views,
     async restore() {
       const json = (await query('select json_agg(r) from capcheck.restore() r')) || '[]';
-      return (JSON.parse(quoteLongNumbers(json)) as ChangedTable[]).flatMap(({ table, schema, key, old, now }) => {
-        if (schema === null) return compareRows(table, key, old ?? [], now ?? []);
-        const qualify = (rows: readonly Row[] | null): readonly Row[] =>
-          (rows ?? []).map((row) => ({ '(schema)': schema, ...row }));
-        return compareRows(table, key.length === 0 ? key : ['(schema)', ...key], qualify(old), qualify(now));
-      });
+      return compareTables(JSON.parse(quoteLongNumbers(json)) as TableVersions[]);
     },
     hasLockWait: async () => (await query(HAS_LOCK_WAIT)) === 't',
     newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],

@@ -5,6 +5,12 @@ import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { patternOf } from './key-pattern.ts';
 import { openSession, type Send } from './session.ts';
+import { streamCommands, type StreamEntry } from './stream-commands.ts';
+
+/** A key that expires within this time counts as gone. Otherwise, the duration of an experiment would decide its result. */
+const SHORT_TTL_MILLIS = 5_000;
+/** A restored key outlasts the next experiment. */
+const MIN_RESTORED_TTL_MILLIS = 30_000;
 
 type Words = readonly string[];
 
@@ -13,15 +19,15 @@ interface Entry {
   readonly content: Words;
   /** Negative if it does not expire. */
   readonly ttlMillis: number;
-  /** For a type without `write`. */
-  readonly dump?: string;
+  /** They create it. */
+  readonly commands: readonly Words[];
 }
 
 interface DataType {
   /** A command without its key. */
   readonly read: Words;
   /** Only the real server has DUMP and RESTORE, so the common types are written with their own commands. */
-  write?(content: Words): Words;
+  write(key: string, content: Words, send: Send): readonly Words[] | Promise<readonly Words[]>;
   rows(content: Words): readonly Row[];
   /** The column that identifies a row within its key, if there are several. */
   readonly column?: string;
@@ -30,33 +36,43 @@ interface DataType {
 const pairsOf = (words: Words): (readonly [string, string])[] =>
   words.flatMap((word, i) => (i % 2 === 0 ? [[decode(word), decode(words[i + 1]!)] as const] : []));
 
-const OTHER_TYPE: DataType = { read: ['DUMP'], rows: ([value]) => [{ value: decode(value!) }] };
+const OTHER_TYPE: DataType = {
+  read: ['DUMP'],
+  write: (key, content) => [['RESTORE', key, '0', ...content]],
+  rows: ([value]) => [{ value: decode(value!) }],
+};
 
 const TYPES: Readonly<Record<string, DataType>> = {
-  string: { ...OTHER_TYPE, read: ['GET'], write: (content) => ['SET', ...content] },
-  hash: { read: ['HGETALL'], write: (content) => ['HSET', ...content], rows: rowsOfHash, column: '(field)' },
+  string: { ...OTHER_TYPE, read: ['GET'], write: (key, content) => [['SET', key, ...content]] },
+  hash: {
+    read: ['HGETALL'],
+    write: (key, content) => [['HSET', key, ...content]],
+    rows: rowsOfHash,
+    column: '(field)',
+  },
   list: {
     read: ['LRANGE', '0', '-1'],
-    write: (content) => ['RPUSH', ...content],
+    write: (key, content) => [['RPUSH', key, ...content]],
     rows: (content) => content.map((item) => ({ item: decode(item) })),
     column: 'item',
   },
   set: {
     read: ['SMEMBERS'],
-    write: (content) => ['SADD', ...content],
+    write: (key, content) => [['SADD', key, ...content]],
     rows: (content) => content.map((member) => ({ member: decode(member) })),
     column: 'member',
   },
   zset: {
     read: ['ZRANGE', '0', '-1', 'WITHSCORES'],
-    write: (content) => ['ZADD', ...content.toReversed()],
+    write: (key, content) => [['ZADD', key, ...content.toReversed()]],
     rows: (content) => pairsOf(content).map(([member, score]) => ({ member, score })),
     column: 'member',
   },
   stream: {
     read: ['XRANGE', '-', '+'],
+    write: (key, content, send) => streamCommands(send, key, content as unknown as StreamEntry[]),
     rows: (content) =>
-      (content as unknown as [string, Words][]).map(([id, fields]) => ({
+      (content as unknown as StreamEntry[]).map(([id, fields]) => ({
         '(id)': id,
         ...Object.fromEntries(pairsOf(fields)),
       })),
@@ -85,19 +101,26 @@ export async function saveKeys(host: string, password: string | undefined): Prom
     const used = [...(await send('INFO', 'keyspace')).matchAll(/^db(\d+):/gm)].map(([, number]) => Number(number));
     return new Set([0, ...saved.keys(), ...used]);
   };
-  for (const database of await databases()) saved.set(database, await readAll(send, database));
+  for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
   return {
     async restore() {
       const changes: RowChange[] = [];
       for (const database of await databases()) {
         const [old, now] = [saved.get(database) ?? new Map<string, Entry>(), await readAll(send, database)];
         const keys = [...new Set([...old.keys(), ...now.keys()])].sort();
-        changes.push(...keys.flatMap((key) => compareEntries(database, key, old.get(key), now.get(key))));
-        await Promise.all(keys.flatMap((key) => undo(key, old.get(key), now.get(key))).map((words) => send(...words)));
+        const kept = lasting(now);
+        changes.push(...keys.flatMap((key) => compareEntries(database, key, old.get(key), kept.get(key))));
+        const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));
+        // A client that is blocked on a stream must not see it deleted.
+        if (commands.length > 0) await Promise.all([['MULTI'], ...commands, ['EXEC']].map((words) => send(...words)));
       }
       return changes;
     },
   };
+}
+
+function lasting(entries: ReadonlyMap<string, Entry>): ReadonlyMap<string, Entry> {
+  return new Map([...entries].filter(([, { ttlMillis }]) => ttlMillis < 0 || ttlMillis > SHORT_TTL_MILLIS));
 }
 
 /** Leaves the database selected. */
@@ -107,15 +130,13 @@ async function readAll(send: Send, database: number): Promise<ReadonlyMap<string
     const type = await send('TYPE', key);
     if (type === 'none') return [];
     const { read, write } = TYPES[type] ?? OTHER_TYPE;
-    const [content, dump, ttl] = await Promise.all([
+    const [value, ttl] = await Promise.all([
       send<Words | string | null>(read[0]!, key, ...read.slice(1)),
-      write ? undefined : send('DUMP', key),
       send('PTTL', key),
     ]);
-    const hasExpired = content === null || ttl === '-2';
-    return hasExpired
-      ? []
-      : [[key, { type, content: [content].flat(), ttlMillis: Number(ttl), ...(dump && { dump }) }]];
+    if (value === null || ttl === '-2') return [];
+    const content = [value].flat();
+    return [[key, { type, content, ttlMillis: Number(ttl), commands: await write(key, content, send) }]];
   });
   return new Map((await Promise.all(entries)).flat());
 }
@@ -126,6 +147,7 @@ function compareEntries(
   old: Entry | undefined,
   now: Entry | undefined,
 ): readonly RowChange[] {
+  if ((old ?? now) === undefined) return [];
   const place = { ...(database > 0 && { '(database)': database }), '(key)': decode(name) };
   const rowsOf = (entry: Entry | undefined): readonly Row[] =>
     entry === undefined
@@ -146,10 +168,8 @@ function compareEntries(
 /** The commands that turn a key back. Its time to live begins again, so that no later experiment misses it. */
 function undo(key: string, old: Entry | undefined, now: Entry | undefined): readonly Words[] {
   if (old === undefined) return [['DEL', key]];
-  const expiry = old.ttlMillis < 0 ? ['PERSIST', key] : ['PEXPIRE', key, String(old.ttlMillis)];
-  if (sameValue({ ...old, ttlMillis: 0 }, { ...now, ttlMillis: 0 }))
-    return old.ttlMillis === now!.ttlMillis ? [] : [expiry];
-  if (old.dump !== undefined) return [['RESTORE', key, '0', old.dump, 'REPLACE'], expiry];
-  const [command, ...content] = TYPES[old.type]!.write!(old.content);
-  return [['DEL', key], [command!, key, ...content], expiry];
+  const ttl = String(Math.max(old.ttlMillis, MIN_RESTORED_TTL_MILLIS));
+  const expiry = old.ttlMillis < 0 ? ['PERSIST', key] : ['PEXPIRE', key, ttl];
+  if (!sameValue(old.commands, now?.commands)) return [['DEL', key], ...old.commands, expiry];
+  return old.ttlMillis < 0 && now!.ttlMillis < 0 ? [] : [expiry];
 }

@@ -15,7 +15,7 @@ export async function openSession(host: string): Promise<Send> {
   socket.on('data', (bytes: Buffer) => {
     rest = Buffer.concat([rest, bytes]);
     for (let value; (value = parseValue(rest, 0)) !== undefined; rest = rest.subarray(value.end))
-      waiting.shift()!(value.type === '-' ? new Error(String(value.bytes)) : value);
+      waiting.shift()!(errorIn(value) ?? value);
   });
   const fail = (error: Error): void => waiting.splice(0).forEach((settle) => settle(error));
   socket.on('error', fail).on('close', () => fail(new Error('the server closed the connection')));
@@ -25,6 +25,12 @@ export async function openSession(host: string): Promise<Send> {
       const items = words.map((word) => `$${String(word).length}\r\n${word}\r\n`);
       socket.write(`*${words.length}\r\n${items.join('')}`, 'latin1', (error) => error && fail(error));
     });
+}
+
+/** The reply to EXEC has the errors of its commands as items. */
+function errorIn(value: Value): Error | undefined {
+  const failure = [value, ...(value.items ?? [])].find(({ type }) => type === '-');
+  return failure && new Error(String(failure.bytes));
 }
 
 function toData({ items, bytes }: Value): unknown {
