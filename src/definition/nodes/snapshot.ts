@@ -8,6 +8,8 @@ export interface Snapshot {
   restore(): Promise<readonly RowChange[]>;
   /** Whether some session waits for a lock. */
   hasLockWait?(): Promise<boolean>;
+  /** Set for a substitute in which transactions cannot overlap. */
+  readonly hasOneSession?: boolean;
   /** The tables and views from which each view reads. */
   readonly views?: Readonly<Record<string, readonly string[]>>;
   /** The tables that have been created since, which are neither compared nor restored. */

@@ -3,7 +3,8 @@ import type { Call } from '../../history/call.ts';
 import type { ActiveRequest } from './attribution.ts';
 
 /** A call that an operation always makes. Its tables are in lower case, and include those behind views. */
-export interface UsualCall extends CallPoint, Pick<Call, 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {}
+export interface UsualCall
+  extends CallPoint, Pick<Call, 'to' | 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {}
 
 /** The behaviour of an operation when nothing else runs. */
 export interface Profile {

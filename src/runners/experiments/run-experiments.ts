@@ -56,14 +56,15 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
       environment.progress(`experiment ${i + 1} of ${experiments.length}`);
     await experimenter.perform(experiment);
   }
-  const picksHost = requests.some((request) => experimenter.profileOf(request)!.picksHost);
+  const profiles = requests.map((request) => experimenter.profileOf(request)!);
+  const picksHost = profiles.some((profile) => profile.picksHost);
   // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
   for (const name of usable) {
     await experimenter.observe(requestOf(name, 0));
     await experimenter.stabilize([requestOf(name, 0)]);
   }
   environment.record('nemesis', 'info', 'caveats', describeLimits(service, picksHost));
-  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await describeGaps(service));
+  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await describeGaps(service, profiles));
 }
 
 /** A fix usually changes the statements. The schedule of a case then proves little, so all of its operations are added. */
@@ -121,10 +122,17 @@ function describeLimits({ test, environment }: ServiceUnderTest, picksHost: bool
   });
 }
 
-async function describeGaps(service: ServiceUnderTest): Promise<readonly string[]> {
+async function describeGaps(service: ServiceUnderTest, profiles: readonly Profile[]): Promise<readonly string[]> {
   const { test, environment } = service;
   const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
+  const transactional = profiles.flatMap(({ calls }) => calls.filter(({ transaction }) => transaction !== undefined));
   return [
+    ...stores
+      .filter((host) => service.hasOneSession(host) && transactional.some(({ to }) => to === host))
+      .map(
+        (host) =>
+          `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``,
+      ),
     ...stores
       .filter((host) => environment.calls.opaqueHosts.includes(host))
       .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),

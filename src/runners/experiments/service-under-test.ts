@@ -12,6 +12,8 @@ import { type Environment, Waiter } from './environment.ts';
 import { Traffic } from './traffic.ts';
 
 const MAX_REPLY_LENGTH = 240;
+/** For saving and restoring data. */
+const MIN_TIMEOUT_MILLIS = 120_000;
 
 /** The nodes of a test after its `setup`: their operations, their traffic and their data. */
 export class ServiceUnderTest {
@@ -62,7 +64,7 @@ export class ServiceUnderTest {
     const { reset } = this.#atomic;
     if (reset === undefined) return;
     const context = this.#contextOf({ caller: 0, instance: 0 }, new Set());
-    await this.#attempt('"reset"', () => within(this.test.timeoutMillis, Promise.resolve(reset(context))));
+    await this.#attempt('"reset"', async () => reset(context));
   }
 
   /** The effects since the last call, as new rows. */
@@ -74,6 +76,10 @@ export class ServiceUnderTest {
 
   async hasLockWait(host: string): Promise<boolean> {
     return (await this.#snapshots.get(host)?.hasLockWait?.()) ?? false;
+  }
+
+  hasOneSession(host: string): boolean {
+    return this.#snapshots.get(host)?.hasOneSession === true;
   }
 
   async newTables(): Promise<readonly string[]> {
@@ -128,7 +134,7 @@ export class ServiceUnderTest {
 
   async #attempt<T>(what: string, action: () => Promise<T>): Promise<T> {
     try {
-      return await action();
+      return await within(Math.max(MIN_TIMEOUT_MILLIS, this.test.timeoutMillis), action());
     } catch (error) {
       throw this.#contract.invalid(`${what} failed: ${textOf(error)}`);
     }

@@ -86,20 +86,22 @@ select json_object_agg(view_name, tables) from (
 
 const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid not in (select id from capcheck.tables)`;
 
-/** This function also exists in PGlite, which refuses the view `pg_locks`. */
-const HAS_LOCK_WAIT = 'select exists (select from pg_lock_status() where not granted)';
+const HAS_LOCK_WAIT = 'select exists (select from pg_locks where not granted)';
 
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
   const views = JSON.parse((await query(VIEWS)) || '{}') as Record<string, string[]>;
   await query(SAVE);
+  const hasOneSession = /emscripten/i.test(await query('select version()'));
   return {
     views,
+    hasOneSession,
     async restore() {
       const json = (await query('select json_agg(r) from capcheck.restore() r')) || '[]';
       return compareTables(JSON.parse(quoteLongNumbers(json)) as TableVersions[]);
     },
-    hasLockWait: async () => (await query(HAS_LOCK_WAIT)) === 't',
+    // In PGlite, the question would itself wait for the session.
+    hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',
     newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
   };
 }

@@ -34,9 +34,7 @@ export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlon
           {result.system} · atomicity {result.claimResult.verdict}
         </p>
         <h1 class="sentence">
-          {anomalies.length > 1
-            ? `Requests leave states that no serial order gives, with ${anomalies.length} causes.`
-            : headlineOf(view)}
+          {anomalies.length > 1 ? `Requests are not atomic in ${anomalies.length} places.` : headlineOf(view)}
         </h1>
         {anomalies.length > 1 && (
           <ol>

@@ -16,6 +16,7 @@ export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   'reply-lost': 'connection lost before this reply',
 };
 
+const MAX_UNFOLDED_CALLS = 14;
 const MAX_COLUMNS_LENGTH = 40;
 
 /** `A` for the first request of a trial. */
@@ -23,10 +24,11 @@ export function letterOf(request: number): string {
   return String.fromCodePoint(0x41 + request);
 }
 
-/** The calls in the order of execution. A read matters only if the trial writes to one of its tables. */
+/** The calls in the order of execution. Among many, a read matters only if the trial writes to one of its tables. */
 export function stepsOf({ trial: { calls = [], writes }, differences, diagnosis }: Finding): readonly Step[] {
   const tables = new Set([...writes, ...differences.map(({ table }) => table.toLowerCase())]);
   const matters = (call: TrialCall): boolean =>
+    calls.length <= MAX_UNFOLDED_CALLS ||
     (call.kind !== 'read' && call.kind !== 'other') ||
     (call.fate ?? call.locks ?? call.reply?.isError) !== undefined ||
     diagnosis.calls.includes(call) ||

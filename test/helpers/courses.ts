@@ -1,0 +1,26 @@
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { runBuiltCli } from './run-built-cli.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+interface Project {
+  readonly cli: (line: string) => ReturnType<typeof runBuiltCli>;
+  readonly read: (path: string) => string;
+  readonly write: (path: string, text: string) => void;
+}
+
+/** The two races of examples/courses. */
+export const CAUSES: readonly string[] = ['move + rename in courses', 'enroll + enroll in enrollments'];
+
+/** A temporary copy of that example. */
+export function copyCourses(engine = 'server'): Project {
+  const cwd = temporaryFolder();
+  cpSync('examples/courses', cwd, { recursive: true });
+  symlinkSync(resolve('node_modules'), join(cwd, 'node_modules'));
+  return {
+    cli: (line: string) =>
+      runBuiltCli([...line.split(' '), '--module', 'atomic.ts'], { cwd, env: { CAPCHECK_POSTGRES: engine } }),
+    read: (path: string) => readFileSync(join(cwd, path), 'utf8'),
+    write: (path: string, text: string) => writeFileSync(join(cwd, path), text),
+  };
+}

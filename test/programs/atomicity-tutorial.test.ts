@@ -1,0 +1,81 @@
+// The tutorial on atomicity, and the commands and reporters on its example.
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import type { RunDocument } from '../../src/report/reporters/json.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
+import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { CAUSES, copyCourses } from '../helpers/courses.ts';
+
+const TUTORIAL = readFileSync('docs/tutorials/atomicity.md', 'utf8');
+
+/** Checks that a text has these parts, in this order. */
+function expectInOrder(text: string, parts: readonly string[]): void {
+  let rest = text;
+  for (const part of parts) {
+    expect(rest).toContain(part);
+    rest = rest.slice(rest.indexOf(part) + part.length);
+  }
+}
+
+function shownOutput(block: number): readonly string[] {
+  return [...TUTORIAL.matchAll(/```console\n.*\n([^`]*)/g)][block]![1]!.split(/[\n…]/);
+}
+
+test('the tutorial leads from two reports to a pass', async ({ skip }) => {
+  skip(!hasRealPostgres(), 'needs PostgreSQL');
+  const { cli, read, write } = copyCourses();
+  expect(TUTORIAL).toContain(read('atomic.ts'));
+  const run = await cli(
+    'run --reporter console --reporter json=run.json --reporter junit=run.xml --reporter github=run.txt',
+  );
+  expectInOrder(run.out, shownOutput(0));
+  expect(run.err).toContain('experiment 1 of');
+  const { runs, failures } = JSON.parse(read('run.json')) as RunDocument;
+  expect([run.code, runs.planned, failures.map(({ cause }) => cause)]).toEqual([1, 1, CAUSES]);
+  for (const file of ['run.xml', 'run.txt']) expectInOrder(read(file), CAUSES);
+
+  const line =
+    read('server.js')
+      .split('\n')
+      .findIndex((text) => text.includes('UPDATE courses')) + 1;
+  const page = read(/^page: (.*)/m.exec(run.out)![1]!)
+    .replaceAll(/<[^>]*>/g, '')
+    .replaceAll('&quot;', '"');
+  expectInOrder(page, [
+    'Lost update',
+    'FOR UPDATE',
+    'A: rename',
+    'B: move',
+    'BEGIN',
+    'SELECT',
+    "room = 'B1'",
+    'COMMIT',
+    `server.js:${line}`,
+    'held',
+    "room = 'A1'",
+  ]);
+  expectInOrder(page, [
+    'after A, then B',
+    'after B, then A',
+    ...['A1', 'A1', 'B1', 'B1'].map((room) => `room "${room}"`),
+    failures[0]!.reproduce,
+  ]);
+  expectInOrder(page, ['Write skew', '2 new rows', '1 new row', '1 new row', failures[1]!.reproduce]);
+
+  const caseFile = failures[1]!.caseFile!;
+  expect((JSON.parse(read(caseFile)) as CaseFile).plan.experiments).toHaveLength(1);
+  const explained = await cli(`explain ${caseFile}`);
+  expectInOrder(explained.out, ['A  SELECT count', 'B  INSERT', 'A  INSERT', 'write-skew']);
+  expect(explained.out).not.toContain('lost-update');
+  write('typo.json', read(caseFile).replace('"enroll"', '"enrol"'));
+  expect((await cli('replay typo.json')).err).toContain('field "plan.experiments": unknown operation "enrol"');
+
+  for (const [, before, after] of TUTORIAL.matchAll(/```diff\n-(.*)\n\+(.*)/g))
+    write(
+      'server.js',
+      read('server.js').replace(before!, () => after!),
+    );
+  const fixed = await cli('run');
+  expectInOrder(fixed.out, shownOutput(1));
+  expect(fixed.code).toBe(0);
+});
