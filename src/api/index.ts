@@ -78,7 +78,7 @@ export { type PhaseLengths, phasesOf } from '../workloads/client-program.ts';
 export * as workloads from './workloads.ts';
 export type { BankWorkloadOptions, LevelOptions, Transfer } from '../workloads/catalogue/anomalies.ts';
 export type { AtomicOptions } from '../workloads/catalogue/atomic.ts';
-export type { AcceptedDifference } from '../checkers/atomicity/options.ts';
+export type { AcceptedDifference, AtomicityOptions } from '../checkers/atomicity/options.ts';
 export type { WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 export type { ConvergentOptions } from '../workloads/catalogue/convergent.ts';
 export type { LimitOptions, Take } from '../workloads/catalogue/limit.ts';

@@ -5,7 +5,7 @@ import { allHosts, type ServiceTest, supervisedRolesOf } from '../../definition/
 import { isEffect } from '../../history/effects.ts';
 import { outside } from '../../hosts/node/process/context.ts';
 import type { Host } from '../../simulation/host.ts';
-import { Simulation } from '../../simulation/simulation.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Workload } from '../../workloads/workload.ts';

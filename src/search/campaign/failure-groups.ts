@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Anomaly } from '../../checkers/core/verdict.ts';
 import { type Plan, requestOf } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -9,7 +8,7 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { SeedResult } from '../engine/run-batch.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
-import type { RunResult } from '../plans/run-result.ts';
+import { type RunResult, type Violation, violationsOf } from '../plans/run-result.ts';
 import { probe } from '../shrink/probe.ts';
 
 /** Failing runs with the same signature. */
@@ -117,12 +116,6 @@ function join(draft: Draft, common: readonly FaultKind[], { runs, fastest, messa
   draft.message = message;
 }
 
-/** A violated guarantee, with the first witness. */
-export interface Violation {
-  readonly guarantee: string;
-  readonly anomaly: Anomaly;
-}
-
 /** The common properties of failures with one cause. */
 export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
   readonly guarantee: string;
@@ -132,15 +125,6 @@ export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsi
   readonly cause?: string;
   /** The kinds of faults that all these failures had, sorted. */
   readonly faults: readonly FaultKind[];
-}
-
-/** The guarantees that a run violates, in the order of the claim; once for each cause, if their checks name causes. */
-export function violationsOf({ claimResult }: Pick<RunResult, 'claimResult'>): readonly Violation[] {
-  return claimResult.guarantees.flatMap(({ name, verdict }) =>
-    (verdict.verdict === 'violated' ? verdict.anomalies : [])
-      .filter(({ cause }, i) => i === 0 || cause !== undefined)
-      .map((anomaly) => ({ guarantee: name, anomaly })),
-  );
 }
 
 /** A group whose necessary faults were determined. */

@@ -1,4 +1,5 @@
 import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Anomaly } from '../../checkers/core/verdict.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 
@@ -21,4 +22,19 @@ export interface RunResult {
   readonly claimResult: ClaimResult;
   /** The folder of the run, if it was saved when it happened. */
   readonly directory?: string;
+}
+
+/** A violated guarantee, with the first witness. */
+export interface Violation {
+  readonly guarantee: string;
+  readonly anomaly: Anomaly;
+}
+
+/** The guarantees that a run violates, in the order of the claim; once for each cause, if their checks name causes. */
+export function violationsOf({ claimResult }: Pick<RunResult, 'claimResult'>): readonly Violation[] {
+  return claimResult.guarantees.flatMap(({ name, verdict }) =>
+    (verdict.verdict === 'violated' ? verdict.anomalies : [])
+      .filter(({ cause }, i) => i === 0 || cause !== undefined)
+      .map((anomaly) => ({ guarantee: name, anomaly })),
+  );
 }

@@ -3,9 +3,9 @@ import type { System } from '../../definition/systems/system.ts';
 import type { Module } from '../../runners/catalog.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { startThreads } from '../../support/thread-pool.ts';
-import { violationsOf } from '../campaign/failure-groups.ts';
 import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
+import { violationsOf } from '../plans/run-result.ts';
 import { evidenceOf, type Probe, probe, type ProbeTask } from './probe.ts';
 
 /** Runs probes, possibly in parallel. */
