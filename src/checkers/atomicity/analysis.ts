@@ -2,9 +2,10 @@ import { canonicalText } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { groupByCause } from './causes.ts';
 import { classify, type Diagnosis } from './classify.ts';
 import { tablesOf } from './differences.ts';
-import { type Baseline, BASELINE, nameExperiment, operationsOf, TRIAL, type Trial } from './experiment.ts';
+import { type Baseline, BASELINE, TRIAL, type Trial } from './experiment.ts';
 import type { AtomicityOptions } from './options.ts';
 import { type Comparison, MIN_REPEATS, ordersOf, Specification } from './specification.ts';
 
@@ -69,26 +70,4 @@ export function repeatedAmong<Item extends Comparison>(comparisons: readonly Ite
   const different = comparisons.filter(({ result }) => result === 'different');
   const groups = groupBy(different, ({ differences }) => tablesOf(differences).join());
   return [...groups.values()].sort((a, b) => b.length - a.length)[0] ?? [];
-}
-
-function groupByCause(findings: readonly Finding[]): readonly (readonly Finding[])[] {
-  const rank = ({ diagnosis }: Finding): number => Number(diagnosis.kind === 'not-atomic');
-  const causes: Finding[][] = [];
-  for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
-    const cause = causes.find((members) => members.some((member) => haveOneCause(member, finding)));
-    if (cause === undefined) causes.push([finding]);
-    else cause.push(finding);
-  }
-  return causes;
-}
-
-/** Either the same operations damage a common table, or one operation damages the same tables with different partners. */
-function haveOneCause(one: Finding, other: Finding): boolean {
-  const [first, second] = [one.trial.experiment, other.trial.experiment];
-  const [ones, others] = [tablesOf(one.differences), tablesOf(other.differences)];
-  if (nameExperiment(first) === nameExperiment(second)) return ones.some((table) => others.includes(table));
-  const isAlike = first.kind === second.kind && [one.diagnosis.kind, 'not-atomic'].includes(other.diagnosis.kind);
-  return (
-    isAlike && ones.join() === others.join() && operationsOf(first).some((name) => operationsOf(second).includes(name))
-  );
 }

@@ -38,7 +38,9 @@ export function classify(trial: Trial, differences: readonly Difference[], alone
   const found =
     experiment.kind === 'interruption'
       ? (repeatedWrite(log, calls) ?? partialWrite(log, calls))
-      : (lostUpdate(log, differences, alone) ?? duplicateInsert(log, differences) ?? writeSkew(log, alone));
+      : (lostUpdate(log, differences, alone) ??
+        duplicateInsert(log, differences) ??
+        writeSkew(log, differences, alone));
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
@@ -59,6 +61,12 @@ class CallLog {
         (table === undefined || includes(call.writes, table)) &&
         this.commitOf(call) >= 0,
     );
+  }
+
+  /** Each write of one request with each of the other. */
+  pairsOfWrites(table?: string): readonly (readonly [TrialCall, TrialCall])[] {
+    const others = this.writesOf(1, table);
+    return this.writesOf(0, table).flatMap((one) => others.map((other) => [one, other] as const));
   }
 
   /** The position at which a write became visible; -1 if it never did. */
@@ -86,31 +94,45 @@ function lostUpdate(log: CallLog, differences: readonly Difference[], alone: rea
     for (const last of identity === undefined ? [] : [0, 1]) {
       const [own, other] = [last, 1 - last].map((i) => alone[i]!.rows.find((row) => row.identity === identity));
       const [write, missed] = [last, 1 - last].map((i) => log.writesOf(i, table).at(-1));
-      if (!own?.values || !other?.values || !write || !missed || log.commitOf(write) < log.commitOf(missed)) continue;
+      if (own?.values === null || !other?.values || !write || !missed || log.commitOf(write) < log.commitOf(missed))
+        continue;
       const read = log.staleReads(write, missed).at(-1);
+      // A request that writes back what it has read changes nothing when it runs alone.
+      const written = own === undefined ? other.change.before : rowAfter(own);
       const isLost = (column: string): boolean =>
-        column in other.values! && sameValue(actual![column], rowAfter(own)![column]);
+        column in other.values! &&
+        sameValue(actual![column], written![column]) &&
+        (own !== undefined || assigns(write, column));
       if (read !== undefined && columns.some(isLost)) return { kind: 'lost-update', calls: [read, missed, write] };
     }
   return undefined;
 }
 
+function assigns({ name }: TrialCall, column: string): boolean {
+  const assignments = /^update .*? set (.*?)( where |$)/i.exec(name)?.[1] ?? '';
+  return assignments.split(/\W+/).includes(column);
+}
+
 /** Both requests sent the same query, which found nothing. */
 function duplicateInsert(log: CallLog, differences: readonly Difference[]): Diagnosis | undefined {
   for (const { table, identity, expected } of differences) {
-    const [one, other] = [0, 1].map((i) => log.writesOf(i, table).find(({ name }) => /^insert/i.test(name)));
-    if (identity !== undefined || expected !== null || !one || !other) continue;
-    for (const read of log.staleReads(one, other).toReversed()) {
-      const twin = log.staleReads(other, one).find(({ text }) => text === read.text);
-      if (
-        read.reply!.rows === 0 &&
-        twin?.reply!.rows === 0 &&
-        (one.text === other.text || asksForRow(read, one, other))
-      )
-        return { kind: 'duplicate-insert', calls: [read, twin, one, other] };
-    }
+    if (identity !== undefined || expected !== null) continue;
+    for (const [one, other] of log.pairsOfWrites(table).filter((pair) => pair.every(isInsert)))
+      for (const read of log.staleReads(one, other).toReversed()) {
+        const twin = log.staleReads(other, one).find(({ text }) => text === read.text);
+        if (
+          read.reply!.rows === 0 &&
+          twin?.reply!.rows === 0 &&
+          (one.text === other.text || asksForRow(read, one, other))
+        )
+          return { kind: 'duplicate-insert', calls: [read, twin, one, other] };
+      }
   }
   return undefined;
+}
+
+function isInsert({ name }: TrialCall): boolean {
+  return /^insert/i.test(name);
 }
 
 /** Whether both inserts have each value of a query at the same position. A search for an overlap or a cycle does not. */
@@ -123,16 +145,24 @@ function asksForRow(read: TrialCall, one: TrialCall, other: TrialCall): boolean 
 }
 
 /** The requests change different rows, and neither saw the other's change. */
-function writeSkew(log: CallLog, [first, second]: readonly State[]): Diagnosis | undefined {
+function writeSkew(
+  log: CallLog,
+  differences: readonly Difference[],
+  [first, second]: readonly State[],
+): Diagnosis | undefined {
   const shareRow = first!.rows.some(({ identity, text }) =>
     second!.rows.some((row) => row.text === text || (identity !== undefined && row.identity === identity)),
   );
   if (shareRow) return undefined;
-  for (const one of log.writesOf(0))
-    for (const other of log.writesOf(1)) {
-      const [read, twin] = [log.staleReads(one, other).at(-1), log.staleReads(other, one).at(-1)];
-      if (read && twin) return { kind: 'write-skew', calls: [read, twin, one, other] };
-    }
+  const changes = ({ writes }: TrialCall, { rows }: State): boolean =>
+    rows.some(({ change }) => includes(writes, change.table));
+  const countDiffering = (pair: readonly TrialCall[]): number =>
+    pair.filter(({ writes }) => differences.some(({ table }) => includes(writes, table))).length;
+  const pairs = log.pairsOfWrites().filter(([one, other]) => changes(one, first!) && changes(other, second!));
+  for (const [one, other] of pairs.toSorted((a, b) => countDiffering(b) - countDiffering(a))) {
+    const [read, twin] = [log.staleReads(one, other).at(-1), log.staleReads(other, one).at(-1)];
+    if (read && twin) return { kind: 'write-skew', calls: [read, twin, one, other] };
+  }
   return undefined;
 }
 

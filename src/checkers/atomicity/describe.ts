@@ -1,8 +1,9 @@
-import { canonicalText } from '../../history/canonical.ts';
+import { canonicalText, isPlainObject, sameValue } from '../../history/canonical.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import type { Finding } from './analysis.ts';
+import { mainDifferences } from './causes.ts';
 import { type Difference, tablesOf } from './differences.ts';
 import { nameExperiment, operationsOf, type Row } from './experiment.ts';
 
@@ -24,9 +25,10 @@ export function anomalyOf(findings: readonly Finding[]): Anomaly {
         ? sentence`Two concurrent ${other} requests leave`
         : sentence`Concurrent ${one!} and ${other} requests leave`;
   const nearest = nameExperiment({ kind: 'serial', requests: serial[0]!.experiment.requests });
-  const more =
-    differences.length > MAX_ROWS ? [sentence`and ${cite.count(differences.length - MAX_ROWS, 'more row')}`] : [];
-  const rows = cite.join([...differences.slice(0, MAX_ROWS).map(describeDifference), ...more], '; ');
+  const shown = mainDifferences(findings[0]!).slice(0, MAX_ROWS);
+  const rest = differences.length - shown.length;
+  const more = rest > 0 ? [sentence`and ${cite.count(rest, 'more row')}`] : [];
+  const rows = cite.join([...shown.map(describeDifference), ...more], '; ');
   const also = others.length === 0 ? sentence`` : sentence` Also in ${cite.list(others, Infinity)}.`;
   return {
     kind: diagnosis.kind,
@@ -42,10 +44,17 @@ function describeDifference({ table, identity, key, actual, expected, columns }:
   if (actual === null) return sentence`${table} lacks a row (${describeRow(expected)})`;
   const row =
     identity === undefined ? sentence`a new row of ${table}` : sentence`${table} (${describeRow(actual, key)})`;
-  const values = columns.map(
-    (column) => sentence`${column} ${textOf(actual[column])} instead of ${textOf(expected[column])}`,
-  );
+  const values = columns.flatMap((column) => describeValues(column, actual[column], expected[column]));
   return sentence`${row} has ${cite.list(values, MAX_COLUMNS)}`;
+}
+
+/** Of two objects, only the fields that differ. */
+function describeValues(path: string, actual: unknown, expected: unknown): readonly Sentence[] {
+  if (!isPlainObject(actual) || !isPlainObject(expected))
+    return [sentence`${path} ${textOf(actual)} instead of ${textOf(expected)}`];
+  return Object.keys({ ...actual, ...expected })
+    .filter((name) => !sameValue(actual[name], expected[name]))
+    .flatMap((name) => describeValues(`${path}.${name}`, actual[name], expected[name]));
 }
 
 /** Placeholders and empty columns say little, so they come last. */

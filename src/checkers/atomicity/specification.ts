@@ -108,14 +108,15 @@ export class Specification {
   stateOf(trial: Trial, experiment: Experiment, tolerance: Tolerance = 'accepted'): State {
     const known = this.#states.get(trial) ?? new Map<string, State>();
     const key = tolerance === 'equal' ? '' : `${tolerance} ${nameSet(experiment.requests)}`;
-    if (!known.has(key)) known.set(key, stateOf(trial.changes, this.masks, this.#filterOf(experiment, tolerance)));
+    if (!known.has(key))
+      known.set(key, stateOf(trial.changes, this.masks, this.#filterOf(trial, experiment, tolerance)));
     this.#states.set(trial, known);
     return known.get(key)!;
   }
 
-  #filterOf(experiment: Experiment, tolerance: Tolerance): Filter {
+  #filterOf(trial: Trial, experiment: Experiment, tolerance: Tolerance): Filter {
     const { ofBackground } = this.tables;
-    const isMinor = this.tables.minorIn(experiment);
+    const isMinor = this.tables.minorIn(experiment, trial);
     const accepted = tolerance === 'accepted' ? this.#accepted.filter((entry) => appliesTo(entry, experiment)) : [];
     return (change, column) =>
       accepted.some((entry) => covers(entry, change.table, column)) ||

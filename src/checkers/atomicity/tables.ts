@@ -43,13 +43,17 @@ export class Tables {
    * no serial order leaves behind and which will expire. If an operation changes nothing but write-only tables, they are
    * its purpose and no log.
    */
-  minorIn(experiment: Experiment): (change: RowChange) => boolean {
+  minorIn(experiment: Experiment, { reads, writes }: Trial): (change: RowChange) => boolean {
     const purposes = operationsOf(experiment).flatMap((operation) => {
       const changed = this.#changedBy.get(operation) ?? [];
       return changed.every((table) => this.#isWriteOnly(table)) ? changed : [];
     });
+    // A log of errors is written in no serial order.
+    const isLog = (name: string): boolean =>
+      this.#isWriteOnly(name) || (writes.includes(name) && !reads.includes(name) && !this.#read.has(name));
     return ({ table, before, expires }) =>
-      before === null && (expires ? !this.#changed.has(table) : this.#isWriteOnly(table) && !purposes.includes(table));
+      before === null &&
+      (expires ? !this.#changed.has(table) : isLog(table.toLowerCase()) && !purposes.includes(table));
   }
 
   /** A table that no call names is used by a trigger or a procedure, which may read it. */

@@ -1,0 +1,61 @@
+// Groups findings by cause. In doubt they stay apart, since a report that hides a second bug is worse than a repeated one.
+import { isEffect } from '../../history/effects.ts';
+import type { Diagnosis } from './classify.ts';
+import { type Difference, placesOf, tablesOf } from './differences.ts';
+import { nameExperiment, type Trial } from './experiment.ts';
+
+interface Diagnosed {
+  readonly trial: Trial;
+  readonly differences: readonly Difference[];
+  readonly diagnosis: Diagnosis;
+}
+
+/**
+ * The findings of the same operations in a common table stay together. They join those of other operations if these
+ * already show all of their suspects. The first finding of each cause is the clearest.
+ */
+export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]): readonly (readonly Item[])[] {
+  const groups: Item[][] = [];
+  for (const finding of findings.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const group = groups.find(([first]) => overlap(first!, finding));
+    if (group === undefined) groups.push([finding]);
+    else group.push(finding);
+  }
+  const causes = new Map<string, Item[]>();
+  for (const group of groups) {
+    const suspects = group.filter((one) => rankOf(one) === rankOf(group[0]!)).map(suspectOf);
+    const unknown = suspects.filter((suspect) => !causes.has(suspect));
+    if (unknown.length === 0) causes.get(suspects[0]!)!.push(...group);
+    for (const suspect of unknown) causes.set(suspect, group);
+  }
+  return [...new Set(causes.values())];
+}
+
+/** The differences in tables that the requests read. The others, such as those in an outbox, mostly follow from these. */
+export function mainDifferences({ trial, differences }: Diagnosed): readonly Difference[] {
+  const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
+  return read.length > 0 ? read : differences;
+}
+
+function rankOf({ diagnosis }: Diagnosed): number {
+  return Number(diagnosis.kind === 'not-atomic');
+}
+
+function overlap(one: Diagnosed, other: Diagnosed): boolean {
+  return (
+    nameExperiment(one.trial.experiment) === nameExperiment(other.trial.experiment) &&
+    mainDifferences(other).some(({ table }) => tablesOf(one.differences).includes(table))
+  );
+}
+
+/** The code that would have to be fixed, as far as the trial shows it. */
+function suspectOf(finding: Diagnosed): string {
+  const { experiment } = finding.trial;
+  const { kind, calls } = finding.diagnosis;
+  const operationOf = (request: number): string => experiment.requests[request]!.operation;
+  if (kind === 'lost-update') return `${operationOf(calls.at(-1)!.request)} overwrites ${calls.at(-1)!.writes.join()}`;
+  if (kind === 'duplicate-insert') return `${calls[0]!.name} before ${calls.at(-1)!.writes.join()}`;
+  const [held] = experiment.kind === 'race' ? experiment.steps : [];
+  const gap = held?.until ? `${operationOf(held.request)} before ${held.until.name}` : nameExperiment(experiment);
+  return `${gap} damages ${placesOf(mainDifferences(finding)).join()}`;
+}
