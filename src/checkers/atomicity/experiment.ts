@@ -29,6 +29,8 @@ export interface SerialOrder {
   readonly requests: readonly ExperimentRequest[];
   /** Lets background work continue, and gives it this much time after each request. Otherwise it is paused. */
   readonly gapsMillis?: readonly number[];
+  /** The name of calls for which no reply waits. They are held until all requests have ended. */
+  readonly defers?: string;
 }
 
 /** Two requests take turns. After the last step, both continue at once. */

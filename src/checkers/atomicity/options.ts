@@ -22,6 +22,7 @@ export interface AtomicityOptions<Name extends string = string> {
 
 /** Whether an entry concerns an experiment. */
 export function appliesTo({ operations }: AcceptedDifference, experiment: Experiment): boolean {
+  if (operations?.length === 1 && experiment.kind !== 'interruption') return false;
   return operations === undefined || operations.toSorted().join() === operationsOf(experiment).join();
 }
 

@@ -1,5 +1,6 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
+import { sameValue } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { type Difference, differencesOf } from './differences.ts';
 import type { Baseline, Experiment, ExperimentRequest, Trial } from './experiment.ts';
@@ -57,8 +58,11 @@ export class Specification {
     if (!isSerial) return;
     this.#outcomes.set(nameSet(replies), [...(this.#outcomes.get(nameSet(replies)) ?? []), trial]);
     if (experiment.kind !== 'serial' || experiment.gapsMillis !== undefined) return;
-    const earlier = this.runsOf(replies);
-    this.#repetitions.set(nameOrder(replies), [...earlier, trial]);
+    const isPlain = experiment.defers === undefined;
+    const earlier = isPlain
+      ? this.runsOf(replies)
+      : this.#outcomes.get(nameSet(replies))!.filter((one) => one !== trial && sameValue(one.experiment, experiment));
+    if (isPlain) this.#repetitions.set(nameOrder(replies), [...earlier, trial]);
     for (const other of earlier.slice(-2)) {
       this.masks.learn(other.changes, trial.changes);
       this.tables.learn(other, trial);
@@ -107,7 +111,7 @@ export class Specification {
   /** The part of a trial's final state that matters in an experiment. */
   stateOf(trial: Trial, experiment: Experiment, tolerance: Tolerance = 'accepted'): State {
     const known = this.#states.get(trial) ?? new Map<string, State>();
-    const key = tolerance === 'equal' ? '' : `${tolerance} ${nameSet(experiment.requests)}`;
+    const key = tolerance === 'equal' ? '' : `${tolerance} ${experiment.kind} ${nameSet(experiment.requests)}`;
     if (!known.has(key))
       known.set(key, stateOf(trial.changes, this.masks, this.#filterOf(trial, experiment, tolerance)));
     this.#states.set(trial, known);

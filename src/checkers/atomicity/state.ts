@@ -3,7 +3,7 @@ import CRC32 from 'crc-32';
 import { canonicalText, compareCanonically, sameValue } from '../../history/canonical.ts';
 import type { Row, RowChange } from './experiment.ts';
 import type { Masks } from './masks.ts';
-import { isTime, isUuid, type Leaf, mapValue, newIdsOf } from './values.ts';
+import { isQuantity, isTime, isUuid, type Leaf, mapValue, newIdsOf } from './values.ts';
 
 /** Whether to leave out a column or, without one, the whole row. */
 export type Filter = (change: RowChange, column?: string) => boolean;
@@ -45,7 +45,8 @@ export function stateOf(all: readonly RowChange[], masks: Masks, isIgnored: Filt
       const found: (readonly [id: string, path: string])[] = [];
       const row = maskChange(change, masks, isIgnored, (value, path) => {
         const id = String(value);
-        if (!ids.has(id) && !isUuid(value)) return '<generated>';
+        // The small ids of two tables may be equal by chance.
+        if (isQuantity(value) || (!ids.has(id) && !isUuid(value))) return '<generated>';
         found.push([id, path]);
         return names.get(id) ?? '<new id>';
       });

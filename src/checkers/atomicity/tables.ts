@@ -3,21 +3,25 @@ import { type Baseline, type Experiment, operationsOf, type RowChange, type Tria
 /** Learns how a service uses its tables. Only what two runs of a serial order have in common counts. */
 export class Tables {
   readonly #baseline: Baseline;
+  readonly #compared: readonly string[];
   readonly #read: Set<string>;
   readonly #written = new Set<string>();
   readonly #changed = new Set<string>();
   /** The tables that each operation changes when it runs alone. */
   readonly #changedBy = new Map<string, readonly string[]>();
 
-  /** @param compared tables that never count as write-only */
+  /** @param compared tables that never count as write-only, or as those of background work */
   constructor(baseline: Baseline, compared: readonly string[]) {
     this.#baseline = baseline;
+    this.#compared = compared;
     this.#read = new Set([...baseline.reads, ...compared.map((table) => table.toLowerCase())]);
   }
 
   /** The tables that change without any request, and to which no operation writes. They are not compared. */
   get ofBackground(): readonly string[] {
-    return this.#baseline.changed.filter((table) => !this.#written.has(table.toLowerCase()));
+    return this.#baseline.changed.filter(
+      (table) => !this.#written.has(table.toLowerCase()) && !this.#compared.includes(table),
+    );
   }
 
   /** The tables that operations change. */

@@ -10,6 +10,8 @@ export interface Snapshot {
   hasLockWait?(): Promise<boolean>;
   /** Set for a substitute in which transactions cannot overlap. */
   readonly hasOneSession?: boolean;
+  /** Makes each statement wait after it has changed rows and before it commits, until the result is called. */
+  stallWrites?(): Promise<() => Promise<unknown>>;
   /** The tables and views from which each view reads. */
   readonly views?: Readonly<Record<string, readonly string[]>>;
   /** The tables that have been created since, which are neither compared nor restored. */

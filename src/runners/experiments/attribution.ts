@@ -8,6 +8,8 @@ export interface LoggedCall extends Pick<CallPoint, 'occurrence'> {
   readonly isGuessed: boolean;
   readonly atMillis: number;
   hasEnded: boolean;
+  /** Whether its request had succeeded before it ended. */
+  outlastsReply?: boolean;
   reply?: TrialCall['reply'];
   fate?: TrialCall['fate'];
 }

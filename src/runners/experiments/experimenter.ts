@@ -11,6 +11,8 @@ import {
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
 import { MIN_REPEATS, ordersOf, type Specification } from '../../checkers/atomicity/specification.ts';
 import type { Call } from '../../history/call.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import { LateWork } from './late-work.ts';
 import { intersect, type Profile } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { type TrialResult, TrialRun } from './trial-run.ts';
@@ -18,16 +20,24 @@ import { type TrialResult, TrialRun } from './trial-run.ts';
 /** The most trials of one experiment, and of a serial order that does not repeat. */
 const MAX_TRIALS = 8;
 const MAX_SERIAL_RUNS = 5;
+/** Between the first two runs of an order, so that times in whole seconds differ. */
+export const REPEAT_AFTER_MILLIS = 1_000;
+/** In a trial that decides a verdict, a worker on a busy machine gets at least this time. */
+const PATIENT_TAIL_MILLIS = 200;
 
 type Order = readonly ExperimentRequest[];
 
 /** Performs and records trials, and adds those that the checker will need to decide about them. */
 export class Experimenter {
+  readonly lateWork: LateWork = new LateWork();
   readonly #service: ServiceUnderTest;
   readonly #specification: Specification;
   readonly #profiles = new Map<string, Profile>();
   /** The differences that have repeated, by their operations and columns. */
   readonly #confirmed = new Set<string>();
+  /** The serial orders that have failed to explain a trial, and their runs with deferred work; both by their text. */
+  readonly #doubted = new Map<string, Order>();
+  readonly #overtaken = new Set<string>();
 
   constructor(service: ServiceUnderTest, specification: Specification) {
     this.#service = service;
@@ -53,7 +63,9 @@ export class Experimenter {
     const known = this.profileOf(request)!.calls.map(({ name }) => name);
     if (profile.calls.every(({ kind, name }) => kind !== 'write' && known.includes(name))) return undefined;
     const common = intersect(profile, (await this.#runOrder([first, request])).profile);
-    return common.calls.some(({ kind }) => kind === 'write') ? common : undefined;
+    // If it undoes the first request, the two together change nothing.
+    const changed = [...common.changed, ...this.profileOf(first)!.changed];
+    return common.calls.some(({ kind }) => kind === 'write') ? { ...common, changed } : undefined;
   }
 
   /** Runs a serial order until it has a usual outcome. Returns whether it can serve as a specification. */
@@ -69,6 +81,7 @@ export class Experimenter {
   /** Performs an experiment. If no serial order explains its outcome, it is repeated in turns with these orders. */
   async perform(experiment: Experiment): Promise<void> {
     const specification = this.#specification;
+    if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at)) return;
     const { trial, durationMillis, released } = await this.#run(experiment);
     if (!isComparable(trial)) return this.#record(trial, false);
     const isDifferent = await this.#staysDifferent(trial);
@@ -76,6 +89,7 @@ export class Experimenter {
     const key = `${nameExperiment(experiment)} ${placesOf(specification.compare(trial).differences).join()}`;
     if (!isDifferent || this.#confirmed.has(key)) return;
     const orders = ordersOf(trial);
+    for (const order of orders) if (order.length > 1) this.#doubted.set(canonicalText(order), order);
     for (const order of [...orders, ...experiment.requests.map((request) => [request])])
       if (!(await this.stabilize(order))) return;
     // A worker that could not be paused may have had more time, or less, than in the serial orders.
@@ -86,18 +100,39 @@ export class Experimenter {
             requests,
             requests.map((_, i) => (i < from ? 0 : Math.ceil(durationMillis))),
           );
+    await this.overtakeLateWork();
     const trials = [trial];
     const repeats = (): number =>
       repeatedAmong(trials.filter(isComparable).map((one) => specification.compare(one))).length;
     while (repeats() > 0 && repeats() < MIN_REPEATS && MIN_REPEATS - repeats() <= MAX_TRIALS - trials.length) {
       const { calls } = this.#service.environment;
       calls.findsSources = true;
-      const { trial: again } = await this.#run(experiment);
+      const { trial: again } = await this.#run(experiment, true);
       calls.findsSources = false;
       this.#record(again, isComparable(again) && (await this.#staysDifferent(again)));
       trials.push(again);
     }
+    if (repeats() < MIN_REPEATS) return;
+    // The earlier runs of an order may all have had the same time in seconds, or the same day.
+    for (const order of orders) {
+      await this.#runOrder(order);
+      await this.stabilize(order);
+    }
     if (repeats() >= MIN_REPEATS) this.#confirmed.add(key);
+  }
+
+  /** For each pair with a difference, runs the serial orders in which the second request precedes late work of the first. */
+  async overtakeLateWork(): Promise<void> {
+    for (const [text, requests] of this.#doubted)
+      for (const defers of this.lateWork.startsOf(requests[0]!)) {
+        if (this.#overtaken.has(text + defers)) continue;
+        this.#overtaken.add(text + defers);
+        const run = async (): Promise<void> =>
+          this.#record((await this.#run({ kind: 'serial', requests, defers }, true)).trial, false);
+        await run();
+        await this.#service.waiter.sleep(REPEAT_AFTER_MILLIS);
+        await run();
+      }
   }
 
   /** Runs serial orders until one explains a trial: first those that have never run, and then the second time, for masks. */
@@ -147,8 +182,15 @@ export class Experimenter {
     return result;
   }
 
-  #run(experiment: Experiment): Promise<TrialResult> {
-    return new TrialRun(this.#service, this.profileOf).run(experiment);
+  async #run(experiment: Experiment, isPatient = false): Promise<TrialResult> {
+    const profileOf = (request: ExperimentRequest): Profile | undefined => {
+      const profile = this.profileOf(request);
+      if (profile === undefined || !this.lateWork.operations.includes(request.operation)) return profile;
+      return { ...profile, tailMillis: Math.max(profile.tailMillis, isPatient ? PATIENT_TAIL_MILLIS : 1) };
+    };
+    const result = await new TrialRun(this.#service, profileOf).run(experiment);
+    this.lateWork.learn(result.requests);
+    return result;
   }
 
   /** The calls of all trials would be most of the history. */

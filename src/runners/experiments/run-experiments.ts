@@ -13,7 +13,7 @@ import type { Plan } from '../../definition/plan.ts';
 import { hostsOf, isDependency } from '../../definition/tests/test.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { Random } from '../../workloads/random.ts';
-import { Experimenter } from './experimenter.ts';
+import { Experimenter, REPEAT_AFTER_MILLIS } from './experimenter.ts';
 import type { Profile } from './profile.ts';
 import { interruptionsOf, racesOf } from './schedules.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
@@ -22,8 +22,6 @@ import type { ServiceUnderTest } from './service-under-test.ts';
 const AFTER_SETUP_MILLIS = 1_100;
 /** Background work with a longer period may go unnoticed. It is not paused, but it rarely hits a repetition too. */
 const IDLE_MILLIS = 2_100;
-/** Between the first two runs of an operation, so that times in whole seconds differ. */
-const REPEAT_AFTER_MILLIS = 1_000;
 const PROGRESS_STEPS = 5;
 
 const requestOf = (operation: string, caller: number): ExperimentRequest => ({ operation, caller, instance: caller });
@@ -57,13 +55,18 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
     await experimenter.perform(experiment);
   }
   const profiles = requests.map((request) => experimenter.profileOf(request)!);
+  // Later races may have shown more of it.
+  await experimenter.overtakeLateWork();
   const picksHost = profiles.some((profile) => profile.picksHost);
   // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
   for (const name of usable) {
     await experimenter.observe(requestOf(name, 0));
     await experimenter.stabilize([requestOf(name, 0)]);
   }
-  environment.record('nemesis', 'info', 'caveats', describeLimits(service, picksHost));
+  environment.record('nemesis', 'info', 'caveats', [
+    ...describeLimits(service, picksHost),
+    ...describeWorkers(baseline, experimenter),
+  ]);
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await describeGaps(service, profiles));
 }
 
@@ -120,6 +123,14 @@ function describeLimits({ test, environment }: ServiceUnderTest, picksHost: bool
       return [`no operation calls pick('${role}'), which would race its instances`];
     return [];
   });
+}
+
+function describeWorkers({ reads }: Baseline, { lateWork: { operations } }: Experimenter): readonly string[] {
+  const work = [
+    ...(reads.length > 0 ? [`background work on ${[...new Set(reads)].sort().join(', ')}`] : []),
+    ...(operations.length > 0 ? [`work after the reply to ${operations.join(', ')}`] : []),
+  ];
+  return work.length === 0 ? [] : [`not tested for atomicity: ${work.join('; ')}`];
 }
 
 async function describeGaps(service: ServiceUnderTest, profiles: readonly Profile[]): Promise<readonly string[]> {

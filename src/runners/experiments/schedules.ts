@@ -40,7 +40,12 @@ export function racesOf(
       { request: first },
     ]);
   // Only calls that are released together can overlap inside of a store.
-  schedules.push([first, second].map((side) => hold(side, conflicts[side]!.find(isWrite) ?? conflicts[side]!.at(-1)!)));
+  const earliest = conflicts.map((calls) => calls.find(isWrite) ?? calls.at(-1)!);
+  schedules.push([first, second].map((side) => hold(side, earliest[side]!)));
+  for (const own of conflicts[0].filter(checksAndWrites))
+    for (const twin of conflicts[1].filter(checksAndWrites))
+      if ((own !== earliest[0] || twin !== earliest[1]) && (!isSame || own.name === twin.name))
+        schedules.push([hold(0, own), hold(1, twin)]);
   const races = schedules.map((steps): Race => ({ kind: 'race', requests, steps }));
   if (!one.picksHost || !other.picksHost) return races;
   const together = requests.map((request) => ({ ...request, instance: 0 }));
@@ -66,6 +71,11 @@ function pointOf({ name, occurrence }: CallPoint): CallPoint {
 
 function isWrite({ kind }: UsualCall): boolean {
   return kind === 'write' || kind === 'commit';
+}
+
+/** A statement with a subquery or a procedure, which has no COMMIT at which it could be held. */
+function checksAndWrites({ kind, name, transaction, occurrence }: UsualCall): boolean {
+  return kind === 'write' && transaction === undefined && occurrence === 0 && /\bselect |^call /i.test(name);
 }
 
 /** The calls that use data, and the commits of writes. */

@@ -82,6 +82,11 @@ export class ServiceUnderTest {
     return this.#snapshots.get(host)?.hasOneSession === true;
   }
 
+  /** See `Snapshot.stallWrites`. */
+  async stallWrites(host: string): Promise<(() => Promise<unknown>) | undefined> {
+    return this.#snapshots.get(host)?.stallWrites?.();
+  }
+
   async newTables(): Promise<readonly string[]> {
     return (
       await Promise.all([...this.#snapshots.values()].map(async (snapshot) => (await snapshot.newTables?.()) ?? []))

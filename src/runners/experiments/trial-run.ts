@@ -18,6 +18,8 @@ import type { ServiceUnderTest } from './service-under-test.ts';
 const POLL_MILLIS = 15;
 /** Time for calls and replies that are already on their way. */
 const IN_FLIGHT_MILLIS = 3;
+/** Time for two statements to reach their store, and to read. */
+const OVERLAP_MILLIS = 25;
 /** A request that takes this much longer than three times its usual duration waits for something, such as a mutex. */
 const SLACK_MILLIS = 250;
 /** Longer than PostgreSQL takes to detect a deadlock. */
@@ -32,6 +34,7 @@ const RETRY_MILLIS = 25;
 export interface TrialResult {
   /** With all its calls. */
   readonly trial: Trial;
+  readonly requests: readonly ActiveRequest[];
   /** That of its last request. */
   readonly profile: Profile;
   /** The background calls that were released, since the requests made no progress. */
@@ -49,6 +52,7 @@ export class TrialRun {
   readonly #log = new Set<LoggedCall>();
   readonly #effects: RowChange[] = [];
   #released: readonly Call[] = [];
+  #deferred: { readonly name: string; readonly calls: HeldCall[] } | undefined;
   #activeMillis = 0;
   #isSerial = true;
 
@@ -65,7 +69,8 @@ export class TrialRun {
     await traffic.drain();
     if (traffic.hasWritten) await service.restore();
     service.takeEffects();
-    traffic.onCall = (held) => this.#receive(held);
+    traffic.onCall = (held) =>
+      held.call.name === this.#deferred?.name ? this.#deferred.calls.push(held) : this.#admit(held);
     if (experiment.kind === 'serial') await this.#runInOrder(experiment);
     else if (experiment.kind === 'race') await this.#race(experiment);
     else await this.#interrupt(experiment);
@@ -79,12 +84,31 @@ export class TrialRun {
     return this.#resultOf(experiment, changes);
   }
 
-  async #runInOrder({ requests, gapsMillis }: SerialOrder): Promise<void> {
+  async #runInOrder({ requests, gapsMillis, defers }: SerialOrder): Promise<void> {
+    if (defers !== undefined) return this.#overtake(requests, defers);
     for (const [i, request] of requests.entries()) {
       if (gapsMillis?.[i]) this.#service.traffic.resume();
       this.#start(request);
       await this.#finish();
       if (gapsMillis?.[i]) await this.#service.waiter.sleep(gapsMillis[i]);
+    }
+  }
+
+  async #overtake(requests: readonly ExperimentRequest[], name: string): Promise<void> {
+    const calls: HeldCall[] = [];
+    this.#deferred = { name, calls };
+    for (const request of requests) {
+      const active = this.#start(request);
+      // The request itself may need such a call. Its own is then the latest.
+      while (!(await this.#service.waiter.until(() => active.reply !== undefined, this.#slowMillis(active))))
+        if (calls.length > 0) this.#admit(calls.pop()!);
+        else this.#resumeIfStalled();
+      await this.#finish();
+    }
+    this.#deferred = undefined;
+    for (const held of calls) {
+      this.#admit(held);
+      await this.#finish();
     }
   }
 
@@ -97,11 +121,22 @@ export class TrialRun {
       active.release?.();
       await this.#awaitStop(active);
     }
+    const resume = await this.#prepareOverlap();
     for (const active of requests.map(activeOf)) {
       active.stop = undefined;
       active.release?.();
     }
+    if (resume) await this.#service.waiter.sleep(OVERLAP_MILLIS).then(resume);
     await this.#finish();
+  }
+
+  /** Two statements that commit by themselves would rarely overlap, so their store lets neither end before both have begun. */
+  async #prepareOverlap(): Promise<(() => Promise<unknown>) | undefined> {
+    const [one, other] = this.#requests.flatMap(({ calls, release }) => {
+      const call = release && calls.findLast(({ fate }) => fate === 'held')!.call;
+      return call?.kind === 'write' && call.transaction === undefined ? [call.to] : [];
+    });
+    return one !== undefined && one === other ? this.#service.stallWrites(one) : undefined;
   }
 
   async #interrupt({ requests: [request], at, loses }: Interruption): Promise<void> {
@@ -133,7 +168,7 @@ export class TrialRun {
   /** Waits until a request is held, has ended, or cannot continue without the other one. */
   async #awaitStop(active: ActiveRequest): Promise<void> {
     const { waiter } = this.#service;
-    const isAlone = this.#requests.every((other) => other === active || other.reply !== undefined);
+    const isAlone = this.#requests.every((other) => other === active || (other.reply !== undefined && !other.release));
     const deadline = this.#now() + this.#slowMillis(active);
     while (!(await waiter.until(() => (active.reply ?? active.release) !== undefined, POLL_MILLIS))) {
       const slow = active.calls.find(({ hasEnded, atMillis }) => !hasEnded && this.#now() - atMillis >= POLL_MILLIS);
@@ -175,7 +210,7 @@ export class TrialRun {
     traffic.resume();
   }
 
-  #receive(held: HeldCall): void {
+  #admit(held: HeldCall): void {
     const { call } = held;
     const { traffic } = this.#service;
     const [owner, other] = sendersOf(call, this.#requests) as [ActiveRequest, ActiveRequest?];
@@ -191,7 +226,7 @@ export class TrialRun {
     const send = (method: 'forward' | 'loseReply' | 'lose'): void => {
       this.#log.add(logged);
       traffic.send(held, method, (reply) => {
-        Object.assign(logged, { reply, hasEnded: true });
+        Object.assign(logged, { reply, hasEnded: true, outlastsReply: owner.reply?.outcome === 'ok' });
         if (logged.fate === 'blocked' && this.#log.delete(logged)) this.#log.add(logged);
         if (!traffic.isRoutine(call) && call.kind !== 'other') this.#touch();
       });
@@ -244,6 +279,7 @@ export class TrialRun {
         ...tables,
         calls,
       },
+      requests,
       profile: profileOf(requests.at(-1)!, observed, resolve),
       released: this.#released,
       durationMillis: this.#now() - this.#requests[0]!.startMillis,

@@ -102,6 +102,11 @@ export async function saveTables(host: string): Promise<Snapshot> {
     },
     // In PGlite, the question would itself wait for the session.
     hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',
+    async stallWrites() {
+      // This fails if an open transaction has written. The statements then overlap only by chance.
+      await query('begin; lock capcheck.dirty in share mode nowait').catch(() => undefined);
+      return () => query('rollback');
+    },
     newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
   };
 }
