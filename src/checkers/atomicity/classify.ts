@@ -2,7 +2,7 @@
 import { sameValue } from '../../history/canonical.ts';
 import { type Difference, rowAfter } from './differences.ts';
 import type { Trial, TrialCall } from './experiment.ts';
-import type { State } from './state.ts';
+import type { MaskedChange, State } from './state.ts';
 
 export type AnomalyKind =
   'lost-update' | 'duplicate-insert' | 'write-skew' | 'partial-write' | 'repeated-write' | 'not-atomic';
@@ -90,9 +90,10 @@ function includes(tables: readonly string[], table: string): boolean {
 
 /** The differing columns are as if the last writer had run alone, although the other one changes them. */
 function lostUpdate(log: CallLog, differences: readonly Difference[], alone: readonly State[]): Diagnosis | undefined {
-  for (const { table, identity, actual, columns } of differences)
-    for (const last of identity === undefined ? [] : [0, 1]) {
-      const [own, other] = [last, 1 - last].map((i) => alone[i]!.rows.find((row) => row.identity === identity));
+  for (const difference of differences)
+    for (const last of [0, 1]) {
+      const { table, actual, columns } = difference;
+      const [own, other] = [last, 1 - last].map((i) => alone[i]!.rows.find((row) => isRowOf(difference, row)));
       const [write, missed] = [last, 1 - last].map((i) => log.writesOf(i, table).at(-1));
       if (own?.values === null || !other?.values || !write || !missed || log.commitOf(write) < log.commitOf(missed))
         continue;
@@ -101,7 +102,7 @@ function lostUpdate(log: CallLog, differences: readonly Difference[], alone: rea
       const written = own === undefined ? other.change.before : rowAfter(own);
       const isLost = (column: string): boolean =>
         column in other.values! &&
-        sameValue(actual![column], written![column]) &&
+        sameValue(actual![column], written?.[column]) &&
         (own !== undefined || assigns(write, column));
       if (read !== undefined && columns.some(isLost)) return { kind: 'lost-update', calls: [read, missed, write] };
     }
@@ -111,6 +112,13 @@ function lostUpdate(log: CallLog, differences: readonly Difference[], alone: rea
 function assigns({ name }: TrialCall, column: string): boolean {
   const assignments = /^update .*? set (.*?)( where |$)/i.exec(name)?.[1] ?? '';
   return assignments.split(/\W+/).includes(column);
+}
+
+/** A new row is the same one if the service has chosen its key, as in an upsert. */
+function isRowOf({ table, identity, key, actual }: Difference, row: MaskedChange): boolean {
+  if (identity !== undefined) return row.identity === identity;
+  const hasKey = key.length > 0 && key.every((column) => sameValue(row.change.after?.[column], actual?.[column]));
+  return row.change.table === table && hasKey;
 }
 
 /** Both requests sent the same query, which found nothing. */

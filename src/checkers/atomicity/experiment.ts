@@ -46,6 +46,8 @@ export interface Interruption {
   readonly requests: readonly ExperimentRequest[];
   readonly at: CallPoint;
   readonly loses: 'call' | 'reply';
+  /** Gives background work this much time after the last attempt. */
+  readonly gapMillis?: number;
 }
 
 /** Every experiment begins in the state that the test's `setup` has left. */

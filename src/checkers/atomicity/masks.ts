@@ -3,7 +3,8 @@ import { groupBy } from '../../support/group-by.ts';
 import type { RowChange } from './experiment.ts';
 import { isQuantity, isTime, type Leaf, mapValue, newIdsOf } from './values.ts';
 
-const SHORT_NUMBER = /^-?\d{1,5}(\.\d+)?$/;
+/** Random text or a hash may by chance be a number, but hardly one that is this short. */
+const MAX_SHORT_DIGITS = 5;
 
 interface Sample {
   readonly path: string;
@@ -18,8 +19,8 @@ interface Sample {
  */
 export class Masks {
   readonly #generated = new Set<string>();
-  /** Those of them with small ids. A column of settings may have a time in one row, and a counter in another. */
-  readonly #numbered = new Set<string>();
+  /** Those of them with small ids or short codes. A column of settings may have a time in one row, and a counter in another. */
+  readonly #short = new Set<string>();
   readonly #unordered = new Set<string>();
   /** Values that have repeated. A column may refer to a new row in one operation, and to an old row in another. */
   readonly #constants = new Set<string>();
@@ -40,7 +41,7 @@ export class Masks {
       const isNew = ({ value, mayBeGenerated }: Sample): boolean => mayBeGenerated && !common.has(value);
       if (!ones.some(isNew) || !others.some(isNew)) continue;
       this.#generated.add(path);
-      if (ones.some((sample) => isNew(sample) && isQuantity(sample.value))) this.#numbered.add(path);
+      if (ones.some((sample) => isNew(sample) && isShort(sample.value))) this.#short.add(path);
     }
     for (const [content, { path, order }] of first.lists)
       if ((second.lists.get(content)?.order ?? order) !== order) this.#unordered.add(path);
@@ -49,8 +50,7 @@ export class Masks {
   /** A time counts even if it has repeated, since two runs may fall into one second. */
   isGenerated(value: Leaf, path: string): boolean {
     if (value === null || typeof value === 'boolean' || !this.#generated.has(path)) return false;
-    // Random text or a hash may by chance be a number, but hardly a short one.
-    if (SHORT_NUMBER.test(String(value)) && !this.#numbered.has(path)) return false;
+    if (isQuantity(value) && isShort(value) && !this.#short.has(path)) return false;
     return isTime(value) || !this.#constants.has(`${path} ${value}`);
   }
 
@@ -58,6 +58,10 @@ export class Masks {
   isUnordered(path: string): boolean {
     return this.#unordered.has(path);
   }
+}
+
+function isShort(value: Leaf): boolean {
+  return String(value).length <= MAX_SHORT_DIGITS;
 }
 
 function samplesOf(changes: readonly RowChange[]) {

@@ -29,6 +29,11 @@ export class Tables {
     return [...this.#changed];
   }
 
+  /** Whether background work reads a table. */
+  isPolled(table: string): boolean {
+    return this.#baseline.reads.includes(table.toLowerCase());
+  }
+
   /** Compares two runs of one serial order. */
   learn(one: Trial, other: Trial): void {
     const common = (namesOf: (trial: Trial) => readonly string[]): readonly string[] => {

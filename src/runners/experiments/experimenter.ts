@@ -1,5 +1,5 @@
 import { isComparable, repeatedAmong } from '../../checkers/atomicity/analysis.ts';
-import { placesOf } from '../../checkers/atomicity/differences.ts';
+import { placesOf, tablesOf } from '../../checkers/atomicity/differences.ts';
 import {
   type Experiment,
   EXPERIMENTER,
@@ -22,6 +22,8 @@ const MAX_TRIALS = 8;
 const MAX_SERIAL_RUNS = 5;
 /** Between the first two runs of an order, so that times in whole seconds differ. */
 export const REPEAT_AFTER_MILLIS = 1_000;
+/** The time in which background work must repair an interrupted request. */
+const REPAIR_MILLIS = 2_100;
 /** In a trial that decides a verdict, a worker on a busy machine gets at least this time. */
 const PATIENT_TAIL_MILLIS = 200;
 
@@ -101,6 +103,7 @@ export class Experimenter {
             requests.map((_, i) => (i < from ? 0 : Math.ceil(durationMillis))),
           );
     await this.overtakeLateWork();
+    if (await this.#isRepaired(trial)) return;
     const trials = [trial];
     const repeats = (): number =>
       repeatedAmong(trials.filter(isComparable).map((one) => specification.compare(one))).length;
@@ -147,6 +150,22 @@ export class Experimenter {
         if (runs > 0) await this.stabilize(order);
       }
     return specification.compare(trial).result === 'different';
+  }
+
+  /** Whether a worker finishes or undoes an interrupted request, as in a saga. */
+  async #isRepaired(trial: Trial): Promise<boolean> {
+    const specification = this.#specification;
+    const { experiment, changes } = trial;
+    if (experiment.kind !== 'interruption' || !changes.some(({ table }) => specification.tables.isPolled(table)))
+      return false;
+    const damageOf = (one: Trial): readonly string[] => {
+      const { result, differences } = specification.compare(one);
+      return result === 'different' ? tablesOf(differences) : [];
+    };
+    await this.#runOrder(experiment.requests, [REPAIR_MILLIS]);
+    const { trial: later } = await this.#run({ ...experiment, gapMillis: REPAIR_MILLIS });
+    this.#record(later, false);
+    return isComparable(later) && !damageOf(later).some((table) => damageOf(trial).includes(table));
   }
 
   #hasUnusualWrites({ calls, replies }: Trial): boolean {

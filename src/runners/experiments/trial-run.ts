@@ -139,7 +139,7 @@ export class TrialRun {
     return one !== undefined && one === other ? this.#service.stallWrites(one) : undefined;
   }
 
-  async #interrupt({ requests: [request], at, loses }: Interruption): Promise<void> {
+  async #interrupt({ requests: [request], at, loses, gapMillis }: Interruption): Promise<void> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const active = this.#start(request!);
       if (attempt === 1) active.stop = { at, fate: loses === 'call' ? 'lost' : 'reply-lost' };
@@ -148,8 +148,11 @@ export class TrialRun {
       await this.#service.environment.awaitReady();
       const { outcome } = active.reply!;
       // Some services answer with a status of 400 to any exception.
-      if (outcome !== 'error' && !(outcome === 'refused' && attempt === 1)) return;
+      if (outcome !== 'error' && !(outcome === 'refused' && attempt === 1)) break;
     }
+    if (gapMillis === undefined) return;
+    this.#service.traffic.resume();
+    await this.#service.waiter.sleep(gapMillis);
   }
 
   #start(request: ExperimentRequest): ActiveRequest {

@@ -51,7 +51,8 @@ export function atomic<Name extends string, Setup = Untyped>(
 }
 
 function checkEntry(field: string, entry: AcceptedDifference, names: readonly string[]): void {
-  if (typeof entry !== 'object') throw invalid(`${field} must be like { table: 'visits', reason: 'only statistics' }`);
+  if (typeof entry !== 'object' || entry === null)
+    throw invalid(`${field} must be like { table: 'visits', reason: 'only statistics' }`);
   checkOptionNames(field, entry, ['operations', 'table', 'column', 'reason']);
   const { operations, table, column, reason } = entry;
   if (!isText(reason)) throw invalid(`${field} needs a "reason", which says why the difference is harmless`);

@@ -1,0 +1,75 @@
+import { describe, expect, test } from 'vitest';
+import { GUARDS } from '../../bench/atomicity/guards.ts';
+import { runVariant, serverOf } from '../helpers/run-variant.ts';
+
+const COUNTER = 'test/fixtures/services/atomicity/counter.ts';
+const SERVICES = 'bench/atomicity/services/tests.ts';
+const HOLDS = /atomicity +holds.*exit 0$/s;
+const VIOLATED = /atomicity +violated.*exit 1$/s;
+
+test.for([
+  ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
+  ['only-reads', /atomicity +vacuous.*exit [^01]/s],
+  ['coarse-time', HOLDS],
+  ['sweeper', HOLDS],
+  ['idle-sweeper', /partial-write.*exit 1/s],
+] as const)('a counter: %s', async ([variant, expected], context) => {
+  expect(await runVariant(context, COUNTER, variant)).toMatch(expected);
+});
+
+test('a counter: a store that is not compared is named', async (context) => {
+  expect(await runVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
+    'the data of bus is not compared',
+  );
+});
+
+test.for(['postgres-server', 'pglite', 'mariadb-server', 'redis-server'])(
+  'snapshots of %s',
+  async (variant, context) => {
+    const file = `test/fixtures/services/snapshots/${variant === 'redis-server' ? 'redis' : 'sql'}.ts`;
+    const needs = variant === 'pglite' ? [] : [serverOf(variant)];
+    expect(await runVariant(context, file, variant, { needs, flags: ['--faults', 'none'] })).toMatch(/exit 0$/);
+  },
+);
+
+describe.for([
+  ['buggy', VIOLATED],
+  ['fixed', HOLDS],
+] as const)('the %s example', ([variant, expected]) => {
+  test.for([
+    ['payments', [serverOf('postgres')]],
+    ['checkout', []],
+    ['flask', ['gunicorn']],
+    ['fastapi', ['uvicorn']],
+  ] as const)('%s', async ([name, needs], context) => {
+    expect(await runVariant(context, `examples/${name}/atomic.ts`, variant, { needs })).toMatch(expected);
+  });
+
+  test('payments, without a server or any other program', async (context) => {
+    const output = await runVariant(context, 'examples/payments/atomic.ts', variant, { env: { PATH: '' } });
+    expect(output).toMatch(expected);
+    if (variant === 'fixed') expect(output).toContain('PGlite');
+  });
+});
+
+test.for([
+  ['postgres-polling', 2],
+  ['postgres-waiting', 3],
+  ['mariadb-polling', 4],
+  ['redis-polling', 5],
+  ['redis-waiting', 6],
+] as const)('the service %s holds', async ([variant, seed], context) => {
+  const options = { seed, needs: [serverOf(variant)], env: { CAPCHECK_REDIS: 'server' } };
+  expect(await runVariant(context, SERVICES, variant, options)).toMatch(HOLDS);
+});
+
+/** These are beyond the check, which must say so. */
+const NOTES: Readonly<Record<string, RegExp>> = {
+  'refund-lock': /write-only tables.*refunds \(refund \+ refund\)/,
+  'worker-lock': /not tested for atomicity: background work on orders/,
+};
+
+test.for(GUARDS)('without the guard $name', async ({ name, variant, operations }, context) => {
+  const options = { needs: [serverOf(variant)], env: { WITHOUT: name, OPERATIONS: operations } };
+  expect(await runVariant(context, SERVICES, variant, options)).toMatch(NOTES[name] ?? VIOLATED);
+});

@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { runVariant } from '../helpers/run-variant.ts';
+
+const SERVICES = 'bench/atomicity/services/tests.ts';
+
+test.for([
+  ['cache', /atomicity +unknown.*addCached does not repeat.*"reset".*exit 2/s],
+  ['cache-with-reset', /atomicity +holds.*exit 0/s],
+  ['one-mutex', /atomicity +holds.*exit 0/s],
+  ['two-mutexes', /lost-update.*exit 1/s],
+] as const)('state in memory: %s', async ([variant, expected], context) => {
+  expect(await runVariant(context, 'test/fixtures/services/atomicity/counter.ts', variant)).toMatch(expected);
+});
+
+test('a service holds although its worker retries late', async (context) => {
+  const output = await runVariant(context, SERVICES, 'redis-waiting', { env: { OPERATIONS: 'spend,reward' } });
+  expect(output).toMatch(/atomicity +holds.*work after the reply to reward.*exit 0/s);
+});
+
+test('the keys of the embedded Redis are restored', async (context) => {
+  const flags = ['--faults', 'none'];
+  expect(await runVariant(context, 'test/fixtures/services/snapshots/redis.ts', 'embedded-redis', { flags })).toMatch(
+    /exit 0$/,
+  );
+});

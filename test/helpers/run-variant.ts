@@ -1,0 +1,40 @@
+import { fileURLToPath } from 'node:url';
+import type { TestContext } from 'vitest';
+import { whyNoHosts } from '../../src/hosts/linux/availability.ts';
+import { pathOf } from '../../src/stores/postgres/programs.ts';
+import { hasProgram } from '../../src/support/machine.ts';
+import { runBuiltCli } from './run-built-cli.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+interface Options {
+  readonly command?: 'run' | 'live';
+  readonly seed?: number;
+  readonly flags?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+  /** The test is skipped without these programs. */
+  readonly needs?: readonly string[];
+}
+
+/** The program of each store, by the first word of a variant. */
+export function serverOf(variant: string): string {
+  return variant.startsWith('postgres')
+    ? pathOf('postgres')
+    : variant.startsWith('redis')
+      ? 'redis-server'
+      : 'mariadbd';
+}
+
+/** Runs one seed of a test file, whose path is relative to the repository. Returns its output, and then `exit CODE`. */
+export async function runVariant(
+  { skip, signal, onTestFinished }: TestContext,
+  file: string,
+  variant: string,
+  { command = 'run', seed = 1, flags = [], env = {}, needs = [] }: Options = {},
+): Promise<string> {
+  skip(!needs.every((name) => hasProgram(name)), `requires ${needs.join(', ')}`);
+  if (needs.length > 0 && command === 'run') skip(whyNoHosts() !== undefined, whyNoHosts());
+  const path = fileURLToPath(new URL(`../../${file}`, import.meta.url));
+  const args = [command, path, '--variant', variant, '--seed', String(seed), ...flags];
+  const { code, out, err } = await runBuiltCli(args, { cwd: temporaryFolder(onTestFinished), env, signal });
+  return `${err}${out}exit ${code}`;
+}

@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import type { RowChange, TrialCall } from '../../../../src/checkers/atomicity/experiment.ts';
+import {
+  checkTrials,
+  inserted,
+  interruption,
+  race,
+  serialRuns,
+  statement,
+  times,
+  updated,
+} from '../../../helpers/made-up-trials.ts';
+
+const NO_ROWS = { reply: { text: '', rows: 0 } };
+
+const kindOf = (inOrder: Parameters<typeof serialRuns>[1], changes: RowChange[], calls: TrialCall[]) =>
+  checkTrials([...serialRuns('a0 a1', inOrder), ...times(3, () => race('a0 a1', changes, calls))]).kinds.join();
+
+const read = (request: number, fields = {}) => statement(request, 'SELECT n FROM t', fields);
+const write = (request: number, fields = {}) => statement(request, 'UPDATE t SET n = 1', fields);
+
+test.for<[string, string, number, TrialCall[]]>([
+  ['an overwritten change', 'lost-update', 1, [read(0), read(1), write(1), write(0)]],
+  ['a value that no request writes alone', 'not-atomic', 7, [read(0), read(1), write(1), write(0)]],
+  ['a read that is up to date', 'not-atomic', 1, [read(1), write(1), read(0), write(0)]],
+  ['blind writes', 'not-atomic', 1, [write(1), write(0)]],
+  ['a read of another table', 'not-atomic', 1, [statement(0, 'SELECT n FROM u'), write(1), write(0)]],
+  ['a read whose sender is uncertain', 'not-atomic', 1, [read(0, { isGuessed: true }), write(1), write(0)]],
+  ['a write of no row', 'not-atomic', 1, [read(0), write(1), write(0, NO_ROWS)]],
+  ['a write without a commit', 'not-atomic', 1, [read(0), write(1, { transaction: 1 }), write(0)]],
+])('in one row, %s: %s', ([, kind, n, calls]) => {
+  expect(kindOf(({ length }) => [updated('t', { n: length })], [updated('t', { n })], calls)).toBe(kind);
+});
+
+test.for<[string, string, TrialCall[]]>([
+  ['both reads are stale', 'write-skew', [read(0), read(1), write(1), write(0)]],
+  ['one read is stale', 'not-atomic', [read(0), write(1), write(0)]],
+])('in two rows, %s: %s', ([, kind, calls]) => {
+  const rows = [0, 1].map((id) => updated('t', { n: 1 }, id));
+  expect(kindOf(([first]) => [rows[first!]!], rows, calls)).toBe(kind);
+});
+
+test.for([
+  ["name = 'ada'", 0, 'duplicate-insert'],
+  ["name = 'ada'", 2, 'write-skew'],
+  ['day < 9', 0, 'write-skew'],
+] as const)('two inserts after a search for %s with %i rows: %s', ([condition, rows, kind]) => {
+  const added = [0, 1].map((day) => inserted('t', { name: 'ada', day }));
+  const calls = [
+    ...[0, 1].map((i) => statement(i, `SELECT * FROM t WHERE ${condition}`, { reply: { text: '', rows } })),
+    ...[0, 1].map((i) => statement(i, `INSERT INTO t VALUES ('ada', ${i})`)),
+  ];
+  expect(kindOf(([first]) => [added[first!]!], added, calls)).toBe(kind);
+});
+
+const lost = write(0, { fate: 'lost', reply: undefined });
+const unanswered = write(0, { fate: 'reply-lost' });
+
+test.for<[string, string, TrialCall[]]>([
+  ['a committed write before the lost one', 'partial-write', [write(0), lost]],
+  ['an uncommitted write before the lost one', 'not-atomic', [write(0, { transaction: 1 }), lost]],
+  ['the same write after a lost reply', 'repeated-write', [unanswered, write(0)]],
+  ['another write after a lost reply', 'not-atomic', [unanswered, statement(0, 'UPDATE t SET n = 5')]],
+  ['a retry of the client', 'not-atomic', [unanswered, write(1)]],
+])('an interruption with %s: %s', ([, kind, calls]) => {
+  const trials = times(3, () => interruption('a0', [updated('t', { n: 5 })], calls));
+  expect(checkTrials([...serialRuns('a0 a1', () => [updated('t', { n: 1 })]), ...trials]).kinds).toEqual([kind]);
+});

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { atomic } from '../../../src/workloads/catalogue/atomic.ts';
+
+const pay = () => Promise.resolve();
+const reason = 'harmless';
+
+test.for<[unknown, string]>([
+  [undefined, 'operations by name'],
+  [{}, 'operations by name'],
+  [[pay], 'operations by name'],
+  [{ pay: '/pay' }, '"pay" must be a function'],
+])('refuses the operations %j', ([operations, message]) => {
+  expect(() => atomic(operations as never)).toThrow(message);
+});
+
+test.for<[unknown, string]>([
+  [{ ignore: [] }, 'ignore'],
+  [{ compare: 'log' }, 'must be lists'],
+  [{ compare: [''] }, 'names of tables'],
+  [{ reset: true }, 'must be a function'],
+  [{ accept: ['log'] }, 'accept[0] must be like'],
+  [{ accept: [null] }, 'accept[0] must be like'],
+  [{ accept: [{ table: 'log', reason: ' ' }] }, 'needs a "reason"'],
+  [{ accept: [{ reason }] }, 'needs "operations", "table" or "column"'],
+  [{ accept: [{ table: 'log', columns: ['n'], reason }] }, 'columns'],
+  [{ accept: [{ table: ['log'], reason }] }, 'one name'],
+  [{ accept: [{ operations: [], reason }] }, 'two names'],
+  [{ accept: [{ operations: ['pay', 'pai'], reason }] }, 'unknown operation "pai"'],
+])('refuses the options %j', ([options, message]) => {
+  expect(() => atomic({ pay }, options as never)).toThrow(message);
+});
