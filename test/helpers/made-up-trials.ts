@@ -43,7 +43,11 @@ export function race(text: string, changes: readonly RowChange[], calls: readonl
     ...trial,
     isSerial: false,
     calls,
-    experiment: { kind: 'race', requests: trial.experiment.requests, steps: [] },
+    experiment: {
+      kind: 'race',
+      requests: trial.experiment.requests,
+      steps: [{ request: 0, until: { name: 'COMMIT', occurrence: 0 } }],
+    },
   };
 }
 

@@ -170,7 +170,8 @@ test('an entry of "accept" is pointed out once its bug is fixed', () => {
 test.for([
   ['a0 c1', 'totals', 1],
   ['c0 d1', 'totals', 2],
+  ['c0 a1', 'totals', 2],
   ['c0 a1', 'others', 2],
-] as const)('a + b in totals, and %s in %s, have %i causes', ([pair, table, count]) => {
+] as const)('with the first request held, a + b in totals, and %s in %s, have %i causes', ([pair, table, count]) => {
   expect(checkTrials([...losing('a0 b1'), ...losing(pair, table)]).kinds).toHaveLength(count);
 });
