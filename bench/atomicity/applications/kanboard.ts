@@ -31,7 +31,13 @@ export default defineTest({
     create: ({ setup: { project_id }, caller }) => call('createTask', { project_id, title: `Task ${caller}` }),
     rename: ({ setup, caller }) => call('updateTask', { id: setup.tasks[0], title: `Title ${caller}` }),
     move: ({ setup: { project_id, tasks, columns }, caller }) =>
-      call('moveTaskPosition', { project_id, task_id: tasks[caller], column_id: columns[1], position: 1, swimlane_id: 1 }),
+      call('moveTaskPosition', {
+        project_id,
+        task_id: tasks[caller],
+        column_id: columns[1],
+        position: 1,
+        swimlane_id: 1,
+      }),
     close: ({ setup }) => call('closeTask', { task_id: setup.tasks[0] }),
     remove: ({ setup }) => call('removeTask', { task_id: setup.tasks[0] }),
     tag: ({ setup: { project_id, tasks }, caller }) =>

@@ -19,7 +19,8 @@ export default defineTest({
     bundle: (await create('/bundles/', { name: 'Old' })).id,
   }),
   workload: workloads.atomic({
-    create: ({ caller }) => create('/bookmarks/', { url: 'https://example.com/new', title: `By ${caller}`, tag_names: ['new'] }),
+    create: ({ caller }) =>
+      create('/bookmarks/', { url: 'https://example.com/new', title: `By ${caller}`, tag_names: ['new'] }),
     rename: ({ setup, caller }) => api.patch(`/bookmarks/${setup.bookmark}/`, { title: `Title ${caller}` }),
     tag: ({ setup, caller }) => api.patch(`/bookmarks/${setup.bookmark}/`, { tag_names: [`tag${caller}`] }),
     archive: ({ setup }) => api.post(`/bookmarks/${setup.bookmark}/archive/`),

@@ -26,12 +26,16 @@ export default defineTest({
     const ada = http.client({ baseUrl, headers: { authorization: `Basic ${btoa('ada:lovelace')}` } });
     const { token } = await ada.post<{ token: string }>('/api-keys', { description: 'test' });
     const { id: category } = await ada.post<{ id: number }>('/categories', { title: 'News' });
-    const { feed_id: feed } = await ada.post<{ feed_id: number }>('/feeds', { feed_url: 'http://blog.example.com/one', category_id: 1 });
+    const { feed_id: feed } = await ada.post<{ feed_id: number }>('/feeds', {
+      feed_url: 'http://blog.example.com/one',
+      category_id: 1,
+    });
     const { entries } = await ada.get<{ entries: { id: number }[] }>('/entries');
     return { token, category, feed, entry: entries[0]!.id };
   },
   workload: workloads.atomic({
-    subscribe: ({ setup }) => api(setup).post('/feeds', { feed_url: 'http://blog.example.com/two', category_id: setup.category }),
+    subscribe: ({ setup }) =>
+      api(setup).post('/feeds', { feed_url: 'http://blog.example.com/two', category_id: setup.category }),
     rename: ({ setup, caller }) => api(setup).put(`/feeds/${setup.feed}`, { title: `Title ${caller}` }),
     move: ({ setup }) => api(setup).put(`/feeds/${setup.feed}`, { category_id: setup.category }),
     refresh: ({ setup }) => api(setup).put(`/feeds/${setup.feed}/refresh`),

@@ -23,11 +23,17 @@ export default defineTest({
     renameRun: ({ setup: { run_id }, caller }) => api.post('/runs/update', { run_id, run_name: `Name ${caller}` }),
     logMetric: ({ setup: { run_id }, caller }) =>
       api.post('/runs/log-metric', { run_id, key: 'loss', value: 5 - caller, step: caller, timestamp: 1 }),
-    logParameter: ({ setup: { run_id }, caller }) => api.post('/runs/log-parameter', { run_id, key: 'depth', value: `${caller}` }),
+    logParameter: ({ setup: { run_id }, caller }) =>
+      api.post('/runs/log-parameter', { run_id, key: 'depth', value: `${caller}` }),
     deleteExperiment: ({ setup: { experiment_id } }) => api.post('/experiments/delete', { experiment_id }),
     createVersion: ({ caller }) => api.post('/model-versions/create', { name, source: `s3://models/${caller}` }),
     promote: ({ caller }) =>
-      api.post('/model-versions/transition-stage', { name, version: `${caller + 1}`, stage: 'Production', archive_existing_versions: true }),
+      api.post('/model-versions/transition-stage', {
+        name,
+        version: `${caller + 1}`,
+        stage: 'Production',
+        archive_existing_versions: true,
+      }),
     setAlias: () => api.post('/registered-models/alias', { name, alias: 'champion', version: '1' }),
     deleteVersion: () =>
       fetch('http://web:5000/api/2.0/mlflow/model-versions/delete', {

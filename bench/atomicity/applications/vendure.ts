@@ -22,7 +22,9 @@ type Cookies = Record<string, string>;
 async function mutate(api: 'admin' | 'shop', cookies: Cookies, mutation: string): Promise<void> {
   const client = http.client({ baseUrl: 'http://web:3000', cookies });
   const query = `mutation { result: ${mutation} { type: __typename } }`;
-  const { data, errors } = await client.post<{ data: { result: { type?: string } }; errors?: Error[] }>(`/${api}-api`, { query });
+  const { data, errors } = await client.post<{ data: { result: { type?: string } }; errors?: Error[] }>(`/${api}-api`, {
+    query,
+  });
   if (errors !== undefined) throw new Error(errors[0]!.message);
   if (data.result.type?.endsWith('Error')) throw new Refused(data.result.type);
   Object.assign(cookies, client.cookies);
@@ -39,7 +41,10 @@ export default defineTest({
       cwd: 'data',
       files: { 'server.cjs': SERVER },
       env: { NODE_PATH: `${process.env['APP']}/node_modules`, VENDURE_DISABLE_TELEMETRY: 'true' },
-      ready: async () => JSON.stringify(await http.post('http://web:3000/shop-api', { query: '{ activePaymentMethods { code } }' })).includes('card'),
+      ready: async () =>
+        JSON.stringify(
+          await http.post('http://web:3000/shop-api', { query: '{ activePaymentMethods { code } }' }),
+        ).includes('card'),
     }),
   },
   async setup() {
@@ -47,13 +52,21 @@ export default defineTest({
     await mutate('admin', admin, 'login(username: "ada", password: "lovelace")');
     for (const [i, name] of ['lamp', 'desk'].entries()) {
       const text = `languageCode: en, name: "${name}"`;
-      await mutate('admin', admin, `createProduct(input: { translations: [{ ${text}, slug: "${name}", description: "" }] })`);
+      await mutate(
+        'admin',
+        admin,
+        `createProduct(input: { translations: [{ ${text}, slug: "${name}", description: "" }] })`,
+      );
       const variant = `productId: ${i + 1}, sku: "${name}", price: 1000, stockOnHand: 10, translations: [{ ${text} }]`;
       await mutate('admin', admin, `createProductVariants(input: [{ ${variant} }])`);
     }
     for (const [name, session] of Object.entries({ cart, buyer })) {
       await mutate('shop', session, addItem(1));
-      await mutate('shop', session, `setCustomerForOrder(input: { emailAddress: "${name}@example.com", firstName: "A", lastName: "B" })`);
+      await mutate(
+        'shop',
+        session,
+        `setCustomerForOrder(input: { emailAddress: "${name}@example.com", firstName: "A", lastName: "B" })`,
+      );
       await mutate('shop', session, 'setOrderShippingMethod(shippingMethodId: [1])');
     }
     await mutate('shop', buyer, CHECK_OUT);
@@ -61,12 +74,19 @@ export default defineTest({
   },
   workload: workloads.atomic({
     addItem: ({ setup }) => mutate('shop', { ...setup.cart }, addItem(2)),
-    setQuantity: ({ setup, caller }) => mutate('shop', { ...setup.cart }, `adjustOrderLine(orderLineId: 1, quantity: ${2 + caller})`),
+    setQuantity: ({ setup, caller }) =>
+      mutate('shop', { ...setup.cart }, `adjustOrderLine(orderLineId: 1, quantity: ${2 + caller})`),
     checkOut: ({ setup }) => mutate('shop', { ...setup.cart }, CHECK_OUT),
-    pay: ({ setup }) => mutate('shop', { ...setup.buyer }, 'addPaymentToOrder(input: { method: "card", metadata: {} })'),
+    pay: ({ setup }) =>
+      mutate('shop', { ...setup.buyer }, 'addPaymentToOrder(input: { method: "card", metadata: {} })'),
     cancel: ({ setup }) => mutate('admin', { ...setup.admin }, 'cancelOrder(input: { orderId: 2 })'),
-    restock: ({ setup, caller }) => mutate('admin', { ...setup.admin }, `updateProductVariants(input: [{ id: 1, stockOnHand: ${20 + caller} }])`),
+    restock: ({ setup, caller }) =>
+      mutate('admin', { ...setup.admin }, `updateProductVariants(input: [{ id: 1, stockOnHand: ${20 + caller} }])`),
     rename: ({ setup, caller }) =>
-      mutate('admin', { ...setup.admin }, `updateProduct(input: { id: ${caller + 1}, translations: [{ languageCode: en, slug: "sale" }] })`),
+      mutate(
+        'admin',
+        { ...setup.admin },
+        `updateProduct(input: { id: ${caller + 1}, translations: [{ languageCode: en, slug: "sale" }] })`,
+      ),
   }),
 });

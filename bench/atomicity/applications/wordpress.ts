@@ -42,7 +42,8 @@ export default defineTest({
     return { password, tags, post };
   },
   workload: workloads.atomic({
-    publish: ({ setup, caller }) => api(setup).post('/posts', { title: 'News', content: `By ${caller}`, status: 'publish' }),
+    publish: ({ setup, caller }) =>
+      api(setup).post('/posts', { title: 'News', content: `By ${caller}`, status: 'publish' }),
     rename: ({ setup, caller }) => api(setup).patch(`/posts/${setup.post}`, { title: `Title ${caller}` }),
     tag: ({ setup, caller }) => api(setup).patch(`/posts/${setup.post}`, { tags: [setup.tags[caller]] }),
     trash: ({ setup }) => api(setup).delete(`/posts/${setup.post}`),

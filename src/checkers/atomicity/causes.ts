@@ -55,7 +55,11 @@ function suspectOf(finding: Diagnosed): string {
   const operationOf = (request: number): string => experiment.requests[request]!.operation;
   if (kind === 'lost-update') return `${operationOf(calls.at(-1)!.request)} overwrites ${calls.at(-1)!.writes.join()}`;
   if (kind === 'duplicate-insert') return `${calls[0]!.name} before ${calls.at(-1)!.writes.join()}`;
+  // It is usually the client of a store that retries, whatever the statement.
+  if (kind === 'repeated-write' && calls[0]!.writes.length > 0) return `retries to ${calls[0]!.to}`;
+  const damage = placesOf(mainDifferences(finding)).join();
+  if (experiment.kind === 'interruption') return `losing ${experiment.at.name} damages ${damage}`;
   const [held] = experiment.kind === 'race' ? experiment.steps : [];
   const gap = held?.until ? `${operationOf(held.request)} before ${held.until.name}` : nameExperiment(experiment);
-  return `${gap} damages ${placesOf(mainDifferences(finding)).join()}`;
+  return `${gap} damages ${damage}`;
 }

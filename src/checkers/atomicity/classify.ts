@@ -166,6 +166,11 @@ function writeSkew(
     rows.some(({ change }) => includes(writes, change.table));
   const countDiffering = (pair: readonly TrialCall[]): number =>
     pair.filter(({ writes }) => differences.some(({ table }) => includes(writes, table))).length;
+  // Such a write reacts to the other request, and may well undo its change.
+  const hasExtraWrite = [first!, second!].some((alone, request) =>
+    log.writesOf(request).some((write) => countDiffering([write]) > 0 && !changes(write, alone)),
+  );
+  if (hasExtraWrite) return undefined;
   const pairs = log.pairsOfWrites().filter(([one, other]) => changes(one, first!) && changes(other, second!));
   for (const [one, other] of pairs.toSorted((a, b) => countDiffering(b) - countDiffering(a))) {
     const [read, twin] = [log.staleReads(one, other).at(-1), log.staleReads(other, one).at(-1)];

@@ -28,6 +28,9 @@ export function describeGaps(
     if (reason !== undefined && !experiment.requests.some(({ operation }) => unstable.has(operation)))
       unstable.set(nameExperiment(experiment), `${nameExperiment(experiment)} ${reason}`);
   }
+  const varying = [...specification.varying.found].map(
+    ([place, order]) => `${nameExperiment(order)} ${describeVariation(`${place}, which was therefore not compared`)}`,
+  );
   const unanswered = trials
     .filter((trial) => trial.replies.some(({ outcome }) => outcome === 'timeout'))
     .map(({ experiment }) => `${nameExperiment(experiment)}: a request had no reply within "timeoutMillis"`);
@@ -35,7 +38,7 @@ export function describeGaps(
   const unknown = (options.compare ?? [])
     .filter((table) => !changed.includes(table))
     .map((table) => `"compare": ${new UnknownNameError('changed table', table, changed).message}`);
-  return [...failing, ...unstable.values(), ...new Set(unanswered), ...unknown];
+  return [...failing, ...unstable.values(), ...varying, ...new Set(unanswered), ...unknown];
 }
 
 /** Why the runs of a serial order cannot serve as a specification; undefined if they can. */
@@ -50,6 +53,9 @@ export function whyNotRepeatable(specification: Specification, runs: readonly Tr
   if (changes(first) && !changes(last))
     return `changed data at first, but not after the data was restored. ${HIDDEN_STATE}`;
   if (specification.repeats(first.replies)) return undefined;
-  const places = placesOf(specification.differences(usual!, other)).join(', ') || 'the replies';
+  return describeVariation(placesOf(specification.differences(usual!, other)).join(', ') || 'the replies');
+}
+
+function describeVariation(places: string): string {
   return `does not repeat: equal runs differ in ${places}. ${HIDDEN_STATE}; if a value is random or measured, add it to "accept"`;
 }

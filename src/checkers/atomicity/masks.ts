@@ -1,7 +1,7 @@
 import { canonicalText } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { RowChange } from './experiment.ts';
-import { isQuantity, isTime, type Leaf, mapValue, newIdsOf } from './values.ts';
+import { containsTime, isQuantity, type Leaf, mapValue, newIdsOf } from './values.ts';
 
 /** Random text or a hash may by chance be a number, but hardly one that is this short. */
 const MAX_SHORT_DIGITS = 5;
@@ -51,7 +51,7 @@ export class Masks {
   isGenerated(value: Leaf, path: string): boolean {
     if (value === null || typeof value === 'boolean' || !this.#generated.has(path)) return false;
     if (isQuantity(value) && isShort(value) && !this.#short.has(path)) return false;
-    return isTime(value) || !this.#constants.has(`${path} ${value}`);
+    return containsTime(value) || !this.#constants.has(`${path} ${value}`);
   }
 
   /** Whether the order of a list differs between equal runs, as that of a hash set does. */

@@ -8,11 +8,12 @@ import { Masks } from './masks.ts';
 import { type AcceptedDifference, appliesTo, type AtomicityOptions, covers } from './options.ts';
 import { type Filter, type State, stateOf } from './state.ts';
 import { Tables } from './tables.ts';
+import { VaryingColumns } from './varying-columns.ts';
 
 /** The number of trials of one experiment that must differ from all serial orders, before it fails a test. */
 export const MIN_REPEATS = 3;
 
-/** How much must be left out to make two states equal: nothing, logs, or also what the user has accepted. */
+/** How much must be left out to make two states equal: nothing, logs, or also what is accepted or never repeats. */
 const TOLERANCES = ['equal', 'minor', 'accepted'] as const;
 type Tolerance = (typeof TOLERANCES)[number];
 
@@ -33,6 +34,7 @@ const NO_REQUEST: Trial = {
 /** The outcomes of serial orders. The experiments consult it as it grows, and the checker builds it again from the history. */
 export class Specification {
   readonly masks: Masks = new Masks();
+  readonly varying: VaryingColumns = new VaryingColumns();
   readonly tables: Tables;
   readonly #accepted: readonly AcceptedDifference[];
   /** All serial trials, by their requests in any order. */
@@ -68,6 +70,10 @@ export class Specification {
       this.tables.learn(other, trial);
       this.#states = new WeakMap();
     }
+    const outcomes = earlier.length === 0 ? [] : this.outcomesOf(replies).map(([run]) => run!);
+    if (outcomes.length < 2) return;
+    this.varying.learn(outcomes, (one, other) => this.differences(one, other));
+    this.#states = new WeakMap();
   }
 
   /** The trials of a serial order, without those that let background work continue. */
@@ -122,7 +128,9 @@ export class Specification {
     const { ofBackground } = this.tables;
     const isMinor = this.tables.minorIn(experiment, trial);
     const accepted = tolerance === 'accepted' ? this.#accepted.filter((entry) => appliesTo(entry, experiment)) : [];
+    const varying = tolerance === 'accepted' ? this.varying.in(experiment) : [];
     return (change, column) =>
+      varying.some((place) => place === `${change.table}.${column}`) ||
       accepted.some((entry) => covers(entry, change.table, column)) ||
       (column === undefined && (ofBackground.includes(change.table) || (tolerance !== 'equal' && isMinor(change))));
   }

@@ -6,6 +6,8 @@ export type Leaf = string | number | boolean | null;
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d([T ]\d\d:\d\d[\d:.]*( ?(Z|UTC|[+-][\d:]+))?)?|\d\d:\d\d:\d\d[\d.+-]*)$/;
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970, from 2017 to 2033. */
 const EPOCH = /^1[5-9]\d{8}(\d{3}){0,3}(\.\d+)?$/;
+/** A time of day, seconds since 1970, or a date and time without separators. */
+const TIME_IN_TEXT = /(?<!\d)(\d\d:\d\d:\d\d|1[5-9]\d{8}|20\d{12})(?!\d)/;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i;
 /** A name of a field that is data, as in a map by id. */
@@ -13,6 +15,11 @@ const DATA_AS_NAME = /\d{4}|^(?=.*\d).{16}/;
 
 export function isTime(value: Leaf): boolean {
   return TIMESTAMP.test(String(value)) || EPOCH.test(String(value));
+}
+
+/** Also true for text such as a message, or data that PHP has serialized. */
+export function containsTime(value: Leaf): boolean {
+  return isTime(value) || (!isUuid(value) && TIME_IN_TEXT.test(String(value)));
 }
 
 /** Whether a value is a number such as a balance or a count, and so neither a time nor an id from a sequence. */

@@ -76,7 +76,11 @@ export class Experimenter {
     const isStable = (): boolean =>
       specification.repeats(order) && whyNotRepeatable(specification, specification.runsOf(order)) === undefined;
     const limit = Math.max(MAX_SERIAL_RUNS, specification.repeats(order) ? specification.runsOf(order).length + 1 : 0);
-    while (!isStable() && specification.runsOf(order).length < limit) await this.#runOrder(order);
+    while (!isStable() && specification.runsOf(order).length < limit) {
+      // If two runs differ in a duration in seconds, a third one at once would make it look constant.
+      if (specification.runsOf(order).length === 2) await this.#service.waiter.sleep(REPEAT_AFTER_MILLIS);
+      await this.#runOrder(order);
+    }
     return isStable();
   }
 

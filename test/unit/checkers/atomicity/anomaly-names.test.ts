@@ -66,3 +66,24 @@ test.for<[string, string, TrialCall[]]>([
   const trials = times(3, () => interruption('a0', [updated('t', { n: 5 })], calls));
   expect(checkTrials([...serialRuns('a0 a1', () => [updated('t', { n: 1 })]), ...trials]).kinds).toEqual([kind]);
 });
+
+test('it is no write skew if a request deletes the row of the other one', () => {
+  const rows = [updated('t', { n: 1 }), inserted('u', { n: 1 })];
+  const calls = [
+    ...[statement(0, 'SELECT n FROM u'), read(1), statement(1, 'INSERT INTO u VALUES (1)')],
+    ...[write(0), statement(0, 'DELETE FROM u')],
+  ];
+  expect(kindOf((callers) => callers.map((caller) => rows[caller]!), [rows[0]!], calls)).toBe('not-atomic');
+});
+
+test('repeated writes to different tables of a store have one cause', () => {
+  const trials = ['a', 'b'].flatMap((name) => {
+    const sql = `UPDATE ${name} SET n = n + 1`;
+    const calls = [statement(0, sql, { fate: 'reply-lost' }), statement(0, sql)];
+    return [
+      ...serialRuns(`${name}0 ${name}1`, ({ length }) => [updated(name, { n: length })]),
+      ...times(3, () => interruption(`${name}0`, [updated(name, { n: 2 })], calls)),
+    ];
+  });
+  expect(checkTrials(trials).kinds).toEqual(['repeated-write']);
+});

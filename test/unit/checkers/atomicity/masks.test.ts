@@ -100,3 +100,13 @@ test('equal small ids in two tables are no reference', () => {
     };
   expect(verdictOf(rows(false), rows(true))).toBe('holds');
 });
+
+test.for<[string, (second: number) => string]>([
+  ['serialized data', (second) => `a:1:{i:180000000${second};b:1;}`],
+  ['a header', (second) => `Fri, 01 Jan 2027 10:00:0${second} GMT`],
+  ['digits', (second) => `2027010110000${second}`],
+])('masks a time in %s, although the runs of a pair fell into one second', ([, format]) => {
+  let second = 0;
+  const inOrder: Changes = ({ length }) => [updated('t', { value: format(length === 1 ? second++ : 8) })];
+  expect(verdictOf(inOrder, () => [updated('t', { value: format(9) })])).toBe('holds');
+});

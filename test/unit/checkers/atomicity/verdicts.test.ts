@@ -175,3 +175,31 @@ test.for([
 ] as const)('with the first request held, a + b in totals, and %s in %s, have %i causes', ([pair, table, count]) => {
   expect(checkTrials([...losing('a0 b1'), ...losing(pair, table)]).kinds).toHaveLength(count);
 });
+
+test.for([
+  [1, false, 'violated'],
+  [2, false, 'unknown'],
+  [2, true, 'holds'],
+] as const)('beside an age that never repeats, a count of %i of 2 (accepted: %s): %s', ([n, isAccepted, verdict]) => {
+  let age = 0;
+  const row = (count: number) => [updated('totals', { n: count, age: ++age })];
+  const trials = [
+    serial('a0', row(1)),
+    ...serialRuns('a0 a1', ({ length }) => row(length)),
+    ...times(3, () => race('a0 a1', row(n))),
+  ];
+  const result = checkTrials(trials, { accept: isAccepted ? [{ column: 'age', reason: 'measured' }] : [] });
+  expect(result.verdict).toBe(verdict);
+  expect(result.notes.includes('totals.age, which was therefore not compared')).toBe(!isAccepted);
+});
+
+test.for([
+  ['totals', 1],
+  ['others', 2],
+] as const)('two operations lose the same call, and damage totals and %s: %i causes', ([table, count]) => {
+  const damaging = (name: string, own: string) => [
+    ...adding(`${name}0 ${name}1`, own),
+    ...times(3, () => interruption(`${name}0`, total(7, own))),
+  ];
+  expect(checkTrials([...damaging('a', 'totals'), ...damaging('b', table)]).kinds).toHaveLength(count);
+});
