@@ -33,7 +33,7 @@ export function atomic<Name extends string, Setup = Untyped>(
   if (names.length === 0 || Array.isArray(operations))
     throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
-  checkOptionNames('workloads.atomic()', options, ['accept', 'compare', 'reset']);
+  checkOptionNames('atomic()', options, ['accept', 'compare', 'reset']);
   const { accept = [], compare = [], reset } = options;
   if (![accept, compare].every(Array.isArray)) throw invalid('"accept" and "compare" must be lists');
   if (!compare.every(isText)) throw invalid('"compare" must list names of tables');

@@ -6,6 +6,7 @@ import { drawPlan, simulate } from 'capcheck/unstable/search';
 import { Random } from 'capcheck/unstable/simulation';
 import { expect, test } from 'vitest';
 import { bank } from '../../../src/workloads/catalogue/anomalies.ts';
+import { atomic } from '../../../src/workloads/catalogue/atomic.ts';
 import { queue } from '../../../src/workloads/catalogue/messaging.ts';
 import { lock } from '../../../src/workloads/catalogue/objects.ts';
 import { payments } from '../../../src/workloads/catalogue/payments.ts';
@@ -137,7 +138,9 @@ test('every workload rejects an unknown option', async () => {
     .filter((value) => typeof value === 'function');
   expect(factories).toEqual(expect.arrayContaining([lock, bank]));
   for (const create of factories)
-    expect(() => void create({ typo: true })).toThrow(`unknown option of ${create.name}() "typo"`);
+    expect(() => void create(...(create === atomic ? [{ pay() {} }] : []), { typo: true })).toThrow(
+      `unknown option of ${create.name}() "typo"`,
+    );
 });
 
 /** The names of the first operations of one client. */

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PROGRESS, SUPERVISED } from '../../../../src/runners/service/thread-protocol.ts';
+import { PROGRESS, REPLIES, SUPERVISED } from '../../../../src/runners/service/thread-protocol.ts';
 import { waitForReply } from '../../../../src/runners/service/watchdog.ts';
 
 /** Watches a fake thread that replies after an hour. Returns the seconds after which it is given up, if it is. */
@@ -11,6 +11,7 @@ function giveUpSeconds(cpuShare: number, secondsPerEvent: number, isSupervised =
   const wait = vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, millis = Infinity) => {
     seconds += millis / 1000;
     counters[PROGRESS] = Math.floor(seconds / secondsPerEvent);
+    counters[REPLIES] = Number(seconds >= 3600);
     return seconds >= 3600 ? 'ok' : 'timed-out';
   });
   const hasReplied = waitForReply(counters, 0);
