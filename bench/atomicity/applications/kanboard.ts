@@ -27,23 +27,26 @@ export default defineTest({
     for (const title of ['Paint', 'Clean']) tasks.push(await call('createTask', { project_id, title, tags: ['old'] }));
     return { project_id, columns, tasks };
   },
-  workload: workloads.atomic({
-    create: ({ setup: { project_id }, caller }) => call('createTask', { project_id, title: `Task ${caller}` }),
-    rename: ({ setup, caller }) => call('updateTask', { id: setup.tasks[0], title: `Title ${caller}` }),
-    move: ({ setup: { project_id, tasks, columns }, caller }) =>
-      call('moveTaskPosition', {
-        project_id,
-        task_id: tasks[caller],
-        column_id: columns[1],
-        position: 1,
-        swimlane_id: 1,
-      }),
-    close: ({ setup }) => call('closeTask', { task_id: setup.tasks[0] }),
-    remove: ({ setup }) => call('removeTask', { task_id: setup.tasks[0] }),
-    tag: ({ setup: { project_id, tasks }, caller }) =>
-      call('setTaskTags', { project_id, task_id: tasks[0], tags: [`tag ${caller}`] }),
-    addSubtask: ({ setup, caller }) =>
-      call('createSubtask', { task_id: setup.tasks[0], title: `Step ${caller}`, time_estimated: 1 + caller }),
-    removeColumn: ({ setup }) => call('removeColumn', { column_id: setup.columns[1] }),
-  }),
+  workload: workloads.atomic(
+    {
+      create: ({ setup: { project_id }, caller }) => call('createTask', { project_id, title: `Task ${caller}` }),
+      rename: ({ setup, caller }) => call('updateTask', { id: setup.tasks[0], title: `Title ${caller}` }),
+      move: ({ setup: { project_id, tasks, columns }, caller }) =>
+        call('moveTaskPosition', {
+          project_id,
+          task_id: tasks[caller],
+          column_id: columns[1],
+          position: 1,
+          swimlane_id: 1,
+        }),
+      close: ({ setup }) => call('closeTask', { task_id: setup.tasks[0] }),
+      remove: ({ setup }) => call('removeTask', { task_id: setup.tasks[0] }),
+      tag: ({ setup: { project_id, tasks }, caller }) =>
+        call('setTaskTags', { project_id, task_id: tasks[0], tags: [`tag ${caller}`] }),
+      addSubtask: ({ setup, caller }) =>
+        call('createSubtask', { task_id: setup.tasks[0], title: `Step ${caller}`, time_estimated: 1 + caller }),
+      removeColumn: ({ setup }) => call('removeColumn', { column_id: setup.columns[1] }),
+    },
+    { accept: [{ table: 'project_daily_stats', column: 'avg_lead_time', reason: 'the age of the tasks' }] },
+  ),
 });

@@ -94,7 +94,10 @@ function lostUpdate(log: CallLog, differences: readonly Difference[], alone: rea
     for (const last of [0, 1]) {
       const { table, actual, columns } = difference;
       const [own, other] = [last, 1 - last].map((i) => alone[i]!.rows.find((row) => isRowOf(difference, row)));
-      const [write, missed] = [last, 1 - last].map((i) => log.writesOf(i, table).at(-1));
+      const [write, missed] = [last, 1 - last].map((i) => {
+        const writes = log.writesOf(i, table);
+        return writes.findLast((call) => columns.some((column) => assigns(call, column))) ?? writes.at(-1);
+      });
       if (own?.values === null || !other?.values || !write || !missed || log.commitOf(write) < log.commitOf(missed))
         continue;
       const read = log.staleReads(write, missed).at(-1);

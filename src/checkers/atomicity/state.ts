@@ -36,8 +36,9 @@ const MAX_DEPTH = 3;
  * refers to.
  */
 export function stateOf(all: readonly RowChange[], masks: Masks, isIgnored: Filter): State {
-  const changes = all.filter((change) => !isIgnored(change));
-  const ids = newIdsOf(changes);
+  const compared = all.filter((change) => !isIgnored(change));
+  const changes = withoutRewrites(compared, masks, isIgnored);
+  const ids = newIdsOf(compared);
   let names = new Map<string, string>();
   const refine = (): readonly MaskedChange[] => {
     const places = new Map<string, string[]>();
@@ -61,6 +62,25 @@ export function stateOf(all: readonly RowChange[], masks: Masks, isIgnored: Filt
   for (let depth = 0; depth < MAX_DEPTH && names.size > 0; depth++) linked = refine();
   const texts = linked.map(({ text }) => text);
   return { rows, linked, text: texts.sort().join('\n') };
+}
+
+/** Many services replace a set of rows whole. A row that has only got a new id and new times by that is unchanged. */
+function withoutRewrites(changes: readonly RowChange[], masks: Masks, isIgnored: Filter): readonly RowChange[] {
+  const rewrites = new Set<RowChange>();
+  for (const deleted of changes) {
+    const { table, key, before } = deleted;
+    const id = key[0]!;
+    if (deleted.after !== null || key.length !== 1 || !/id$/i.test(id)) continue;
+    const isCopy = (row: Row): boolean =>
+      masks.isGenerated(row[id] as Leaf, `${table}.${id}`) &&
+      maskChange({ ...deleted, after: { ...row, [id]: before![id] } }, masks, isIgnored, (value) => value) ===
+        undefined;
+    const copy = changes.find(
+      (one) => one.table === table && one.before === null && !rewrites.has(one) && isCopy(one.after!),
+    );
+    if (copy !== undefined) rewrites.add(deleted).add(copy);
+  }
+  return changes.filter((change) => !rewrites.has(change));
 }
 
 type Placeholder = (value: Leaf, path: string) => Leaf;

@@ -17,8 +17,11 @@ export class LateWork {
 
   /** Learns from the requests of a trial. With two of them, only a held call has a certain owner. */
   learn(requests: readonly ActiveRequest[]): void {
-    const isLate = ({ outlastsReply, fate }: LoggedCall): boolean =>
-      outlastsReply === true && (requests.length === 1 || fate === 'held');
+    // After one wrong guess, the two may have swapped their calls.
+    const guessed = requests.flatMap(({ calls }) => calls.filter(({ isGuessed }) => isGuessed));
+    const isLate = ({ outlastsReply, fate, atMillis }: LoggedCall): boolean =>
+      outlastsReply === true &&
+      (requests.length === 1 || (fate === 'held' && guessed.every((one) => one.atMillis > atMillis)));
     for (const { request, calls, expected } of requests) {
       const used = calls.filter(({ call: { kind } }) => kind === 'read' || kind === 'write' || kind === 'commit');
       const units = [...groupBy(used, ({ call }) => call.transaction ?? call).values()];

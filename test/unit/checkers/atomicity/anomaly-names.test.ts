@@ -87,3 +87,9 @@ test('repeated writes to different tables of a store have one cause', () => {
   });
   expect(checkTrials(trials).kinds).toEqual(['repeated-write']);
 });
+
+test('a later write of another column does not hide a lost update', () => {
+  const calls = [read(0), read(1), write(1), write(0), statement(1, 'UPDATE t SET seen = true')];
+  const inOrder = (callers: readonly number[]) => [updated('t', { n: callers.length > 1 ? 3 : callers[0]! + 1 })];
+  expect(kindOf(inOrder, inOrder([0]), calls)).toBe('lost-update');
+});

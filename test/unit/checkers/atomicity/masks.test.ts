@@ -110,3 +110,23 @@ test.for<[string, (second: number) => string]>([
   const inOrder: Changes = ({ length }) => [updated('t', { value: format(length === 1 ? second++ : 8) })];
   expect(verdictOf(inOrder, () => [updated('t', { value: format(9) })])).toBe('holds');
 });
+
+const replaced = (...names: string[]): readonly RowChange[] => [
+  { table: 'tags', key: ['id'], before: { id: 1, name: 'red', at: '2020-01-01' }, after: null },
+  ...names.map((name) => inserted('tags', { id: id(), name, at: time() })),
+];
+
+test.for<[string, string, Changes]>([
+  ['keeps', 'holds', () => []],
+  ['loses', 'violated', () => replaced()],
+  ['doubles', 'violated', () => replaced('red', 'red')],
+  ['alters', 'violated', () => replaced('blue')],
+])('a race that %s a row which serial orders insert anew: %s', ([, verdict, raced]) => {
+  const post = updated('posts', { n: 1 });
+  expect(
+    verdictOf(
+      () => [post, ...replaced('red')],
+      (callers) => [post, ...raced(callers)],
+    ),
+  ).toBe(verdict);
+});
