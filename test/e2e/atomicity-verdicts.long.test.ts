@@ -63,6 +63,14 @@ test.for([
   expect(await runVariant(context, SERVICES, variant, options)).toMatch(HOLDS);
 });
 
+test.for(['postgres-locking', 'redis-locking'])(
+  'a worker with the calls of requests: %s holds',
+  async (variant, context) => {
+    const env = { OPERATIONS: 'withdraw,book,addToCart', CAPCHECK_REDIS: 'server' };
+    expect(await runVariant(context, SERVICES, variant, { needs: [serverOf(variant)], env })).toMatch(HOLDS);
+  },
+);
+
 /** These are beyond the check, which must say so. */
 const NOTES: Readonly<Record<string, RegExp>> = {
   'refund-lock': /write-only tables.*refunds \(refund \+ refund\)/,

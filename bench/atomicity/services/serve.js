@@ -10,7 +10,7 @@ export function refuse(reason) {
 
 /** Serves each handler as `/NAME?ARGUMENTS`. */
 export function serve(handlers) {
-  createServer(async (request, response) => {
+  const answer = async (request, response) => {
     const { pathname, searchParams } = new URL(request.url, 'http://api');
     try {
       await handlers[pathname.slice(1)](Object.fromEntries(searchParams));
@@ -18,7 +18,8 @@ export function serve(handlers) {
     } catch (error) {
       response.writeHead(error.status ?? 500).end(error.message);
     }
-  }).listen(3000);
+  };
+  createServer((request, response) => void answer(request, response)).listen(3000);
 }
 
 export async function repeat(pauseMillis, work) {

@@ -45,7 +45,11 @@ serve({
 
   transfer: ({ amount }) =>
     transactionIf('transfer-transaction', async (sql) => {
-      const { count } = await sql('UPDATE wallets SET balance = balance - ? WHERE id = 1 AND balance >= ?', amount, amount);
+      const { count } = await sql(
+        'UPDATE wallets SET balance = balance - ? WHERE id = 1 AND balance >= ?',
+        amount,
+        amount,
+      );
       if (count === 0) refuse('not enough money');
       await sql('UPDATE wallets SET balance = balance + ? WHERE id = 2', amount);
     }),
@@ -58,10 +62,14 @@ serve({
     }),
 
   leave: ({ id }) =>
-    transaction(async (sql) => {
-      if ((await sql('SELECT id FROM staff WHERE on_call AND id <> ?', id)).length === 0) refuse('nobody else is on call');
-      await sql('UPDATE staff SET on_call = false WHERE id = ?', id);
-    }, has('serializable') && 'SERIALIZABLE'),
+    transaction(
+      async (sql) => {
+        if ((await sql('SELECT id FROM staff WHERE on_call AND id <> ?', id)).length === 0)
+          refuse('nobody else is on call');
+        await sql('UPDATE staff SET on_call = false WHERE id = ?', id);
+      },
+      has('serializable') && 'SERIALIZABLE',
+    ),
 
   async review({ author, stars }) {
     if ((await query('SELECT id FROM reviews WHERE author = ?', author)).length > 0) return;
@@ -101,7 +109,8 @@ serve({
 
   pay: () =>
     transaction(async (sql) => {
-      if ((await sql("UPDATE orders SET status = 'paid' WHERE id = 1 AND status = 'open'")).count === 0) refuse('not open');
+      if ((await sql("UPDATE orders SET status = 'paid' WHERE id = 1 AND status = 'open'")).count === 0)
+        refuse('not open');
       if (WORKER === 'waiting') await sql('NOTIFY paid');
     }),
 
@@ -134,10 +143,19 @@ const ship = () =>
     }
   });
 
-const shipUntilDone = () => ship().catch(() => setTimeout(shipUntilDone, 200));
+const shipUntilDone = () => void ship().catch(() => setTimeout(shipUntilDone, 200));
 
 if (WORKER === 'waiting') await listen('paid', shipUntilDone);
 if (WORKER === 'polling') {
   void repeat(100, ship);
   void repeat(150, () => query('UPDATE wallets SET balance = balance + 1'));
+}
+if (WORKER === 'locking') {
+  void repeat(100, () => withAdvisoryLock(ROOMS, (sql) => sql('DELETE FROM bookings WHERE last_day < 4')));
+  void repeat(100, () =>
+    transaction(async (sql) => {
+      const [{ balance }] = await sql('SELECT balance FROM wallets WHERE id = 1 FOR UPDATE');
+      if (balance < 80) await sql('UPDATE wallets SET balance = ? WHERE id = 1', balance + 50);
+    }),
+  );
 }

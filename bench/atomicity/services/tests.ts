@@ -30,11 +30,14 @@ const TICKETS: Requests = {
   reward: (caller) => `amount=${500 + caller}`,
 };
 
-/** A `polling` worker also changes balances all the time. A `waiting` one uses LISTEN or BLPOP. */
+/**
+ * A `polling` worker also changes balances all the time. A `waiting` one uses LISTEN or BLPOP. A `locking` one takes the locks
+ * of requests, with the same calls.
+ */
 function service(program: string, requests: Requests, db: NodeDefinition, DATABASE_URL = '') {
   const { WITHOUT = '', OPERATIONS = '' } = process.env;
   const selected = Object.entries(requests).filter(([name]) => OPERATIONS.split(',').includes(name));
-  return (WORKER: 'none' | 'polling' | 'waiting') =>
+  return (WORKER: 'none' | 'polling' | 'waiting' | 'locking') =>
     defineTest({
       nodes: { db, api: node(program, { count: 2, env: { DATABASE_URL, WORKER, WITHOUT } }) },
       setup: () => http.post('http://api1:3000/setup'),
@@ -56,8 +59,10 @@ const onRedis = service('./tickets.js', TICKETS, redis());
 export const postgresPlain = onPostgres('none');
 export const postgresPolling = onPostgres('polling');
 export const postgresWaiting = onPostgres('waiting');
+export const postgresLocking = onPostgres('locking');
 export const mariadbPlain = onMariadb('none');
 export const mariadbPolling = onMariadb('polling');
 export const redisPlain = onRedis('none');
 export const redisPolling = onRedis('polling');
+export const redisLocking = onRedis('locking');
 export const redisWaiting = onRedis('waiting');

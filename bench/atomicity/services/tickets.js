@@ -42,7 +42,13 @@ serve({
       for (;;) {
         if (has('watch')) await redis.watch('credit:1');
         const credit = await redis.get('credit:1');
-        if (await redis.multi().set('credit:1', Math.floor(credit * 0.99) - amount).exec()) return;
+        if (
+          await redis
+            .multi()
+            .set('credit:1', Math.floor(credit * 0.99) - amount)
+            .exec()
+        )
+          return;
       }
     }),
 
@@ -56,14 +62,16 @@ serve({
 
   addToCart: ({ item }) =>
     withConnection((redis) => {
-      const add = async () => redis.set('cart:1', JSON.stringify([...JSON.parse(await redis.get('cart:1')), item]), 'EX', 3600);
+      const add = async () =>
+        redis.set('cart:1', JSON.stringify([...JSON.parse(await redis.get('cart:1')), item]), 'EX', 3600);
       return has('cart-lock') ? withLock(redis, 'lock:cart:1', add) : add();
     }),
 
   follow: () => setFollowing('sadd'),
   unfollow: () => setFollowing('srem'),
 
-  reward: ({ amount }) => withConnection((redis) => redis.rpush('rewards', JSON.stringify({ id: randomUUID(), amount }))),
+  reward: ({ amount }) =>
+    withConnection((redis) => redis.rpush('rewards', JSON.stringify({ id: randomUUID(), amount }))),
 });
 
 function setFollowing(command) {
@@ -91,3 +99,13 @@ if (process.env.WORKER === 'polling') {
   void repeat(50, () => withConnection(async (redis) => payReward(await redis.lpop('rewards'))));
   void repeat(150, () => withConnection((redis) => redis.incr('credit:1')));
 }
+if (process.env.WORKER === 'locking')
+  void repeat(100, () =>
+    withConnection((redis) =>
+      withLock(redis, 'lock:cart:1', async () => {
+        const items = JSON.parse(await redis.get('cart:1'));
+        if (items?.includes('0'))
+          await redis.set('cart:1', JSON.stringify(items.filter((item) => item !== '0')), 'KEEPTTL');
+      }),
+    ),
+  );

@@ -162,8 +162,9 @@ async function bypassTriggers(query: Query): Promise<void> {
   for (const trigger of await query<Named>(TRIGGERS)) {
     // The body in `information_schema` lacks the escapes of its strings. Without grant tables, the definer is invalid.
     const [row] = await query<Record<string, string>>(`show create trigger ${pathOf(trigger)}`);
-    const start = row!
-      ['SQL Original Statement']!.replace(/^.*?\strigger\b/is, 'create trigger')
+    const original = row!['SQL Original Statement']!;
+    const start = original
+      .replace(/^.*?\strigger\b/is, 'create trigger')
       .replace(/\bfor\s+each\s+row\b/i, '$& if @capcheck is null then ');
     await query(`use ${quote(trigger.db)}; set sql_mode = '${row!['sql_mode']}'; drop trigger ${pathOf(trigger)}`);
     await query(`${start}\n; end if`);
