@@ -41,4 +41,6 @@ export interface CallReply {
   readonly isError?: true;
   /** The number of rows that it returned or changed, if the protocol says so. */
   readonly rows?: number;
+  /** Of all the rows that an SQL statement has returned, if any. */
+  readonly checksum?: number;
 }

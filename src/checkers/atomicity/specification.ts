@@ -116,23 +116,20 @@ export class Specification {
 
   /** The part of a trial's final state that matters in an experiment. */
   stateOf(trial: Trial, experiment: Experiment, tolerance: Tolerance = 'accepted'): State {
-    const known = this.#states.get(trial) ?? new Map<string, State>();
-    const key = tolerance === 'equal' ? '' : `${tolerance} ${experiment.kind} ${nameSet(experiment.requests)}`;
-    if (!known.has(key))
-      known.set(key, stateOf(trial.changes, this.masks, this.#filterOf(trial, experiment, tolerance)));
-    this.#states.set(trial, known);
-    return known.get(key)!;
-  }
-
-  #filterOf(trial: Trial, experiment: Experiment, tolerance: Tolerance): Filter {
     const { ofBackground } = this.tables;
     const isMinor = this.tables.minorIn(experiment, trial);
     const accepted = tolerance === 'accepted' ? this.#accepted.filter((entry) => appliesTo(entry, experiment)) : [];
     const varying = tolerance === 'accepted' ? this.varying.in(experiment) : [];
-    return (change, column) =>
+    const isIgnored: Filter = (change, column) =>
       varying.some((place) => place === `${change.table}.${column}`) ||
       accepted.some((entry) => covers(entry, change.table, column)) ||
       (column === undefined && (ofBackground.includes(change.table) || (tolerance !== 'equal' && isMinor(change))));
+    // Most experiments and tolerances leave out the same parts.
+    const key = JSON.stringify([accepted, varying, trial.changes.flatMap((change, i) => (isIgnored(change) ? [i] : []))]);
+    const known = this.#states.get(trial) ?? new Map<string, State>();
+    if (!known.has(key)) known.set(key, stateOf(trial.changes, this.masks, isIgnored));
+    this.#states.set(trial, known);
+    return known.get(key)!;
   }
 }
 

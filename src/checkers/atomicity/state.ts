@@ -59,7 +59,10 @@ export function stateOf(all: readonly RowChange[], masks: Masks, isIgnored: Filt
   };
   const rows = refine();
   let linked = rows;
-  for (let depth = 0; depth < MAX_DEPTH && names.size > 0; depth++) linked = refine();
+  for (let depth = 0, isFinal = names.size === 0; depth < MAX_DEPTH && !isFinal; depth++) {
+    isFinal = new Set(names.values()).size === names.size;
+    linked = refine();
+  }
   const texts = linked.map(({ text }) => text);
   return { rows, linked, text: texts.sort().join('\n') };
 }

@@ -49,6 +49,7 @@ export function sendersOf(call: Call, requests: readonly ActiveRequest[]): reado
   const { from, name, transaction } = call;
   const clues: readonly ((request: ActiveRequest) => boolean)[] = [
     ({ avoided }) => !avoided.has(from),
+    ({ release }) => release === undefined,
     ({ reply }) => reply === undefined,
     ({ calls }) => transaction !== undefined && calls.some((one) => one.call.transaction === transaction),
     (request) => !isWaiting(request),

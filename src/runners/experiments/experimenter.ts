@@ -70,6 +70,13 @@ export class Experimenter {
     return common.calls.some(({ kind }) => kind === 'write') ? { ...common, changed } : undefined;
   }
 
+  /** Runs two requests in both orders. Returns the profile of each after the other one. */
+  async observeOrders(requests: Order): Promise<{ readonly asSecond: readonly Profile[]; readonly endAlike: boolean }> {
+    const [one, other] = [await this.#runOrder(requests.toReversed()), await this.#runOrder(requests)];
+    const endAlike = this.#specification.differences(one.trial, other.trial).length === 0;
+    return { asSecond: [one.profile, other.profile], endAlike };
+  }
+
   /** Runs a serial order until it has a usual outcome. Returns whether it can serve as a specification. */
   async stabilize(order: Order): Promise<boolean> {
     const specification = this.#specification;
@@ -84,11 +91,18 @@ export class Experimenter {
     return isStable();
   }
 
-  /** Performs an experiment. If no serial order explains its outcome, it is repeated in turns with these orders. */
-  async perform(experiment: Experiment): Promise<void> {
+  /** Performs an experiment, and returns its first trial. */
+  async perform(experiment: Experiment): Promise<Trial | undefined> {
+    if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at)) return undefined;
+    const result = await this.#run(experiment);
+    await this.#examine(result);
+    return result.trial;
+  }
+
+  /** If no serial order explains a trial, its experiment is repeated in turns with these orders. */
+  async #examine({ trial, durationMillis, released }: TrialResult): Promise<void> {
     const specification = this.#specification;
-    if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at)) return;
-    const { trial, durationMillis, released } = await this.#run(experiment);
+    const { experiment } = trial;
     if (!isComparable(trial)) return this.#record(trial, false);
     const isDifferent = await this.#staysDifferent(trial);
     this.#record(trial, isDifferent);

@@ -1,10 +1,14 @@
 import type { CallPoint } from '../../checkers/atomicity/experiment.ts';
-import type { Call } from '../../history/call.ts';
+import { sameValue } from '../../history/canonical.ts';
+import type { Call, CallReply } from '../../history/call.ts';
 import type { ActiveRequest } from './attribution.ts';
 
 /** A call that an operation always makes. Its tables are in lower case, and include those behind views. */
-export interface UsualCall
-  extends CallPoint, Pick<Call, 'to' | 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {}
+export interface UsualCall extends CallPoint, Pick<Call, 'to' | 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {
+  readonly reply: CallReply | undefined;
+  /** Whether its reply differs between runs. */
+  readonly varies?: boolean;
+}
 
 /** The behaviour of an operation when nothing else runs. */
 export interface Profile {
@@ -26,9 +30,10 @@ export function profileOf(
   resolve: (tables: readonly string[]) => readonly string[],
 ): Profile {
   return {
-    calls: calls.map(({ call, occurrence }) => ({
+    calls: calls.map(({ call, occurrence, reply }) => ({
       ...call,
       occurrence,
+      reply,
       reads: resolve(call.reads),
       writes: resolve(call.writes),
     })),
@@ -43,7 +48,10 @@ export function profileOf(
 export function intersect(earlier: Profile, later: Profile): Profile {
   return {
     ...later,
-    calls: later.calls.filter((call) => earlier.calls.some((one) => isSamePoint(one, call))),
+    calls: later.calls.flatMap((call) => {
+      const twin = earlier.calls.find((one) => isSamePoint(one, call));
+      return twin ? [{ ...call, varies: twin.varies === true || !sameValue(twin.reply, call.reply) }] : [];
+    }),
     changed: later.changed.filter((table) => earlier.changed.includes(table)),
     durationMillis: Math.min(earlier.durationMillis, later.durationMillis),
     tailMillis: earlier.tailMillis > 0 && later.tailMillis > 0 ? Math.max(earlier.tailMillis, later.tailMillis) : 0,

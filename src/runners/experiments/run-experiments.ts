@@ -15,6 +15,7 @@ import { sameValue } from '../../history/canonical.ts';
 import { Random } from '../../workloads/random.ts';
 import { Experimenter, REPEAT_AFTER_MILLIS } from './experimenter.ts';
 import type { Profile } from './profile.ts';
+import { Reduction } from './reduction.ts';
 import { interruptionsOf, racesOf } from './schedules.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 
@@ -49,10 +50,11 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   // A case needs this too, since it shows which tables are read.
   const drawn = await drawExperiments(experimenter, [...usable], new Random(`${test.name}/${plan.seed}/schedules`));
   const experiments = selectExperiments(plan, drawn);
+  const performer = baseline.isCase ? experimenter : new Reduction(experimenter);
   for (const [i, experiment] of experiments.entries()) {
     if (i % Math.max(50, Math.ceil(experiments.length / PROGRESS_STEPS)) === 0)
       environment.progress(`experiment ${i + 1} of ${experiments.length}`);
-    await experimenter.perform(experiment);
+    await performer.perform(experiment);
   }
   const profiles = requests.map((request) => experimenter.profileOf(request)!);
   // Later races may have shown more of it.

@@ -86,7 +86,7 @@ export function* readRows(
       reply.endResult(showCount(reply.rowCount), reply.rowCount);
       return statusOfEof(packet, features);
     }
-    reply.addRow(() => showRow(packet, columns, isBinary));
+    reply.addRow(packet.payload, () => showRow(packet, columns, isBinary));
   }
 }
 

@@ -165,7 +165,7 @@ class PostgresConversation implements Conversation {
     const reader = readerOf(message);
     switch (message.type) {
       case 'D':
-        first?.call?.reply.addRow(() =>
+        first?.call?.reply.addRow(message.body, () =>
           showValues(reader, first.resultFormats ?? [], first.statement?.columns ?? [], ''),
         );
         return undefined;

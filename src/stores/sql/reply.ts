@@ -1,3 +1,4 @@
+import CRC32 from 'crc-32';
 import { abbreviate, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
 import type { CallReply } from '../../history/call.ts';
 
@@ -10,10 +11,12 @@ export class SqlReply {
   #rows: string[] = [];
   readonly #lines: string[] = [];
   #total: number | undefined = undefined;
+  #checksum = 0;
   #error: string | undefined = undefined;
 
   /** @param show called only for the first rows */
-  addRow(show: () => readonly string[]): void {
+  addRow(bytes: Uint8Array, show: () => readonly string[]): void {
+    this.#checksum = CRC32.buf(bytes, this.#checksum);
     if (this.rowCount <= MAX_ROWS) this.#rows.push(this.rowCount < MAX_ROWS ? `(${show().join(', ')})` : '…');
     this.rowCount++;
   }
@@ -34,6 +37,7 @@ export class SqlReply {
   summary(): CallReply {
     const text = abbreviate(this.#error ?? this.#lines.join('; '), MAX_LINE_LENGTH);
     if (this.#error !== undefined) return { text, isError: true };
-    return this.#total === undefined ? { text } : { text, rows: this.#total };
+    if (this.#total === undefined) return { text };
+    return { text, rows: this.#total, ...(this.#checksum !== 0 && { checksum: this.#checksum }) };
   }
 }
