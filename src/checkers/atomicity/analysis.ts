@@ -45,7 +45,7 @@ export function analyze(history: History, options: AtomicityOptions): Analysis |
   const compared = trials.filter(isComparable).map((trial) => ({ trial, ...specification.compare(trial) }));
   const findings = [...groupBy(compared, ({ trial }) => canonicalText(trial.experiment)).values()].flatMap((all) => {
     const alike = repeatedAmong(all);
-    // Only repetitions have source lines.
+    // Only the last repetition has source lines.
     const shown = alike.findLast(({ trial }) => trial.calls !== undefined);
     if (alike.length < MIN_REPEATS || shown === undefined) return [];
     const { trial, differences } = shown;

@@ -32,7 +32,7 @@ export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]):
 }
 
 /** The differences in tables that the requests read. The others, such as those in an outbox, mostly follow from these. */
-export function mainDifferences({ trial, differences }: Diagnosed): readonly Difference[] {
+export function mainDifferences({ trial, differences }: Omit<Diagnosed, 'diagnosis'>): readonly Difference[] {
   const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
   return read.length > 0 ? read : differences;
 }

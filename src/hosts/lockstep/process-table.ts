@@ -5,6 +5,7 @@ const WORD = 8;
 const HEADER_WORDS = 5;
 const PROCESS_WORDS = 4;
 const STATES = ['running', 'idle', 'exited'] as const;
+const RUNNING = Uint8Array.of(STATES.indexOf('running'));
 
 export interface ProcessEntry {
   /** Position in the order of creation; 0 is the server's first process. */
@@ -21,6 +22,9 @@ export interface ProcessEntry {
 /** The simulation's side of the file that the processes of a server map into their memory: `struct table` of library.c. */
 export class ProcessTable {
   readonly #file: number;
+  /** Each turn reads and writes several times, so the memory for that is reused. */
+  readonly #words = new BigInt64Array(offsetOf(MAX_PROCESSES));
+  #count = 1;
 
   constructor(path: string, seed: number, rootTakesTurns: boolean) {
     // A process of an earlier server may still have the old file mapped.
@@ -42,22 +46,27 @@ export class ProcessTable {
 
   /** The processes that have not exited. */
   living(): ProcessEntry[] {
-    const { count } = this;
-    const words = this.#read(offsetOf(0), count * PROCESS_WORDS);
-    return Array.from({ length: count }, (_, index) => entryOf(index, words.subarray(index * PROCESS_WORDS))).filter(
-      ({ state }) => state !== 'exited',
-    );
+    const words = this.#read(0, offsetOf(this.#count));
+    const count = Number(words[HEADER_WORDS - 1]);
+    if (count > this.#count) {
+      this.#count = count;
+      return this.living();
+    }
+    const living: ProcessEntry[] = [];
+    for (let index = 0; index < count; index++)
+      if (STATES[Number(words[offsetOf(index)])] !== 'exited') living.push(entryOf(index, words, offsetOf(index)));
+    return living;
   }
 
   entry(index: number): ProcessEntry {
-    return entryOf(index, this.#read(offsetOf(index), PROCESS_WORDS));
+    return entryOf(index, this.#read(offsetOf(index), PROCESS_WORDS), 0);
   }
 
   /** Lets an idle process continue, and clears its signal. */
   markRunning(index: number): void {
     this.#write(offsetOf(index) + 1, [0]);
     // Last, and only its one byte that changes: the process may overwrite it as soon as it sees it.
-    writeSync(this.#file, Uint8Array.of(STATES.indexOf('running')), 0, 1, WORD * offsetOf(index));
+    writeSync(this.#file, RUNNING, 0, 1, WORD * offsetOf(index));
   }
 
   close(): void {
@@ -65,13 +74,13 @@ export class ProcessTable {
   }
 
   #read(offset: number, length: number): BigInt64Array {
-    const words = new BigInt64Array(length);
-    readSync(this.#file, words, 0, words.byteLength, WORD * offset);
-    return words;
+    readSync(this.#file, this.#words, 0, WORD * length, WORD * offset);
+    return this.#words;
   }
 
   #write(offset: number, values: readonly number[]): void {
-    writeSync(this.#file, BigInt64Array.from(values, BigInt), 0, WORD * values.length, WORD * offset);
+    values.forEach((value, i) => (this.#words[i] = BigInt(value)));
+    writeSync(this.#file, this.#words, 0, WORD * values.length, WORD * offset);
   }
 }
 
@@ -79,12 +88,12 @@ function offsetOf(index: number): number {
   return HEADER_WORDS + index * PROCESS_WORDS;
 }
 
-function entryOf(index: number, [state, signalled, deadline, pid]: BigInt64Array): ProcessEntry {
+function entryOf(index: number, words: BigInt64Array, offset: number): ProcessEntry {
   return {
     index,
-    state: STATES[Number(state)] ?? 'running',
-    isSignalled: signalled !== 0n,
-    deadline: Number(deadline) || Infinity,
-    pid: Number(pid),
+    state: STATES[Number(words[offset])] ?? 'running',
+    isSignalled: words[offset + 1] !== 0n,
+    deadline: Number(words[offset + 2]) || Infinity,
+    pid: Number(words[offset + 3]),
   };
 }

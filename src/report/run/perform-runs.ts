@@ -6,7 +6,7 @@ import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import type { Results } from '../../search/campaign/memory-results.ts';
 import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
 import { chooseQueue, chooseWorkers, type EngineOptions, localEngine } from '../../search/engine/choose-engine.ts';
-import { inPlaceEngine, tuneV8 } from '../../search/engine/engine.ts';
+import { inPlaceEngine, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { UsageError } from '../../support/usage-error.ts';
@@ -57,7 +57,8 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
-  tuneV8();
+  if (isOneLongRun) tuneV8ForFewRuns();
+  else tuneV8();
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);
     const runs = numbers.countInShard(head.shard) - results.count;

@@ -1,4 +1,5 @@
 import { isComparable, repeatedAmong } from '../../checkers/atomicity/analysis.ts';
+import { mainDifferences } from '../../checkers/atomicity/causes.ts';
 import { placesOf, tablesOf } from '../../checkers/atomicity/differences.ts';
 import {
   type Experiment,
@@ -12,6 +13,7 @@ import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
 import { MIN_REPEATS, ordersOf, type Specification } from '../../checkers/atomicity/specification.ts';
 import type { Call } from '../../history/call.ts';
 import { canonicalText } from '../../history/canonical.ts';
+import { isEffect } from '../../history/effects.ts';
 import { LateWork } from './late-work.ts';
 import { intersect, type Profile } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
@@ -93,7 +95,8 @@ export class Experimenter {
 
   /** Performs an experiment, and returns its first trial. */
   async perform(experiment: Experiment): Promise<Trial | undefined> {
-    if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at)) return undefined;
+    if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at))
+      return undefined;
     const result = await this.#run(experiment);
     await this.#examine(result);
     return result.trial;
@@ -106,7 +109,7 @@ export class Experimenter {
     if (!isComparable(trial)) return this.#record(trial, false);
     const isDifferent = await this.#staysDifferent(trial);
     this.#record(trial, isDifferent);
-    const key = `${nameExperiment(experiment)} ${placesOf(specification.compare(trial).differences).join()}`;
+    const key = `${nameExperiment(experiment)} ${placesOf(mainDifferences({ trial, ...specification.compare(trial) })).join()}`;
     if (!isDifferent || this.#confirmed.has(key)) return;
     const orders = ordersOf(trial);
     for (const order of orders) if (order.length > 1) this.#doubted.set(canonicalText(order), order);
@@ -127,7 +130,7 @@ export class Experimenter {
       repeatedAmong(trials.filter(isComparable).map((one) => specification.compare(one))).length;
     while (repeats() > 0 && repeats() < MIN_REPEATS && MIN_REPEATS - repeats() <= MAX_TRIALS - trials.length) {
       const { calls } = this.#service.environment;
-      calls.findsSources = true;
+      calls.findsSources = repeats() === MIN_REPEATS - 1;
       const { trial: again } = await this.#run(experiment, true);
       calls.findsSources = false;
       this.#record(again, isComparable(again) && (await this.#staysDifferent(again)));
@@ -226,7 +229,7 @@ export class Experimenter {
       return { ...profile, tailMillis: Math.max(profile.tailMillis, isPatient ? PATIENT_TAIL_MILLIS : 1) };
     };
     const result = await new TrialRun(this.#service, profileOf).run(experiment);
-    this.lateWork.learn(result.requests);
+    this.lateWork.learn(result.requests, result.profile.changed.some(isEffect));
     return result;
   }
 

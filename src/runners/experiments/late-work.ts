@@ -16,17 +16,20 @@ export class LateWork {
   }
 
   /** Learns from the requests of a trial. With two of them, only a held call has a certain owner. */
-  learn(requests: readonly ActiveRequest[]): void {
+  learn(requests: readonly ActiveRequest[], hasEffects: boolean): void {
     // After one wrong guess, the two may have swapped their calls.
     const guessed = requests.flatMap(({ calls }) => calls.filter(({ isGuessed }) => isGuessed));
     const isLate = ({ outlastsReply, fate, atMillis }: LoggedCall): boolean =>
       outlastsReply === true &&
       (requests.length === 1 || (fate === 'held' && guessed.every((one) => one.atMillis > atMillis)));
+    const writes = (unit: readonly LoggedCall[]): boolean => unit.some(({ call }) => call.kind === 'write');
     for (const { request, calls, expected } of requests) {
       const used = calls.filter(({ call: { kind } }) => kind === 'read' || kind === 'write' || kind === 'commit');
       const units = [...groupBy(used, ({ call }) => call.transaction ?? call).values()];
-      const handover = units.findIndex((unit) => unit.some(({ call }) => call.kind === 'write'));
-      for (const unit of handover < 0 ? [] : units.slice(handover + 1)) {
+      const handover = units.findIndex(writes);
+      // Reads that lead to no change, as those for a mail, may happen at any time.
+      const end = hasEffects ? units.length : units.findLastIndex(writes) + 1;
+      for (const unit of handover < 0 ? [] : units.slice(handover + 1, end)) {
         const { name, kind } = unit[0]!.call;
         // A rare background job is not among the expected calls.
         if (kind === 'commit' || !unit.some(isLate) || !expected.includes(name)) continue;

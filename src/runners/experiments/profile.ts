@@ -1,11 +1,14 @@
 import type { CallPoint } from '../../checkers/atomicity/experiment.ts';
 import { sameValue } from '../../history/canonical.ts';
 import type { Call, CallReply } from '../../history/call.ts';
+import { isEffect } from '../../history/effects.ts';
 import type { ActiveRequest } from './attribution.ts';
 
 /** A call that an operation always makes. Its tables are in lower case, and include those behind views. */
 export interface UsualCall extends CallPoint, Pick<Call, 'to' | 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {
-  readonly reply: CallReply | undefined;
+  readonly reply?: CallReply | undefined;
+  /** Whether it ends after its request. */
+  readonly isLate?: boolean;
   /** Whether its reply differs between runs. */
   readonly varies?: boolean;
 }
@@ -30,10 +33,11 @@ export function profileOf(
   resolve: (tables: readonly string[]) => readonly string[],
 ): Profile {
   return {
-    calls: calls.map(({ call, occurrence, reply }) => ({
+    calls: calls.map(({ call, occurrence, reply, atMillis, outlastsReply }) => ({
       ...call,
       occurrence,
       reply,
+      isLate: outlastsReply === true || atMillis >= endMillis!,
       reads: resolve(call.reads),
       writes: resolve(call.writes),
     })),
@@ -46,15 +50,18 @@ export function profileOf(
 
 /** Keeps what two runs have in common. The rest has filled a cache, or was the work of a rare background job. */
 export function intersect(earlier: Profile, later: Profile): Profile {
+  const calls = later.calls.flatMap((call) => {
+    const twin = earlier.calls.find((one) => isSamePoint(one, call));
+    return twin ? [{ ...call, varies: twin.varies === true || !sameValue(twin.reply, call.reply) }] : [];
+  });
+  const hasTail = later.changed.some(isEffect) || calls.some(({ isLate }) => isLate);
   return {
     ...later,
-    calls: later.calls.flatMap((call) => {
-      const twin = earlier.calls.find((one) => isSamePoint(one, call));
-      return twin ? [{ ...call, varies: twin.varies === true || !sameValue(twin.reply, call.reply) }] : [];
-    }),
+    calls,
     changed: later.changed.filter((table) => earlier.changed.includes(table)),
     durationMillis: Math.min(earlier.durationMillis, later.durationMillis),
-    tailMillis: earlier.tailMillis > 0 && later.tailMillis > 0 ? Math.max(earlier.tailMillis, later.tailMillis) : 0,
+    tailMillis:
+      hasTail && earlier.tailMillis > 0 && later.tailMillis > 0 ? Math.max(earlier.tailMillis, later.tailMillis) : 0,
   };
 }
 

@@ -13,6 +13,11 @@ interface Side {
   readonly blocking: Set<number | undefined>;
 }
 
+/** A request that is held before one of its calls; -1 for a call that it does not make alone. */
+interface Hold extends Side {
+  readonly at: number;
+}
+
 interface Pair {
   readonly sides: readonly Side[];
   /** Whether neither request affects the other, and both orders end alike. */
@@ -29,24 +34,22 @@ export class Reduction {
   }
 
   async perform(experiment: Experiment): Promise<void> {
-    // Calls that are released together always run, since no reply shows what may happen inside of a store.
-    if (experiment.kind !== 'race' || experiment.steps.every(({ until }) => until !== undefined))
-      await this.#experimenter.perform(experiment);
-    else await this.#race(experiment, await this.#pairOf(experiment.requests));
+    if (experiment.kind === 'race' && experiment.steps.length > 0) await this.#race(experiment);
+    else await this.#experimenter.perform(experiment);
   }
 
-  async #race(race: Race, { sides, commutes }: Pair): Promise<void> {
-    const holds = race.steps.flatMap(({ request, until }) => {
+  async #race(race: Race): Promise<void> {
+    const { sides, commutes } = await this.#pairOf(race.requests);
+    const holds = race.steps.flatMap(({ request, until }): Hold[] => {
       const side = sides[request]!;
-      return until ? [{ request, side, call: side.calls.find((call) => isSamePoint(call, until)) }] : [];
+      return until ? [{ ...side, at: side.calls.findIndex((call) => isSamePoint(call, until)) }] : [];
     });
-    if (holds.every(({ side, call }) => call && isLikeStart(side, call, commutes))) return;
-    const { request, side, call } = holds[0]!;
-    const isSingle = holds.length === 1 && call !== undefined;
-    if (isSingle && isLikeLaterHold(side, call)) return;
+    if (holds.every(({ at }) => at >= 0) && isRedundant(race, holds, commutes)) return;
     const trial = await this.#experimenter.perform(race);
-    if (isSingle && call.transaction !== undefined && trial && waitsForLock(trial, 1 - request))
-      side.blocking.add(call.transaction);
+    const { calls, at, blocking } = holds[0]!;
+    const transaction = calls[at]?.transaction;
+    if (holds.length === 1 && transaction !== undefined && trial && waitsForLock(trial, race.steps[1]!.request))
+      blocking.add(transaction);
   }
 
   async #pairOf(requests: readonly ExperimentRequest[]): Promise<Pair> {
@@ -59,7 +62,12 @@ export class Reduction {
         affected: affectedCalls(own, asSecond[i]!, alone[1 - i]!),
         blocking: new Set(),
       }));
-      this.#pairs.set(key, { sides, commutes: endAlike && sides.every(({ affected }) => affected.size === 0) });
+      // An operation is always raced with itself, since no call shows its triggers or the memory that it shares.
+      const isSame = requests[0]!.operation === requests[1]!.operation;
+      this.#pairs.set(key, {
+        sides,
+        commutes: !isSame && endAlike && sides.every(({ affected }) => affected.size === 0),
+      });
     }
     return this.#pairs.get(key)!;
   }
@@ -68,6 +76,12 @@ export class Reduction {
 function affectedCalls({ calls }: Profile, asSecond: Profile, other: Profile): ReadonlySet<UsualCall> {
   const isAffected = (call: UsualCall, i: number): boolean => {
     if (call.kind !== 'read' && call.kind !== 'write') return false;
+    // No reply shows what a subquery or a procedure has read.
+    if (
+      call.kind === 'write' &&
+      (call.writes.length === 0 || /\b(select|join|using) |^update .* from /i.test(call.name))
+    )
+      return true;
     const reply = asSecond.calls.find((one) => isSamePoint(one, call))?.reply;
     // Only the replies to SQL are known in full.
     if (reply?.rows === undefined || reply.rows !== call.reply?.rows) return true;
@@ -79,15 +93,22 @@ function affectedCalls({ calls }: Profile, asSecond: Profile, other: Profile): R
   return new Set(calls.filter(isAffected));
 }
 
-/** Whether nothing before a call matters to the other request, which then might as well have gone first. */
-function isLikeStart({ calls, affected }: Side, call: UsualCall, commutes: boolean): boolean {
-  const matters = (one: UsualCall): boolean => (commutes ? publishes(one) : affected.has(one) || changesOrLocks(one));
-  return !calls.slice(0, calls.indexOf(call)).some(matters);
+function isRedundant({ steps }: Race, holds: readonly Hold[], commutes: boolean): boolean {
+  const follows = ({ calls, at }: Hold, test: (call: UsualCall) => boolean): boolean => calls.slice(0, at).some(test);
+  const isHidden = !holds.some((hold) => follows(hold, publishes));
+  if (isHidden && commutes) return true;
+  // Calls that are released together may overlap inside of a store.
+  if (holds.length === steps.length) return false;
+  // Unless both have locks, this is like holding one of them.
+  if (holds.length > 1) return isHidden && !holds.every((hold) => follows(hold, changesOrLocks));
+  const hold = holds[0]!;
+  const isLikeSerial = !follows(hold, (call) => hold.affected.has(call) || changesOrLocks(call));
+  return isLikeSerial || isLikeLaterHold(hold);
 }
 
-/** Whether it makes no difference to run a call before the other request. A later write or commit is always held. */
-function isLikeLaterHold({ calls, affected, blocking }: Side, call: UsualCall): boolean {
-  const at = calls.indexOf(call);
+/** Whether it makes no difference to run the held call before the other request. A later write or commit is always held. */
+function isLikeLaterHold({ calls, at, affected, blocking }: Hold): boolean {
+  const call = calls[at]!;
   if (call.kind !== 'commit' && blocking.has(call.transaction)) return true;
   // After a published write, the other request may do something that no serial order has shown.
   return !changesOrLocks(call) && !affected.has(call) && calls.findIndex(publishes) > at;

@@ -3,7 +3,7 @@ import type { Protocol } from '../../definition/calls/protocol.ts';
 import { describeLimit } from '../../definition/limits/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
-import { saveCompiledModules } from '../../hosts/node/process/compile.ts';
+import { runsUserCode, saveCompiledModules } from '../../hosts/node/process/compile.ts';
 import { assertCanDrain } from '../../hosts/node/process/drain.ts';
 import { BootedMachine, type Chassis } from '../../hosts/node/process/machine.ts';
 import { ProcessManager } from '../../hosts/node/process/process-manager.ts';
@@ -182,7 +182,8 @@ export class Cluster {
       processes: new ProcessManager(),
       isInterrupted,
       // Calls become a part of the history, which a trace must not change.
-      findsSources: () => (calls ? calls.findsSources && node.role === 'server' : kernel.trace !== undefined),
+      findsSources: () =>
+        calls ? calls.findsSources && node.role === 'server' && runsUserCode() : kernel.trace !== undefined,
       usedKeys: this.#usedKeys,
       limits: new Set<string>(),
       recordsEffects: true,

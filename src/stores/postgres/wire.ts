@@ -44,11 +44,12 @@ export function messageReader({ fromStartup = false }: { fromStartup?: boolean }
   return (bytes) => {
     const messages: Message[] = [];
     rest = Buffer.concat([rest, bytes]);
-    for (let message; (message = messageAt(rest, 0, typeLength)) !== undefined;) {
+    let offset = 0;
+    for (let message; (message = messageAt(rest, offset, typeLength)) !== undefined; offset += sizeOf(message)) {
       messages.push(message);
-      rest = rest.subarray(sizeOf(message));
       if (!asksForEncryption(message)) typeLength = 1;
     }
+    rest = rest.subarray(offset);
     return messages;
   };
 }
@@ -59,13 +60,15 @@ export function endsRequest({ type }: Message): boolean {
 }
 
 export function encode(...messages: readonly Message[]): Buffer {
-  return Buffer.concat(
-    messages.flatMap(({ type, body }) => {
-      const head = Buffer.alloc(type.length + 4, type);
-      head.writeInt32BE(body.length + 4, type.length);
-      return [head, body];
-    }),
-  );
+  const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + sizeOf(message), 0));
+  let offset = 0;
+  for (const { type, body } of messages) {
+    if (type !== '') bytes[offset++] = type.charCodeAt(0);
+    offset = bytes.writeInt32BE(body.length + 4, offset);
+    bytes.set(body, offset);
+    offset += body.length;
+  }
+  return bytes;
 }
 
 export function readerOf({ body }: Message): BufferReader {

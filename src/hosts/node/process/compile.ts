@@ -48,6 +48,7 @@ export interface CompileOptions {
 }
 
 const ownFiles = new Set<string>();
+let hasOwnProgram = false;
 const compiled = new Map<string, Map<string, CompiledModule>>();
 const commonJs = new Map<string, CompiledModule>();
 const unsaved: (() => void)[] = [];
@@ -73,8 +74,14 @@ export function isUserFile(file: string): boolean {
   return ownFiles.has(file);
 }
 
+/** Whether a node has loaded such a file. */
+export function runsUserCode(): boolean {
+  return hasOwnProgram;
+}
+
 /** @throws SyntaxError with the file and the line */
 export function compileModule(file: string, source: string, options: CompileOptions): CompiledModule {
+  hasOwnProgram ||= options.isProgram && !isInstalled(file);
   // Clients and services often load the same CommonJS, which means the same under all rules.
   if (commonJs.get(file)?.source === source) return commonJs.get(file)!;
   const kind = options.isProgram || !isTypeScript(file) ? options.rules : (`${options.rules} in a test` as const);
