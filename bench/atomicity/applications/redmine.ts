@@ -1,4 +1,5 @@
-// Redmine 5.0.4 (Ruby, Rails). APP is its folder; Debian's packages redmine, redmine-pgsql and puma have all that it needs.
+// Redmine 5.0.4 (Ruby, Rails). APP is its folder; Debian's packages redmine, redmine-pgsql and puma have all that it needs,
+// except for a config/database.yml that names the adapter postgresql.
 import { command, defineTest, http, postgres, workloads } from 'capcheck';
 
 const key = 'a'.repeat(40);

@@ -12,7 +12,7 @@ interface Diagnosed {
 
 /**
  * The findings of the same operations in a common table stay together. They join those of other operations if these
- * already show all of their suspects. The first finding of each cause is the clearest.
+ * already show all of their suspects and tables. The first finding of each cause is the clearest.
  */
 export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]): readonly (readonly Item[])[] {
   const groups: Item[][] = [];
@@ -21,14 +21,19 @@ export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]):
     if (group === undefined) groups.push([finding]);
     else group.push(finding);
   }
-  const causes = new Map<string, Item[]>();
+  const causes: Item[][] = [];
+  const bySuspect = new Map<string, Item[]>();
   for (const group of groups) {
     const suspects = group.filter((one) => rankOf(one) === rankOf(group[0]!)).map(suspectOf);
-    const unknown = suspects.filter((suspect) => !causes.has(suspect));
-    if (unknown.length === 0) causes.get(suspects[0]!)!.push(...group);
-    for (const suspect of unknown) causes.set(suspect, group);
+    const unknown = suspects.filter((suspect) => !bySuspect.has(suspect));
+    const siblings = groups.filter((other) => other !== group && haveSameOperations(other[0]!, group[0]!));
+    const shown = [...siblings, ...suspects.map((suspect) => bySuspect.get(suspect) ?? [])].flat().flatMap(mainTables);
+    if (unknown.length === 0 && group.flatMap(mainTables).every((table) => shown.includes(table)))
+      bySuspect.get(suspects[0]!)!.push(...group);
+    else causes.push(group);
+    for (const suspect of unknown) bySuspect.set(suspect, group);
   }
-  return [...new Set(causes.values())];
+  return causes;
 }
 
 /** The differences in tables that the requests read. The others, such as those in an outbox, mostly follow from these. */
@@ -41,11 +46,17 @@ function rankOf({ diagnosis }: Diagnosed): number {
   return Number(diagnosis.kind === 'not-atomic');
 }
 
+function mainTables(finding: Diagnosed): readonly string[] {
+  return tablesOf(mainDifferences(finding));
+}
+
+function haveSameOperations(one: Diagnosed, other: Diagnosed): boolean {
+  return nameExperiment(one.trial.experiment) === nameExperiment(other.trial.experiment);
+}
+
 function overlap(one: Diagnosed, other: Diagnosed): boolean {
-  return (
-    nameExperiment(one.trial.experiment) === nameExperiment(other.trial.experiment) &&
-    mainDifferences(other).some(({ table }) => tablesOf(one.differences).includes(table))
-  );
+  const explained = one.diagnosis.table === undefined ? tablesOf(one.differences) : [one.diagnosis.table];
+  return haveSameOperations(one, other) && mainTables(other).some((table) => explained.includes(table));
 }
 
 /** The code that would have to be fixed, as far as the trial shows it. */

@@ -27,6 +27,8 @@ export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
 
 export interface Diagnosis {
   readonly kind: AnomalyKind;
+  /** Set if it explains the differences of only one table. */
+  readonly table?: string;
   /** The calls of the trial that show it. */
   readonly calls: readonly TrialCall[];
 }
@@ -107,7 +109,8 @@ function lostUpdate(log: CallLog, differences: readonly Difference[], alone: rea
         column in other.values! &&
         sameValue(actual![column], written?.[column]) &&
         (own !== undefined || assigns(write, column));
-      if (read !== undefined && columns.some(isLost)) return { kind: 'lost-update', calls: [read, missed, write] };
+      if (read !== undefined && columns.some(isLost))
+        return { kind: 'lost-update', table, calls: [read, missed, write] };
     }
   return undefined;
 }
@@ -136,7 +139,7 @@ function duplicateInsert(log: CallLog, differences: readonly Difference[]): Diag
           twin?.reply!.rows === 0 &&
           (one.text === other.text || asksForRow(read, one, other))
         )
-          return { kind: 'duplicate-insert', calls: [read, twin, one, other] };
+          return { kind: 'duplicate-insert', table, calls: [read, twin, one, other] };
       }
   }
   return undefined;

@@ -28,7 +28,9 @@ export class LateWork {
       const units = [...groupBy(used, ({ call }) => call.transaction ?? call).values()];
       const handover = units.findIndex(writes);
       // Reads that lead to no change, as those for a mail, may happen at any time.
-      const end = hasEffects ? units.length : units.findLastIndex(writes) + 1;
+      const end = hasEffects
+        ? units.length
+        : units.findLastIndex((unit) => writes(unit.filter(({ call }) => expected.includes(call.name)))) + 1;
       for (const unit of handover < 0 ? [] : units.slice(handover + 1, end)) {
         const { name, kind } = unit[0]!.call;
         // A rare background job is not among the expected calls.

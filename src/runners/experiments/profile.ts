@@ -4,6 +4,9 @@ import type { Call, CallReply } from '../../history/call.ts';
 import { isEffect } from '../../history/effects.ts';
 import type { ActiveRequest } from './attribution.ts';
 
+/** Late reads change nothing, so they are not worth a longer wait. */
+const MAX_READING_MILLIS = 25;
+
 /** A call that an operation always makes. Its tables are in lower case, and include those behind views. */
 export interface UsualCall extends CallPoint, Pick<Call, 'to' | 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {
   readonly reply?: CallReply | undefined;
@@ -54,14 +57,18 @@ export function intersect(earlier: Profile, later: Profile): Profile {
     const twin = earlier.calls.find((one) => isSamePoint(one, call));
     return twin ? [{ ...call, varies: twin.varies === true || !sameValue(twin.reply, call.reply) }] : [];
   });
-  const hasTail = later.changed.some(isEffect) || calls.some(({ isLate }) => isLate);
+  const late = calls.filter(({ isLate }) => isLate);
+  const changesLate = later.changed.some(isEffect) || late.some(({ kind }) => kind === 'write' || kind === 'commit');
+  const maxTailMillis = changesLate ? Infinity : late.length > 0 ? MAX_READING_MILLIS : 0;
   return {
     ...later,
     calls,
     changed: later.changed.filter((table) => earlier.changed.includes(table)),
     durationMillis: Math.min(earlier.durationMillis, later.durationMillis),
     tailMillis:
-      hasTail && earlier.tailMillis > 0 && later.tailMillis > 0 ? Math.max(earlier.tailMillis, later.tailMillis) : 0,
+      earlier.tailMillis > 0 && later.tailMillis > 0
+        ? Math.min(maxTailMillis, Math.max(earlier.tailMillis, later.tailMillis))
+        : 0,
   };
 }
 

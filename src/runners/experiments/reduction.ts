@@ -11,6 +11,8 @@ interface Side {
   readonly affected: ReadonlySet<UsualCall>;
   /** The transactions whose locks have stopped the other request before it changed anything. */
   readonly blocking: Set<number | undefined>;
+  /** The positions of the calls at which it has been held, in ascending order. */
+  readonly held: number[];
 }
 
 /** A request that is held before one of its calls; -1 for a call that it does not make alone. */
@@ -22,6 +24,8 @@ interface Pair {
   readonly sides: readonly Side[];
   /** Whether neither request affects the other, and both orders end alike. */
   readonly commutes: boolean;
+  /** Whether each publishes all its changes at once. */
+  readonly publishesOnce: boolean;
 }
 
 /** Performs experiments in their drawn order, except for races that would end like a serial order or another race. */
@@ -39,17 +43,18 @@ export class Reduction {
   }
 
   async #race(race: Race): Promise<void> {
-    const { sides, commutes } = await this.#pairOf(race.requests);
+    const pair = await this.#pairOf(race.requests);
     const holds = race.steps.flatMap(({ request, until }): Hold[] => {
-      const side = sides[request]!;
+      const side = pair.sides[request]!;
       return until ? [{ ...side, at: side.calls.findIndex((call) => isSamePoint(call, until)) }] : [];
     });
-    if (holds.every(({ at }) => at >= 0) && isRedundant(race, holds, commutes)) return;
+    if (holds.every(({ at }) => at >= 0) && isRedundant(race, holds, pair)) return;
     const trial = await this.#experimenter.perform(race);
-    const { calls, at, blocking } = holds[0]!;
+    if (holds.length > 1) return;
+    const { calls, at, blocking, held } = holds[0]!;
+    held.push(Math.max(0, at));
     const transaction = calls[at]?.transaction;
-    if (holds.length === 1 && transaction !== undefined && trial && waitsForLock(trial, race.steps[1]!.request))
-      blocking.add(transaction);
+    if (transaction !== undefined && trial && waitsForLock(trial, race.steps[1]!.request)) blocking.add(transaction);
   }
 
   async #pairOf(requests: readonly ExperimentRequest[]): Promise<Pair> {
@@ -61,11 +66,13 @@ export class Reduction {
         calls: own.calls,
         affected: affectedCalls(own, asSecond[i]!, alone[1 - i]!),
         blocking: new Set(),
+        held: [],
       }));
       // An operation is always raced with itself, since no call shows its triggers or the memory that it shares.
       const isSame = requests[0]!.operation === requests[1]!.operation;
       this.#pairs.set(key, {
         sides,
+        publishesOnce: sides.every(({ calls }) => calls.filter(publishes).length === 1),
         commutes: !isSame && endAlike && sides.every(({ affected }) => affected.size === 0),
       });
     }
@@ -93,17 +100,24 @@ function affectedCalls({ calls }: Profile, asSecond: Profile, other: Profile): R
   return new Set(calls.filter(isAffected));
 }
 
-function isRedundant({ steps }: Race, holds: readonly Hold[], commutes: boolean): boolean {
+function isRedundant({ steps }: Race, holds: readonly Hold[], { commutes, publishesOnce }: Pair): boolean {
   const follows = ({ calls, at }: Hold, test: (call: UsualCall) => boolean): boolean => calls.slice(0, at).some(test);
   const isHidden = !holds.some((hold) => follows(hold, publishes));
   if (isHidden && commutes) return true;
-  // Calls that are released together may overlap inside of a store.
-  if (holds.length === steps.length) return false;
+  // Calls that are released together may overlap inside of a store. In a transaction, a held commit has that effect.
+  if (holds.length === steps.length) return publishesOnce && holds.every(isUncommitted);
   // Unless both have locks, this is like holding one of them.
   if (holds.length > 1) return isHidden && !holds.every((hold) => follows(hold, changesOrLocks));
   const hold = holds[0]!;
-  const isLikeSerial = !follows(hold, (call) => hold.affected.has(call) || changesOrLocks(call));
-  return isLikeSerial || isLikeLaterHold(hold);
+  const { calls, at, affected, held } = hold;
+  // The same stale reads are tried with the fewest locks, and at the commit with all of them.
+  const skipsLocks = publishesOnce && isHidden && isUncommitted(hold);
+  const matters = (call: UsualCall): boolean => affected.has(call) || (!skipsLocks && changesOrLocks(call));
+  return !calls.slice(isHidden ? (held.at(-1) ?? 0) : 0, at).some(matters) || isLikeLaterHold(hold);
+}
+
+function isUncommitted({ calls, at }: Hold): boolean {
+  return calls[at]!.transaction !== undefined && calls[at]!.kind !== 'commit';
 }
 
 /** Whether it makes no difference to run the held call before the other request. A later write or commit is always held. */

@@ -88,8 +88,36 @@ test('repeated writes to different tables of a store have one cause', () => {
   expect(checkTrials(trials).kinds).toEqual(['repeated-write']);
 });
 
+<<<<<<< HEAD
 test('a later write of another column does not hide a lost update', () => {
   const calls = [read(0), read(1), write(1), write(0), statement(1, 'UPDATE t SET seen = true')];
   const inOrder = (callers: readonly number[]) => [updated('t', { n: callers.length > 1 ? 3 : callers[0]! + 1 })];
   expect(kindOf(inOrder, inOrder([0]), calls)).toBe('lost-update');
+=======
+test('a request that writes back the value which it has read loses an update', () => {
+  const inOrder = (callers: readonly number[]) => (callers.includes(1) ? [updated('t', { n: 1 })] : []);
+  expect(kindOf(inOrder, [], [read(0), read(1), write(1), write(0)])).toBe('lost-update');
+});
+
+test.for([
+  ['one operation overwrites two others', 0, 1],
+  ['two operations overwrite a third', 1, 2],
+] as const)('causes if %s', ([, last, count]) => {
+  const trials = ['a0 b1', 'a0 c1'].flatMap((pair) => [
+    ...serialRuns(pair, ({ length }) => [updated('t', { n: length })]),
+    ...times(3, () => race(pair, [updated('t', { n: 1 })], [read(last), write(1 - last), write(last)])),
+  ]);
+  expect(checkTrials(trials).kinds).toHaveLength(count);
+>>>>>>> a593d3bc (Hold a transaction only where its reads or its commit matter)
+});
+
+test('a known cause does not hide the damage to another table', () => {
+  const trials = ['a0 b1', 'a0 c1'].flatMap((pair, i) => {
+    const changes = [updated('t', { n: 1 }), updated('u', { n: i })];
+    return [
+      ...serialRuns(pair, ({ length }) => [updated('t', { n: length })]),
+      ...times(3, () => race(pair, changes, [read(0), write(1), write(0)])),
+    ];
+  });
+  expect(checkTrials(trials).kinds).toHaveLength(2);
 });

@@ -203,3 +203,10 @@ test.for([
   ];
   expect(checkTrials([...damaging('a', 'totals'), ...damaging('b', table)]).kinds).toHaveLength(count);
 });
+
+test('a log to which only a failed request writes gives a note', () => {
+  const failed = times(3, (id) => race('a0 a1:error', [...total(1), inserted('log', { id })]));
+  const { verdict, notes } = checkTrials([...adding('a0 a1'), ...failed]);
+  expect(verdict).toBe('holds');
+  expect(notes).toMatch(/write-only.*: log/);
+});
