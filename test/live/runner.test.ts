@@ -209,6 +209,7 @@ describe('the evidence survives', () => {
 
 test.for([
   ['missing-program', /^api exited 3 times in a row, last with code 127.*no-such-program: not found/s],
+  ['half-migrated', /last with code 2\. It first exited with code 1.*: Error: no collation/],
   ['typo', /does not work even without faults: note threw TypeError: .*hots is not a function at .*probe\.ts/],
 ] as const)('the variant %s fails to start', async ([variant, message], context) => {
   const { ending } = await run(context, variant);

@@ -16,9 +16,9 @@ export function oneLine(message: string): string {
   return clipped(message.replaceAll(/\s+/g, ' ').trim(), MAX_LENGTH);
 }
 
-/** The last line of some output that mentions an error. The frames and fields that follow an error are indented. */
+/** The last line of some output that mentions an error. What follows an error is indented or in parentheses. */
 export function errorLineOf(output: string): string | undefined {
-  const line = output.split('\n').findLast((each) => /^\S/.test(each) && /error|exception|fatal|panic/i.test(each));
+  const line = output.split('\n').findLast((each) => /^[^\s(]/.test(each) && /error|exception|fatal|panic/i.test(each));
   return line && oneLine(line);
 }
 

@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
@@ -21,6 +21,8 @@ export function serverArgv({ data, bind }: LiveHost): Argv {
   return [
     ...['mariadbd', '--no-defaults', `--datadir=${data}/db`, `--socket=${data}/socket`, `--tmpdir=${data}`, SMALL_LOG],
     ...[`--bind-address=${bind}`, '--skip-grant-tables', '--skip-name-resolve', '--log-warnings=1'],
+    // As in the packages and images of MariaDB. Without their files, versions before 11.6 use latin1.
+    '--character-set-server=utf8mb4',
   ];
 }
 
@@ -28,6 +30,8 @@ export function serverArgv({ data, bind }: LiveHost): Argv {
 export async function createData({ hosts: [first, ...others] }: RoleContext): Promise<void> {
   const db = join(first!.data, 'db');
   await execute(['mariadb-install-db', '--no-defaults', `--datadir=${db}`, `--tmpdir=${first!.data}`, SMALL_LOG]);
+  // Without this file, the database has the character set of the server.
+  rmSync(join(db, 'test', 'db.opt'), { force: true });
   for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
 }
 

@@ -16,6 +16,7 @@ import {
 import type { Plan } from '../../../definition/plan.ts';
 import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
+import { describeExit } from '../../../history/text/exit.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { asNobody, spawnAsNobody } from '../../../support/machine.ts';
 import { processesWith, unlessExited } from '../../../support/processes.ts';
@@ -183,7 +184,7 @@ export class Cluster {
     const { name, role } = host;
     const live = this.#liveOf(role);
     const deadline = performance.now() + READY_MILLIS;
-    const exitsBefore = host.exits.count;
+    const exitsBefore = host.exits.length;
     const failure = (problem: string): Error =>
       new NotReadyError(name, `${problem}.${this.#journal.lastOutputOf(name)}`);
     const whyNotReady = async (): Promise<string | undefined> => {
@@ -207,10 +208,13 @@ export class Cluster {
       const reason = await whyNotReady().catch((error: unknown) => describeReadyError(role, error));
       if (reason === undefined) break;
       // By now, its last output has arrived.
-      const { count, code } = host.exits;
+      const exits = host.exits.slice(exitsBefore);
       await sleep(POLL_MILLIS);
-      if (count - exitsBefore >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, code));
-      if (performance.now() >= deadline) throw failure(`is not ready after ${READY_MILLIS / 1000} s: ${reason}`);
+      // After a migration has failed halfway, later starts fail with another error.
+      const first = exits[0]?.stderr === undefined ? '' : `. It first exited${describeExit(exits[0])}`;
+      if (exits.length >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, exits.at(-1)!.code) + first);
+      if (performance.now() >= deadline)
+        throw failure(`is not ready after ${READY_MILLIS / 1000} s: ${reason}${first}`);
     }
     if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
   }

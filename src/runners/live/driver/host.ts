@@ -24,8 +24,8 @@ export interface Launch {
 export class Host {
   readonly name: string;
   readonly role: string;
-  /** The number of times that a process has exited by itself, and the last exit code. */
-  exits = { count: 0, code: 0 };
+  /** One for each time that a process has exited by itself. */
+  readonly exits: { readonly code: number; readonly stderr: string | undefined }[] = [];
   /** The version that its next start runs. */
   version = 1;
   /** The time between the exit of a process and its restart. */
@@ -160,7 +160,13 @@ export class Host {
       this.#children.delete(position);
       if (child.pid !== undefined) unlessExited(() => process.kill(-child.pid!, 'SIGKILL'));
       if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
-      this.exits = { count: this.exits.count + 1, code };
+      this.exits.push({
+        code,
+        // The last output may arrive after the exit.
+        get stderr() {
+          return stderr;
+        },
+      });
       this.#journal.observe(this.name, 'exit', { code, ...(code !== 0 && stderr !== undefined && { stderr }) });
       setTimeout(() => this.#spawnMissing(), this.restartMillis);
     };
