@@ -88,12 +88,12 @@ test('repeated writes to different tables of a store have one cause', () => {
   expect(checkTrials(trials).kinds).toEqual(['repeated-write']);
 });
 
-<<<<<<< HEAD
 test('a later write of another column does not hide a lost update', () => {
   const calls = [read(0), read(1), write(1), write(0), statement(1, 'UPDATE t SET seen = true')];
   const inOrder = (callers: readonly number[]) => [updated('t', { n: callers.length > 1 ? 3 : callers[0]! + 1 })];
   expect(kindOf(inOrder, inOrder([0]), calls)).toBe('lost-update');
-=======
+});
+
 test('a request that writes back the value which it has read loses an update', () => {
   const inOrder = (callers: readonly number[]) => (callers.includes(1) ? [updated('t', { n: 1 })] : []);
   expect(kindOf(inOrder, [], [read(0), read(1), write(1), write(0)])).toBe('lost-update');
@@ -108,7 +108,6 @@ test.for([
     ...times(3, () => race(pair, [updated('t', { n: 1 })], [read(last), write(1 - last), write(last)])),
   ]);
   expect(checkTrials(trials).kinds).toHaveLength(count);
->>>>>>> a593d3bc (Hold a transaction only where its reads or its commit matter)
 });
 
 test('a known cause does not hide the damage to another table', () => {
