@@ -28,7 +28,9 @@ export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]):
     const unknown = suspects.filter((suspect) => !bySuspect.has(suspect));
     const siblings = groups.filter((other) => other !== group && haveSameOperations(other[0]!, group[0]!));
     const shown = [...siblings, ...suspects.map((suspect) => bySuspect.get(suspect) ?? [])].flat().flatMap(mainTables);
-    if (unknown.length === 0 && group.flatMap(mainTables).every((table) => shown.includes(table)))
+    // An interruption has one fault, but a race may hit two bugs at once.
+    const damaged = group[0]!.trial.experiment.kind === 'race' ? group.flatMap(mainTables) : [];
+    if (unknown.length === 0 && damaged.every((table) => shown.includes(table)))
       bySuspect.get(suspects[0]!)!.push(...group);
     else causes.push(group);
     for (const suspect of unknown) bySuspect.set(suspect, group);
