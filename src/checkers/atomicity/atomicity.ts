@@ -3,7 +3,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import { verdictOf } from '../core/verdict.ts';
 import { type Analysis, analyze } from './analysis.ts';
 import { ANOMALIES } from './classify.ts';
-import { anomalyOf } from './describe.ts';
+import { anomaliesOf } from './describe.ts';
 import { type Experiment, LAST_TRIAL } from './experiment.ts';
 import { describeGaps } from './gaps.ts';
 import { notesOf } from './notes.ts';
@@ -38,7 +38,7 @@ export function atomicity(operations: readonly string[], options: AtomicityOptio
       const exercised = { races: count('race'), interruptions: count('interruption'), serialRuns };
       const [reason] = gapsOf(history, analysis);
       if (causes.length === 0 && reason !== undefined) return { verdict: 'unknown', exercised, reason };
-      return verdictOf(causes.map(anomalyOf), exercised, whyVacuous(analysis));
+      return verdictOf(anomaliesOf(analysis), exercised, whyVacuous(analysis));
     },
     notes(history) {
       const analysis = history.view(view);

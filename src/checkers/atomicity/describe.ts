@@ -2,7 +2,7 @@ import { canonicalText, isPlainObject, sameValue } from '../../history/canonical
 import { clipped } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import type { Finding } from './analysis.ts';
+import type { Analysis, Finding } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
 import { type Difference, tablesOf } from './differences.ts';
 import { nameExperiment, operationsOf, type Row } from './experiment.ts';
@@ -11,8 +11,15 @@ const MAX_ROWS = 3;
 const MAX_COLUMNS = 4;
 const MAX_VALUE_LENGTH = 80;
 
-/** The anomaly of the findings with one cause. Its evidence is the trial of the first. */
-export function anomalyOf(findings: readonly Finding[]): Anomaly {
+/** An anomaly for each cause, with a unique name. Its evidence is the trial of its first finding. */
+export function anomaliesOf({ causes }: Analysis): readonly Anomaly[] {
+  return causes.map(anomalyOf).map((anomaly, i, all) => {
+    const earlier = all.slice(0, i).filter(({ cause }) => cause === anomaly.cause).length;
+    return earlier === 0 ? anomaly : { ...anomaly, cause: `${anomaly.cause} (${earlier + 1})` };
+  });
+}
+
+function anomalyOf(findings: readonly Finding[]): Anomaly {
   const { trial, entry, diagnosis, differences, serial } = findings[0]!;
   const { experiment } = trial;
   const [name, ...others] = new Set(findings.map((finding) => nameExperiment(finding.trial.experiment)));

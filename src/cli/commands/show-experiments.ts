@@ -1,6 +1,6 @@
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
 import { FIXES } from '../../checkers/atomicity/classify.ts';
-import { anomalyOf } from '../../checkers/atomicity/describe.ts';
+import { anomaliesOf } from '../../checkers/atomicity/describe.ts';
 import { printable } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { FATES, letterOf, shortText, stepsOf } from '../../report/html/experiments/steps.ts';
@@ -23,20 +23,20 @@ export async function showExperiments({ given, terminal }: CommandInput, opened:
   refuseFlags(given, others, 'does not apply to an atomicity test, whose cases need no search');
   const failure = await loadFailureCase(opened);
   const { run, result } = failure;
-  const causes = analysisOf(system.claim.guarantees, run.history)?.causes ?? [];
-  if (causes.length === 0) throw new UsageError(`${path} violates nothing.`);
-  const lines = causes.flatMap((findings, i) => {
-    const { headline, kind, message } = anomalyOf(findings);
-    const fix = FIXES[findings[0]!.diagnosis.kind];
+  const analysis = analysisOf(system.claim.guarantees, run.history);
+  if (!analysis?.causes.length) throw new UsageError(`${path} violates nothing.`);
+  const lines = anomaliesOf(analysis).flatMap(({ headline, kind, message }, i) => {
+    const finding = analysis.causes[i]![0]!;
+    const fix = FIXES[finding.diagnosis.kind];
     return [
       headline!.message,
-      ...stepsOf(findings[0]!).flatMap(({ request, calls, isRelevant }) =>
+      ...stepsOf(finding).flatMap(({ request, calls, isRelevant }) =>
         (isRelevant ? calls : []).map((call) => {
           const remarks = [call.fate && FATES[call.fate], call.source].flatMap((text) => (text ? [` (${text})`] : []));
           return `  ${letterOf(request)}  ${shortText(call)}${call.reply ? ` → ${call.reply.text}` : ''}${remarks.join('')}`;
         }),
       ),
-      ...findings[0]!.trial.replies.map(
+      ...finding.trial.replies.map(
         ({ operation, outcome, text }, request) => `  ${letterOf(request)}  ${operation} ends: ${outcome} ${text}`,
       ),
       `${kind}: ${message}`,

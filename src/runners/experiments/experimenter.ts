@@ -27,7 +27,7 @@ export const REPEAT_AFTER_MILLIS = 1_000;
 /** The time in which background work must repair an interrupted request. */
 const REPAIR_MILLIS = 2_100;
 /** In a trial that decides a verdict, a worker on a busy machine gets at least this time. */
-const PATIENT_TAIL_MILLIS = 200;
+const DECISIVE_TAIL_MILLIS = 200;
 
 type Order = readonly ExperimentRequest[];
 
@@ -40,7 +40,7 @@ export class Experimenter {
   /** The differences that have repeated, by their operations and columns. */
   readonly #confirmed = new Set<string>();
   /** The serial orders that have failed to explain a trial, and their runs with deferred work; both by their text. */
-  readonly #doubted = new Map<string, Order>();
+  readonly #mismatched = new Map<string, Order>();
   readonly #overtaken = new Set<string>();
 
   constructor(service: ServiceUnderTest, specification: Specification) {
@@ -112,7 +112,7 @@ export class Experimenter {
     const key = `${nameExperiment(experiment)} ${placesOf(mainDifferences({ trial, ...specification.compare(trial) })).join()}`;
     if (!isDifferent || this.#confirmed.has(key)) return;
     const orders = ordersOf(trial);
-    for (const order of orders) if (order.length > 1) this.#doubted.set(canonicalText(order), order);
+    for (const order of orders) if (order.length > 1) this.#mismatched.set(canonicalText(order), order);
     for (const order of [...orders, ...experiment.requests.map((request) => [request])])
       if (!(await this.stabilize(order))) return;
     // A worker that could not be paused may have had more time, or less, than in the serial orders.
@@ -147,7 +147,7 @@ export class Experimenter {
 
   /** For each pair with a difference, runs the serial orders in which the second request precedes late work of the first. */
   async overtakeLateWork(): Promise<void> {
-    for (const [text, requests] of this.#doubted)
+    for (const [text, requests] of this.#mismatched)
       for (const defers of this.lateWork.startsOf(requests[0]!)) {
         if (this.#overtaken.has(text + defers)) continue;
         this.#overtaken.add(text + defers);
@@ -222,11 +222,11 @@ export class Experimenter {
     return result;
   }
 
-  async #run(experiment: Experiment, isPatient = false): Promise<TrialResult> {
+  async #run(experiment: Experiment, isDecisive = false): Promise<TrialResult> {
     const profileOf = (request: ExperimentRequest): Profile | undefined => {
       const profile = this.profileOf(request);
       if (profile === undefined || !this.lateWork.operations.includes(request.operation)) return profile;
-      return { ...profile, tailMillis: Math.max(profile.tailMillis, isPatient ? PATIENT_TAIL_MILLIS : 1) };
+      return { ...profile, tailMillis: Math.max(profile.tailMillis, isDecisive ? DECISIVE_TAIL_MILLIS : 1) };
     };
     const result = await new TrialRun(this.#service, profileOf).run(experiment);
     this.lateWork.learn(result.requests, result.profile.changed.some(isEffect));

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
 import { ANOMALIES, FIXES } from '../../../checkers/atomicity/classify.ts';
-import { anomalyOf } from '../../../checkers/atomicity/describe.ts';
+import { anomaliesOf } from '../../../checkers/atomicity/describe.ts';
 import { tablesOf } from '../../../checkers/atomicity/differences.ts';
 import { nameExperiment, operationsOf } from '../../../checkers/atomicity/experiment.ts';
 import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
@@ -25,7 +25,7 @@ interface Props {
 export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlone: boolean }): VNode {
   const { view, failure, analysis } = props;
   const { result } = failure;
-  const anomalies = analysis.causes.map(anomalyOf);
+  const anomalies = anomaliesOf(analysis);
   return (
     <main id="content">
       <header>
