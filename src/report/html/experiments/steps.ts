@@ -1,7 +1,9 @@
 // The calls of a trial, as pages and the console show them.
 import type { Finding } from '../../../checkers/atomicity/analysis.ts';
+import { mainDifferences } from '../../../checkers/atomicity/causes.ts';
 import { tablesOf } from '../../../checkers/atomicity/differences.ts';
 import type { TrialCall } from '../../../checkers/atomicity/experiment.ts';
+import { groupBy } from '../../../support/group-by.ts';
 
 /** One call that matters for a finding, or consecutive calls of a request that do not. */
 export interface Step {

@@ -18,6 +18,6 @@ test.for([
     { ...common, call: second, atMillis: 2, isGuessed: false, fate: 'held', outlastsReply: true },
   );
   const lateWork = new LateWork();
-  lateWork.learn(requests);
+  lateWork.learn(requests, false);
   expect(lateWork.operations).toEqual(operations);
 });
