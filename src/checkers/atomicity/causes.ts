@@ -57,6 +57,9 @@ function haveSameOperations(one: Diagnosed, other: Diagnosed): boolean {
 }
 
 function overlap(one: Diagnosed, other: Diagnosed): boolean {
+  // One table may hold several kinds of rows, such as posts and their revisions.
+  const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
+  if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;
   const explained = one.diagnosis.table === undefined ? tablesOf(one.differences) : [one.diagnosis.table];
   return haveSameOperations(one, other) && mainTables(other).some((table) => explained.includes(table));
 }

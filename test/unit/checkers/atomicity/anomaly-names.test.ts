@@ -120,3 +120,20 @@ test('a known cause does not hide the damage to another table', () => {
   });
   expect(checkTrials(trials).kinds).toHaveLength(2);
 });
+
+test('a duplicate insert does not hide a lost update of the same pair and table', () => {
+  const revision = inserted('t', { name: 'draft' });
+  const inserts = [0, 1].map((request) => statement(request, "INSERT INTO t VALUES ('draft')"));
+  const doubling = race(
+    'a0 a1',
+    [updated('t', { n: 2 }), revision, revision],
+    [read(0, NO_ROWS), read(1, NO_ROWS), ...inserts],
+  );
+  const losing = race('a0 a1', [updated('t', { n: 1 }), revision], [read(0), read(1), write(1), write(0)]);
+  const { kinds } = checkTrials([
+    ...serialRuns('a0 a1', ({ length }) => [updated('t', { n: length }), revision]),
+    ...times(3, () => ({ ...doubling })),
+    ...times(3, () => ({ ...losing, experiment: { kind: 'race', requests: losing.experiment.requests, steps: [] } })),
+  ]);
+  expect(kinds).toEqual(['duplicate-insert', 'lost-update']);
+});
