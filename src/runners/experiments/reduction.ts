@@ -4,7 +4,7 @@ import { canonicalText } from '../../history/canonical.ts';
 import type { Experimenter } from './experimenter.ts';
 import { isSamePoint, type Profile, type UsualCall } from './profile.ts';
 
-/** What the trials have shown about one request of a pair. */
+/** One request of a pair, as the trials have shown it. */
 interface Side {
   readonly calls: readonly UsualCall[];
   /** The calls whose result may depend on whether the other request has run. */
