@@ -6,7 +6,7 @@ export default defineTest({
   name: 'courses',
   nodes: {
     db: postgres({ schema: './schema.sql' }),
-    api: node('./server.js', { env: { DATABASE_URL: 'postgres://postgres@db/school' } }),
+    api: node('./server.mjs', { env: { DATABASE_URL: 'postgres://postgres@db/school' } }),
   },
   setup: () => api.post('/courses', { title: 'Logic', room: 'A1', seats: 1 }),
   workload: workloads.atomic({

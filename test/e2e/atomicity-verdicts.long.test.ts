@@ -10,11 +10,17 @@ const VIOLATED = /atomicity +violated.*exit 1$/s;
 test.for([
   ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
+  ['early-reply', /addLater could not be raced.*exit 2/s],
+  ['single-thread', /atomicity +unknown.*one request at a time.*exit 2/s],
   ['coarse-time', HOLDS],
   ['sweeper', HOLDS],
   ['idle-sweeper', /partial-write.*exit 1/s],
 ] as const)('a counter: %s', async ([variant, expected], context) => {
   expect(await runVariant(context, COUNTER, variant)).toMatch(expected);
+});
+
+test.for([1, 2, 3, 4, 5, 6])('random shards give no false alarm with seed %d', async (seed, context) => {
+  expect(await runVariant(context, COUNTER, 'shards', { seed })).toMatch(/exit [02]$/);
 });
 
 test('a counter: a store that is not compared is named', async (context) => {

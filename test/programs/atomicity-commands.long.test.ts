@@ -13,8 +13,8 @@ test('a case still finds its race when the statements have changed', async ({ sk
   expect(results[0]!.guarantees[0]!.exercised['interruptions']).toBe(0);
   expect((await cli('report reports')).code).toBe(0);
   write(
-    'server.js',
-    read('server.js').replace('title = $1, room = $2', () => 'room = $2, title = $1'),
+    'server.mjs',
+    read('server.mjs').replace('title = $1, room = $2', () => 'room = $2, title = $1'),
   );
   expect(await cli(`replay ${failures[0]!.caseFile}`)).toMatchObject({
     code: 1,

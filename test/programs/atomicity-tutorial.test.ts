@@ -35,7 +35,7 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
   for (const file of ['run.xml', 'run.txt']) expectInOrder(read(file), CAUSES);
 
   const line =
-    read('server.js')
+    read('server.mjs')
       .split('\n')
       .findIndex((text) => text.includes('UPDATE courses')) + 1;
   const page = read(/^page: (.*)/m.exec(run.out)![1]!)
@@ -50,7 +50,7 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     'SELECT',
     "room = 'B1'",
     'COMMIT',
-    `server.js:${line}`,
+    `server.mjs:${line}`,
     'held',
     "room = 'A1'",
   ]);
@@ -72,8 +72,8 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
 
   for (const [, before, after] of TUTORIAL.matchAll(/```diff\n-(.*)\n\+(.*)/g))
     write(
-      'server.js',
-      read('server.js').replace(before!, () => after!),
+      'server.mjs',
+      read('server.mjs').replace(before!, () => after!),
     );
   const fixed = await cli('run');
   expectInOrder(fixed.out, shownOutput(1));

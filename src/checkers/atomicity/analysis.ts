@@ -4,8 +4,8 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { groupByCause } from './causes.ts';
 import { classify, type Diagnosis } from './classify.ts';
-import { tablesOf } from './differences.ts';
-import { type Baseline, BASELINE, TRIAL, type Trial } from './experiment.ts';
+import { placesOf, tablesOf } from './differences.ts';
+import { BASELINE, type Baseline, operationsOf, TRIAL, type Trial } from './experiment.ts';
 import type { AtomicityOptions } from './options.ts';
 import { type Comparison, MIN_REPEATS, ordersOf, Specification } from './specification.ts';
 
@@ -51,6 +51,7 @@ export function analyze(history: History, options: AtomicityOptions): Analysis |
     const { trial, differences } = shown;
     const orders = [...ordersOf(trial), ...trial.replies.map((request) => [request])];
     if (!orders.every((order) => specification.repeats(order))) return [];
+    if (isRandom(shown, specification)) return [];
     const alone = trial.replies.map((request) =>
       specification.stateOf(specification.outcomesOf([request])[0]![0]!, trial.experiment),
     );
@@ -58,6 +59,20 @@ export function analyze(history: History, options: AtomicityOptions): Analysis |
     return [{ ...shown, entry: entries.get(trial)!, diagnosis, repeats: alike.length, attempts: all.length }];
   });
   return { baseline, specification, trials, compared, causes: groupByCause(findings) };
+}
+
+/** Whether equal serial runs of its operations differ in all the same places. They may then have further outcomes. */
+export function isRandom({ trial, differences }: Compared, specification: Specification): boolean {
+  const names = operationsOf(trial.experiment);
+  const places = specification.repetitions.flatMap(([run]) => {
+    if (!run!.replies.every(({ operation }) => names.includes(operation))) return [];
+    const [usual, ...others] = specification.outcomesOf(run!.replies);
+    // The first run often fills a cache.
+    return others.flatMap((runs) =>
+      runs.at(-1) === run ? [] : placesOf(specification.differences(usual![0]!, runs[0]!)),
+    );
+  });
+  return differences.length > 0 && placesOf(differences).every((place) => places.includes(place));
 }
 
 /** A request without a reply may still be running, so the state after it is not final. */

@@ -42,7 +42,8 @@ export function atomicity(operations: readonly string[], options: AtomicityOptio
     },
     notes(history) {
       const analysis = history.view(view);
-      return analysis === undefined ? [] : [...gapsOf(history, analysis), ...notesOf(analysis, operations, options)];
+      if (analysis === undefined || history.observations(LAST_TRIAL).length === 0) return [];
+      return [...gapsOf(history, analysis), ...notesOf(analysis, operations, options)];
     },
   };
 }

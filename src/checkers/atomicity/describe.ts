@@ -77,5 +77,5 @@ function textOf(value: unknown): string {
 
 /** A masked value as JSON, with its placeholders unquoted. */
 export function valueText(value: unknown): string {
-  return canonicalText(value ?? null).replaceAll(/"(<(?:time|generated|new id|id \w+)>)"/g, '$1');
+  return canonicalText(value ?? null).replaceAll(/"(<(?:time[ +\dd]*|generated|new id|id \w+)>)"/g, '$1');
 }

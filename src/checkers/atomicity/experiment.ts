@@ -21,6 +21,8 @@ export interface ScheduleStep {
   /** An index into `requests`. */
   readonly request: number;
   readonly until?: CallPoint;
+  /** Set if the call passes, and its reply is held instead. */
+  readonly holdsReply?: true;
 }
 
 /** Each request begins after the previous one has ended. */
@@ -81,7 +83,7 @@ export interface TrialCall extends Call {
   readonly isGuessed?: true;
   readonly reply?: CallReply;
   /** `held` by the schedule, `blocked` until the other request continued, or lost by an interruption. */
-  readonly fate?: 'held' | 'blocked' | 'lost' | 'reply-lost';
+  readonly fate?: 'held' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
 }
 
 /** One execution of an experiment: the value of an observation `TRIAL`. */
@@ -104,6 +106,8 @@ export interface Baseline {
   /** The tables that it reads, in lower case, and those that it changes. */
   readonly reads: readonly string[];
   readonly changed: readonly string[];
+  /** The time of day on the hosts, in milliseconds since 1970. */
+  readonly nowMillis: number;
   /** Set if the plan lists its experiments, so that most operations are not raced. */
   readonly isCase: boolean;
 }

@@ -1,6 +1,6 @@
 // The reasons for which trials without a violation are no evidence of atomicity.
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import type { Analysis } from './analysis.ts';
+import { type Analysis, isRandom } from './analysis.ts';
 import { placesOf } from './differences.ts';
 import { nameExperiment, type Trial } from './experiment.ts';
 import type { AtomicityOptions } from './options.ts';
@@ -31,6 +31,12 @@ export function describeGaps(
   const varying = [...specification.varying.found].map(
     ([place, order]) => `${nameExperiment(order)} ${describeVariation(`${place}, which was therefore not compared`)}`,
   );
+  const random = analysis.compared
+    .filter((one) => one.result === 'different' && isRandom(one, specification))
+    .map(
+      ({ trial, differences }) =>
+        `${nameExperiment(trial.experiment)} ${describeVariation(placesOf(differences).join(', '))}`,
+    );
   const unanswered = trials
     .filter((trial) => trial.replies.some(({ outcome }) => outcome === 'timeout'))
     .map(({ experiment }) => `${nameExperiment(experiment)}: a request had no reply within "timeoutMillis"`);
@@ -38,7 +44,27 @@ export function describeGaps(
   const unknown = (options.compare ?? [])
     .filter((table) => !changed.includes(table))
     .map((table) => `"compare": ${new UnknownNameError('changed table', table, changed).message}`);
-  return [...failing, ...unstable.values(), ...varying, ...new Set(unanswered), ...unknown];
+  return [
+    ...failing,
+    ...unstable.values(),
+    ...varying,
+    ...new Set([...random, ...unanswered]),
+    ...describeEarlyReplies(analysis, operations),
+    ...unknown,
+  ];
+}
+
+/** If a request replies before it reads and writes, each of its races is a serial order, and explains itself. */
+function describeEarlyReplies({ trials }: Analysis, operations: readonly string[]): readonly string[] {
+  const updates = ({ reads, changes }: Trial): boolean =>
+    changes.some(({ table }) => reads.includes(table.toLowerCase()));
+  return operations.flatMap((name) => {
+    const races = trials.filter(({ experiment }) => nameExperiment(experiment) === `${name} + ${name}`);
+    if (!races.some(updates) || races.some(({ isSerial }) => !isSerial)) return [];
+    return [
+      `${name} could not be raced, since it returns before its work is done; let the operation wait for the result`,
+    ];
+  });
 }
 
 /** Why the runs of a serial order cannot serve as a specification; undefined if they can. */

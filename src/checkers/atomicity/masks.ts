@@ -1,7 +1,7 @@
 import { canonicalText } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { RowChange } from './experiment.ts';
-import { containsTime, isQuantity, type Leaf, mapValue, newIdsOf } from './values.ts';
+import { containsTime, isQuantity, type Leaf, mapValue, millisOf, newIdsOf, roughDays } from './values.ts';
 
 /** Random text or a hash may by chance be a number, but hardly one that is this short. */
 const MAX_SHORT_DIGITS = 5;
@@ -24,6 +24,12 @@ export class Masks {
   readonly #unordered = new Set<string>();
   /** Values that have repeated. A column may refer to a new row in one operation, and to an old row in another. */
   readonly #constants = new Set<string>();
+  readonly #nowMillis: number;
+
+  /** @param nowMillis see `Baseline` */
+  constructor(nowMillis: number) {
+    this.#nowMillis = nowMillis;
+  }
 
   /** The paths with generated values. */
   get paths(): readonly string[] {
@@ -52,6 +58,12 @@ export class Masks {
     if (value === null || typeof value === 'boolean' || !this.#generated.has(path)) return false;
     if (isQuantity(value) && isShort(value) && !this.#short.has(path)) return false;
     return containsTime(value) || !this.#constants.has(`${path} ${value}`);
+  }
+
+  /** The placeholder of a generated time. A deadline keeps its distance, so that a lost renewal shows. */
+  nameTime(time: Leaf): string {
+    const days = roughDays(millisOf(time) - this.#nowMillis);
+    return days > 0 ? `<time + ${days} d>` : '<time>';
   }
 
   /** Whether the order of a list differs between equal runs, as that of a hash set does. */

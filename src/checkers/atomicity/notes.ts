@@ -35,6 +35,7 @@ export function notesOf(
     ...list('a few serial runs differ from the others in', outliersOf(analysis)),
     ...describeAccepted(analysis, options),
     ...(baseline.isCase ? [] : list('never raced', unracedOf(analysis, operations))),
+    ...list('lost updates are invisible, since all changed values are masked', maskedOperationsOf(analysis)),
     ...list('not compared, since only background work changes them', specification.tables.ofBackground),
     ...list(
       'masked as generated',
@@ -67,6 +68,17 @@ function newErrorsOf(compared: readonly Compared[]): readonly string[] {
       .map(({ text }) => [nameExperiment(trial.experiment), text] as const),
   );
   return [...new Map(errors)].map(([name, text]) => `${name} (${text})`);
+}
+
+function maskedOperationsOf({ specification }: Analysis): readonly string[] {
+  return specification.repetitions.flatMap(([run]) => {
+    const { rows } = specification.stateOf(run!, run!.experiment);
+    const isMasked = rows.every(
+      ({ identity, values }) =>
+        identity && values && Object.values(values).every((value) => value === '<generated>' || value === '<time>'),
+    );
+    return run!.replies.length === 1 && rows.length > 0 && isMasked ? [run!.replies[0]!.operation] : [];
+  });
 }
 
 function outliersOf({ specification }: Analysis): readonly string[] {

@@ -33,7 +33,7 @@ const NO_REQUEST: Trial = {
 
 /** The outcomes of serial orders. The experiments consult it as it grows, and the checker builds it again from the history. */
 export class Specification {
-  readonly masks: Masks = new Masks();
+  readonly masks: Masks;
   readonly varying: VaryingColumns = new VaryingColumns();
   readonly tables: Tables;
   readonly #accepted: readonly AcceptedDifference[];
@@ -45,6 +45,7 @@ export class Specification {
   #states = new WeakMap<Trial, Map<string, State>>();
 
   constructor(baseline: Baseline, { accept = [], compare = [] }: AtomicityOptions) {
+    this.masks = new Masks(baseline.nowMillis);
     this.tables = new Tables(baseline, compare);
     this.#accepted = accept;
   }
@@ -125,7 +126,11 @@ export class Specification {
       accepted.some((entry) => covers(entry, change.table, column)) ||
       (column === undefined && (ofBackground.includes(change.table) || (tolerance !== 'equal' && isMinor(change))));
     // Most experiments and tolerances leave out the same parts.
-    const key = JSON.stringify([accepted, varying, trial.changes.flatMap((change, i) => (isIgnored(change) ? [i] : []))]);
+    const key = JSON.stringify([
+      accepted,
+      varying,
+      trial.changes.flatMap((change, i) => (isIgnored(change) ? [i] : [])),
+    ]);
     const known = this.#states.get(trial) ?? new Map<string, State>();
     if (!known.has(key)) known.set(key, stateOf(trial.changes, this.masks, isIgnored));
     this.#states.set(trial, known);

@@ -99,7 +99,7 @@ function maskChange(
   const mask = (row: Row, column: string, placeholder: Placeholder): unknown =>
     mapValue(row[column], `${table}.${column}`, {
       leaf: (value, path) =>
-        !masks.isGenerated(value, path) ? value : isTime(value) ? '<time>' : placeholder(value, path),
+        !masks.isGenerated(value, path) ? value : isTime(value) ? masks.nameTime(value) : placeholder(value, path),
       list: (items, path, isOrdered) =>
         isOrdered && !masks.isUnordered(path) ? items : items.sort(compareCanonically),
     });

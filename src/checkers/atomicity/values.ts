@@ -17,6 +17,21 @@ export function isTime(value: Leaf): boolean {
   return TIMESTAMP.test(String(value)) || EPOCH.test(String(value));
 }
 
+/** The milliseconds since 1970 of a value for which `isTime` is true, taken as UTC; NaN for a time without a date. */
+export function millisOf(time: Leaf): number {
+  const text = String(time);
+  if (EPOCH.test(text)) return Number(text.slice(0, 10)) * 1000;
+  return Date.parse(`${text.slice(0, 10)}T${text.slice(11, 16) || '00:00'}Z`);
+}
+
+/**
+ * A duration in days, which is coarse enough for equal runs to agree. It is rounded up from 19.5 hours, since neither the
+ * offset of a time zone nor a usual timeout is near to that.
+ */
+export function roughDays(millis: number): number {
+  return Math.floor((millis / 3_600_000 + 4.5) / 24);
+}
+
 /** Also true for text such as a message, or data that PHP has serialized. */
 export function containsTime(value: Leaf): boolean {
   return isTime(value) || (!isUuid(value) && TIME_IN_TEXT.test(String(value)));

@@ -83,7 +83,7 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
   if (flags.trace !== undefined) writeTrace(flags.trace, shown.run);
   if (replayed.code === EXIT_INTERNAL) return replayed.code;
   if (expected !== undefined && findAnomaly(shown.result.claimResult, expected) === undefined)
-    terminal.err(`capcheck: the run does not show the expected anomaly ${expected.kind} of ${expected.guarantee}.\n`);
+    terminal.err(`The case no longer reproduces its anomaly (${expected.kind} of ${expected.guarantee}).\n`);
   const score = scoreRuns(replayed.runs);
   terminal.out(
     flags.json === true ? formatDocument(subject, replayed, score) : formatText(subject, replayed, score, flags.case),

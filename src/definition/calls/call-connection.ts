@@ -47,6 +47,8 @@ export class CallConnection {
   #held: Request | undefined = undefined;
   /** The request in place of whose reply the connection is reset. */
   #doomed: Request | undefined = undefined;
+  /** The request whose reply must wait, with all that follow it. */
+  #delayed: { readonly request: Request; readonly parts: Buffer[] } | undefined = undefined;
   #flush: ClientPart['flush'] = undefined;
   #client: 'open' | 'ending' | 'ended' = 'open';
   #server: 'open' | 'ending' | 'ended' = 'open';
@@ -156,6 +158,14 @@ export class CallConnection {
       ),
       forward: (onEnd) => release(() => send(onEnd, false)),
       loseReply: (onEnd) => release(() => send(onEnd, true)),
+      holdReply: () => {
+        this.#delayed ??= { request, parts: [] };
+        return () => {
+          this.#output.toClient.push(...(this.#delayed?.parts ?? []));
+          this.#delayed = undefined;
+          this.#advance();
+        };
+      },
       lose: () => release(() => this.#reset()),
     };
   }
@@ -164,7 +174,10 @@ export class CallConnection {
     const next = this.#splitter.nextOfServer();
     if (next === undefined) return false;
     const [{ isInterim, isInTransaction }, bytes] = next;
-    if (isInterim || !this.#isLosingReply) this.#output.toClient.push(bytes);
+    const delayed = this.#delayed;
+    if (delayed && (delayed.parts.length > 0 || (!isInterim && this.#unanswered[0]?.request === delayed.request)))
+      delayed.parts.push(bytes);
+    else if (isInterim || !this.#isLosingReply) this.#output.toClient.push(bytes);
     // The server's word is out of date if further requests are on their way.
     if (isInTransaction !== undefined && !this.#held && this.#unanswered.every(({ request }) => request.reply))
       this.#transactions.setOpen(isInTransaction);
@@ -189,7 +202,7 @@ export class CallConnection {
   /** Passes on the end of a stream, after any incomplete message. */
   #endStream(): boolean {
     const { client, server } = this.#splitter;
-    if (this.#server === 'ending') {
+    if (this.#server === 'ending' && this.#delayed === undefined) {
       this.#server = 'ended';
       this.#splitter.end();
       if (this.#doomed !== undefined) return true;

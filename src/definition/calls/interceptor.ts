@@ -10,6 +10,8 @@ export interface HeldCall {
   forward(onEnd: (reply: CallReply | undefined) => void): void;
   /** Like `forward`, but the connection is reset in place of the reply. */
   loseReply(onEnd: (reply: CallReply | undefined) => void): void;
+  /** To be called before `forward`. Holds its reply, and all later ones of its connection, until the result is called. */
+  holdReply(): () => void;
   /** Resets the connection at both ends, so that the call never arrives. */
   lose(): void;
 }

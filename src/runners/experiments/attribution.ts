@@ -54,6 +54,7 @@ export function sendersOf(call: Call, requests: readonly ActiveRequest[]): reado
     ({ calls }) => transaction !== undefined && calls.some((one) => one.call.transaction === transaction),
     (request) => !isWaiting(request),
     (request) => countCalls(request, name) < request.expected.filter((one) => one === name).length,
+    ({ calls, expected }) => expected[calls.length] === name,
   ];
   let senders = requests.toReversed();
   for (const fits of clues) if (senders.length > 1 && senders.some(fits)) senders = senders.filter(fits);

@@ -16,6 +16,7 @@ import { canonicalText } from '../../history/canonical.ts';
 import { isEffect } from '../../history/effects.ts';
 import { LateWork } from './late-work.ts';
 import { intersect, type Profile } from './profile.ts';
+import { QueuedPairs } from './queued-pairs.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { type TrialResult, TrialRun } from './trial-run.ts';
 
@@ -34,6 +35,7 @@ type Order = readonly ExperimentRequest[];
 /** Performs and records trials, and adds those that the checker will need to decide about them. */
 export class Experimenter {
   readonly lateWork: LateWork = new LateWork();
+  readonly queuedPairs: QueuedPairs;
   readonly #service: ServiceUnderTest;
   readonly #specification: Specification;
   readonly #profiles = new Map<string, Profile>();
@@ -46,6 +48,7 @@ export class Experimenter {
   constructor(service: ServiceUnderTest, specification: Specification) {
     this.#service = service;
     this.#specification = specification;
+    this.queuedPairs = new QueuedPairs(this.profileOf, (race) => this.#runAndExamine(race));
   }
 
   readonly profileOf = ({ operation, caller }: ExperimentRequest): Profile | undefined =>
@@ -97,9 +100,15 @@ export class Experimenter {
   async perform(experiment: Experiment): Promise<Trial | undefined> {
     if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at))
       return undefined;
+    const result = await this.#runAndExamine(experiment);
+    await this.queuedPairs.follow(result);
+    return result.trial;
+  }
+
+  async #runAndExamine(experiment: Experiment): Promise<TrialResult> {
     const result = await this.#run(experiment);
     await this.#examine(result);
-    return result.trial;
+    return result;
   }
 
   /** If no serial order explains a trial, its experiment is repeated in turns with these orders. */

@@ -10,7 +10,7 @@ import {
 } from '../../checkers/atomicity/experiment.ts';
 import { Specification } from '../../checkers/atomicity/specification.ts';
 import type { Plan } from '../../definition/plan.ts';
-import { hostsOf, isDependency } from '../../definition/tests/test.ts';
+import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { Random } from '../../workloads/random.ts';
 import { Experimenter, REPEAT_AFTER_MILLIS } from './experimenter.ts';
@@ -65,11 +65,25 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
     await experimenter.observe(requestOf(name, 0));
     await experimenter.stabilize([requestOf(name, 0)]);
   }
+  const { sequential, areAllSequential } = experimenter.queuedPairs;
+  const queued =
+    sequential.length === 0
+      ? []
+      : [
+          `the service handled one request at a time in ${sequential.join(', ')}; to race them, give it more threads or connections, or a "count" of 2 and use pick()`,
+        ];
+  // In Node, that takes a deliberate lock. Other servers often have a single thread by default.
+  const isUntested =
+    areAllSequential && Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
   environment.record('nemesis', 'info', 'caveats', [
+    ...(isUntested ? [] : queued),
     ...describeLimits(service, picksHost),
     ...describeWorkers(baseline, experimenter),
   ]);
-  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await describeGaps(service, profiles));
+  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, [
+    ...(isUntested ? queued : []),
+    ...(await describeGaps(service, profiles)),
+  ]);
 }
 
 /** A fix usually changes the statements. The schedule of a case then proves little, so all of its operations are added. */
@@ -89,7 +103,11 @@ async function watchIdle(service: ServiceUnderTest): Promise<Omit<Baseline, 'isC
   await traffic.drain();
   const changes = await service.restore();
   traffic.resume();
-  return { reads: service.resolve(calls.flatMap(({ reads }) => reads)), changed: tablesOf(changes) };
+  return {
+    reads: service.resolve(calls.flatMap(({ reads }) => reads)),
+    changed: tablesOf(changes),
+    nowMillis: Date.now(),
+  };
 }
 
 async function drawExperiments(

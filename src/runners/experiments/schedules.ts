@@ -52,6 +52,21 @@ export function racesOf(
   return [...races, ...races.map((race) => ({ ...race, requests: together }))];
 }
 
+/** For each request, the races in which the reply to one of its calls is held, up to its last write. */
+export function replyRacesOf(
+  requests: readonly ExperimentRequest[],
+  profiles: readonly Profile[],
+): readonly (readonly Race[])[] {
+  return profiles.slice(0, requests[0]!.operation === requests[1]!.operation ? 1 : 2).map((profile, request) => {
+    const calls = effectiveCalls(profile.calls);
+    return calls.slice(0, Math.max(1, calls.findLastIndex(isWrite))).map((call) => ({
+      kind: 'race',
+      requests,
+      steps: [{ request, until: pointOf(call), holdsReply: true }, { request: 1 - request }],
+    }));
+  });
+}
+
 /** Loses each write of a request, and the reply of each that is not undone with its connection. */
 export function interruptionsOf(request: ExperimentRequest, { calls, changed }: Profile): readonly Interruption[] {
   const writes = changed.length === 0 ? [] : effectiveCalls(calls).filter(isWrite);

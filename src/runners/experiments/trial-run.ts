@@ -40,6 +40,8 @@ export interface TrialResult {
   /** The background calls that were released, since the requests made no progress. */
   readonly released: readonly Call[];
   readonly durationMillis: number;
+  /** Set if a request has waited for the other one without a call, and so inside of the service. */
+  readonly queuedUntilMillis: number | undefined;
 }
 
 /** One execution of an experiment. It begins and ends with the saved data. */
@@ -55,6 +57,7 @@ export class TrialRun {
   #deferred: { readonly name: string; readonly calls: HeldCall[] } | undefined;
   #activeMillis = 0;
   #isSerial = true;
+  #queuedUntilMillis: number | undefined;
 
   constructor(service: ServiceUnderTest, profiles: (request: ExperimentRequest) => Profile | undefined) {
     this.#service = service;
@@ -88,8 +91,9 @@ export class TrialRun {
     if (defers !== undefined) return this.#overtake(requests, defers);
     for (const [i, request] of requests.entries()) {
       if (gapsMillis?.[i]) this.#service.traffic.resume();
-      this.#start(request);
+      const active = this.#start(request);
       await this.#finish();
+      if (active.reply!.outcome === 'error') await this.#service.environment.awaitReady();
       if (gapsMillis?.[i]) await this.#service.waiter.sleep(gapsMillis[i]);
     }
   }
@@ -115,9 +119,9 @@ export class TrialRun {
   async #race({ requests, steps }: Race): Promise<void> {
     const activeOf = (request: ExperimentRequest): ActiveRequest =>
       this.#requests.find((active) => active.request === request) ?? this.#start(request);
-    for (const { request, until } of steps) {
+    for (const { request, until, holdsReply } of steps) {
       const active = activeOf(requests[request]!);
-      active.stop = until && { at: until, fate: 'held' };
+      active.stop = until && { at: until, fate: holdsReply ? 'reply-held' : 'held' };
       active.release?.();
       await this.#awaitStop(active);
     }
@@ -133,7 +137,7 @@ export class TrialRun {
   /** Two statements that commit by themselves would rarely overlap, so their store lets neither end before both have begun. */
   async #prepareOverlap(): Promise<(() => Promise<unknown>) | undefined> {
     const [one, other] = this.#requests.flatMap(({ calls, release }) => {
-      const call = release && calls.findLast(({ fate }) => fate === 'held')!.call;
+      const call = release && calls.findLast(({ fate }) => fate === 'held')?.call;
       return call?.kind === 'write' && call.transaction === undefined ? [call.to] : [];
     });
     return one !== undefined && one === other ? this.#service.stallWrites(one) : undefined;
@@ -178,6 +182,7 @@ export class TrialRun {
       if (isAlone) this.#resumeIfStalled();
       else if (this.#now() >= deadline || (slow && (await this.#service.hasLockWait(slow.call.to)))) {
         if (slow?.hasEnded === false) slow.fate ??= 'blocked';
+        else if (this.#now() - this.#activeMillis > SLACK_MILLIS / 2) this.#queuedUntilMillis ??= this.#now();
         return;
       }
     }
@@ -238,15 +243,17 @@ export class TrialRun {
     const { stop } = owner;
     if (stop === undefined || !isSamePoint(stop.at, { name: call.name, occurrence })) return send('forward');
     logged.fate = stop.fate;
-    if (stop.fate !== 'held') {
+    if (stop.fate === 'lost' || stop.fate === 'reply-lost') {
       this.#isSerial = false;
       return send(stop.fate === 'lost' ? 'lose' : 'loseReply');
     }
+    const release = stop.fate === 'held' ? () => send('forward') : held.holdReply();
     owner.release = () => {
       owner.release = undefined;
       this.#touch();
-      send('forward');
+      release();
     };
+    if (stop.fate === 'reply-held') send('forward');
   }
 
   #resultOf(experiment: Experiment, changes: readonly RowChange[]): TrialResult {
@@ -285,6 +292,7 @@ export class TrialRun {
       requests,
       profile: profileOf(requests.at(-1)!, observed, resolve),
       released: this.#released,
+      queuedUntilMillis: this.#queuedUntilMillis,
       durationMillis: this.#now() - this.#requests[0]!.startMillis,
     };
   }

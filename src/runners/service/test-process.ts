@@ -55,7 +55,13 @@ export function spawnTestProcess(
   });
   const contract = new ClientContract(test, process.sockets);
   const load = async (): Promise<TestContent> => {
-    const exports = sharedModules[test.file] ?? (await process.import(test.file));
+    const exports =
+      sharedModules[test.file] ??
+      (await process.import(test.file).catch((error: unknown) => {
+        throw contract.invalid(
+          `the test file failed to load in a simulated process, whose process.env is empty: ${describeError(error)}`,
+        );
+      }));
     return contentOf((exports as Record<string, DefinedTest>)[test.exportName]!);
   };
   return { process, contract, load };

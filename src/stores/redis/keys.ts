@@ -1,6 +1,7 @@
 // Saves and restores the keys of a running server, and presents them as rows.
 import { isUtf8 } from 'node:buffer';
 import type { Row, RowChange } from '../../checkers/atomicity/experiment.ts';
+import { roughDays } from '../../checkers/atomicity/values.ts';
 import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { patternOf } from './key-pattern.ts';
@@ -154,7 +155,11 @@ function compareEntries(
       ? []
       : (TYPES[entry.type] ?? OTHER_TYPE)
           .rows(entry.content)
-          .map((row) => ({ ...place, ...row, '(expires)': entry.ttlMillis >= 0 }));
+          .map((row) => ({
+            ...place,
+            ...row,
+            '(days to live)': entry.ttlMillis < 0 ? null : roughDays(entry.ttlMillis),
+          }));
   const { column } = TYPES[(now ?? old)!.type] ?? OTHER_TYPE;
   const changes = compareRows(
     patternOf(decode(name)),

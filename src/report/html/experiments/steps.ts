@@ -14,6 +14,7 @@ export interface Step {
 
 export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   held: 'held until here',
+  'reply-held': 'this reply was delayed',
   blocked: 'blocked until here',
   lost: 'connection lost before this call',
   'reply-lost': 'connection lost before this reply',

@@ -137,7 +137,7 @@ describe('an invalid case', () => {
     const { code, out, err } = await replay(JSON.stringify({ format: original.format, plan: original.plan, expected }));
     expect(code).toBeLessThanOrEqual(2);
     expect(out).toContain(`digest ${original.digest}`);
-    expect(err).toBe('capcheck: the run does not show the expected anomaly other of convergence.\n');
+    expect(err).toBe('The case no longer reproduces its anomaly (other of convergence).\n');
   });
 
   test('a recording must be complete', () => {
