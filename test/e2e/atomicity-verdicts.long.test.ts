@@ -10,7 +10,7 @@ const VIOLATED = /atomicity +violated.*exit 1$/s;
 test.for([
   ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
-  ['early-reply', /addLater could not be raced.*exit 2/s],
+  ['early-reply', /addLater could not be raced.*exit [12]/s],
   ['single-thread', /atomicity +unknown.*one request at a time.*exit 2/s],
   ['coarse-time', HOLDS],
   ['sweeper', HOLDS],

@@ -1,10 +1,12 @@
 // The reasons for which trials without a violation are no evidence of atomicity.
+import { canonicalText } from '../../history/canonical.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { type Analysis, isRandom } from './analysis.ts';
+import { type Analysis, isRandom, repeatedAmong } from './analysis.ts';
 import { placesOf } from './differences.ts';
 import { nameExperiment, type Trial } from './experiment.ts';
 import type { AtomicityOptions } from './options.ts';
-import type { Specification } from './specification.ts';
+import { MIN_REPEATS, type Specification } from './specification.ts';
 
 const HIDDEN_STATE = 'If the service keeps state in memory, turn that off or clear it in "reset"';
 
@@ -31,8 +33,9 @@ export function describeGaps(
   const varying = [...specification.varying.found].map(
     ([place, order]) => `${nameExperiment(order)} ${describeVariation(`${place}, which was therefore not compared`)}`,
   );
-  const random = analysis.compared
-    .filter((one) => one.result === 'different' && isRandom(one, specification))
+  const random = [...groupBy(analysis.compared, ({ trial }) => canonicalText(trial.experiment)).values()]
+    .flatMap((all) => repeatedAmong(all).slice(MIN_REPEATS - 1))
+    .filter((one) => isRandom(one, specification))
     .map(
       ({ trial, differences }) =>
         `${nameExperiment(trial.experiment)} ${describeVariation(placesOf(differences).join(', '))}`,

@@ -21,6 +21,7 @@ export function isTime(value: Leaf): boolean {
 export function millisOf(time: Leaf): number {
   const text = String(time);
   if (EPOCH.test(text)) return Number(text.slice(0, 10)) * 1000;
+  // oxlint-disable-next-line no-restricted-globals -- parsing reads no clock
   return Date.parse(`${text.slice(0, 10)}T${text.slice(11, 16) || '00:00'}Z`);
 }
 

@@ -53,7 +53,9 @@ export class QueuedPairs {
     const namesOf = (all: readonly Pick<Call, 'kind' | 'name'>[]): readonly string[] =>
       all.flatMap(({ kind, name }) => (kind === 'read' || kind === 'write' ? [name] : []));
     const alone = namesOf(this.#profileOf(first!.request)!.calls);
-    const start = namesOf(calls!).slice(0, alone.length);
+    const start = namesOf(calls!)
+      .filter((name) => alone.includes(name))
+      .slice(0, alone.length);
     const hasSecondBegun = second!.calls.some(
       ({ call, atMillis }) => namesOf([call]).length > 0 && atMillis < queuedUntilMillis!,
     );
