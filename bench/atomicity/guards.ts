@@ -7,7 +7,12 @@ interface Guard {
   readonly description: string;
 }
 
-const guard = (name: string, variant: string, operations: string, description: string): Guard => ({ name, variant, operations, description });
+const guard = (name: string, variant: string, operations: string, description: string): Guard => ({
+  name,
+  variant,
+  operations,
+  description,
+});
 
 /** This list was fixed before any of its entries had run. */
 export const GUARDS: readonly Guard[] = [

@@ -31,7 +31,11 @@ try {
     const { stdout, stderr } = spawnSync(
       process.execPath,
       [...command, '--variant', variant, '--seed', values.seed, '--out', join(folder, name)],
-      { cwd: HERE, encoding: 'utf8', env: { ...process.env, WITHOUT: values.control ? '' : name, OPERATIONS: operations } },
+      {
+        cwd: HERE,
+        encoding: 'utf8',
+        env: { ...process.env, WITHOUT: values.control ? '' : name, OPERATIONS: operations },
+      },
     );
     if (stdout === '') throw new Error(`${name}: ${stderr}`);
     const { verdict, failures } = JSON.parse(stdout) as Result;

@@ -8,7 +8,9 @@ export const isDuplicate = ({ code }) => code === '23505' || code === 'ER_DUP_EN
 const isConflict = ({ code }) => ['40001', '40P01', 'ER_LOCK_DEADLOCK', 'ER_CHECKREAD'].includes(code);
 
 const pool = isPostgres
-  ? new (await import('pg')).Pool({ connectionString: url }).on('error', ignore).on('connect', (client) => client.on('error', ignore))
+  ? new (await import('pg')).Pool({ connectionString: url })
+      .on('error', ignore)
+      .on('connect', (client) => client.on('error', ignore))
   : (await import('mysql2/promise')).createPool(url);
 
 async function send(client, sql, values) {
@@ -17,7 +19,10 @@ async function send(client, sql, values) {
     return Object.assign(result, { count: result.affectedRows });
   }
   let n = 0;
-  const { rows, rowCount } = await client.query(sql.replaceAll('?', () => `$${++n}`), values);
+  const { rows, rowCount } = await client.query(
+    sql.replaceAll('?', () => `$${++n}`),
+    values,
+  );
   return Object.assign(rows, { count: rowCount });
 }
 

@@ -153,13 +153,11 @@ function compareEntries(
   const rowsOf = (entry: Entry | undefined): readonly Row[] =>
     entry === undefined
       ? []
-      : (TYPES[entry.type] ?? OTHER_TYPE)
-          .rows(entry.content)
-          .map((row) => ({
-            ...place,
-            ...row,
-            '(days to live)': entry.ttlMillis < 0 ? null : roughDays(entry.ttlMillis),
-          }));
+      : (TYPES[entry.type] ?? OTHER_TYPE).rows(entry.content).map((row) => ({
+          ...place,
+          ...row,
+          '(days to live)': entry.ttlMillis < 0 ? null : roughDays(entry.ttlMillis),
+        }));
   const { column } = TYPES[(now ?? old)!.type] ?? OTHER_TYPE;
   const changes = compareRows(
     patternOf(decode(name)),

@@ -20,7 +20,7 @@ import { describeHost, roleContext } from './role-context.ts';
 
 const EXTENSION = `${HOST_FOLDER}/extension.so`;
 const LIVE_NEEDS =
-  'That needs only loopback and ordinary processes, so it works on macOS, on ARM and in Docker: see docs/reference/proxies.md.';
+  'That needs only loopback and ordinary processes, and is meant for macOS, ARM and Docker: see docs/reference/proxies.md.';
 
 /**
  * Prepares the roles whose real processes run under the supervisor.
