@@ -1,9 +1,11 @@
 """A payment provider. It charges once for each Idempotency-Key, and every time without one."""
+import os
 import sqlite3
 import threading
 
 from json_server import serve
 
+os.chdir(os.environ.get("CAPCHECK_DATA", "."))
 db = sqlite3.connect("bank.db", check_same_thread=False, isolation_level=None)
 db.execute("PRAGMA synchronous = EXTRA")
 db.execute("CREATE TABLE IF NOT EXISTS charges (id INTEGER PRIMARY KEY, key UNIQUE, reference, account, amount)")

@@ -8,6 +8,7 @@ from urllib.request import Request, urlopen
 
 from json_server import serve
 
+os.chdir(os.environ.get("CAPCHECK_DATA", "."))
 db = sqlite3.connect("shop.db", check_same_thread=False, isolation_level=None)
 db.execute("CREATE TABLE IF NOT EXISTS receipts (key PRIMARY KEY, receipt)")
 lock = threading.Lock()

@@ -69,13 +69,15 @@ test.for([
   expect(await runVariant(context, SERVICES, variant, options)).toMatch(HOLDS);
 });
 
-test.for(['postgres-locking', 'redis-locking'])(
-  'a worker with the calls of requests: %s holds',
-  async (variant, context) => {
-    const env = { OPERATIONS: 'withdraw,book,addToCart', CAPCHECK_REDIS: 'server' };
-    expect(await runVariant(context, SERVICES, variant, { needs: [serverOf(variant)], env })).toMatch(HOLDS);
-  },
-);
+// With seed 5, the worker has its lock while the data is saved.
+test.for([
+  ['postgres-locking', 1],
+  ['redis-locking', 1],
+  ['redis-locking', 5],
+] as const)('a worker with the calls of requests: %s holds with seed %d', async ([variant, seed], context) => {
+  const env = { OPERATIONS: 'withdraw,book,addToCart', CAPCHECK_REDIS: 'server' };
+  expect(await runVariant(context, SERVICES, variant, { seed, needs: [serverOf(variant)], env })).toMatch(HOLDS);
+});
 
 /** These are beyond the check, which must say so. */
 const NOTES: Readonly<Record<string, RegExp>> = {

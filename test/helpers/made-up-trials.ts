@@ -92,7 +92,7 @@ export function checkTrials(
   }: AtomicityOptions & { baseline?: Partial<Baseline>; isCutOff?: boolean } = {},
 ) {
   const entries: (readonly [string, unknown])[] = [
-    [BASELINE, { reads: [], changed: [], nowMillis: Date.UTC(2030, 0, 1), isCase: false, ...baseline }],
+    [BASELINE, { reads: [], writes: [], changed: [], nowMillis: Date.UTC(2030, 0, 1), isCase: false, ...baseline }],
     ...trials.map((trial) => [TRIAL, trial] as const),
     ...(isCutOff ? [] : [[LAST_TRIAL, []] as const]),
   ];

@@ -51,7 +51,7 @@ export function analyze(history: History, options: AtomicityOptions): Analysis |
     const { trial, differences } = shown;
     const orders = [...ordersOf(trial), ...trial.replies.map((request) => [request])];
     if (!orders.every((order) => specification.repeats(order))) return [];
-    if (isRandom(shown, specification)) return [];
+    if (isRandom(shown, specification) || alike.every((one) => blocksWorker(one, specification))) return [];
     const alone = trial.replies.map((request) =>
       specification.stateOf(specification.outcomesOf([request])[0]![0]!, trial.experiment),
     );
@@ -73,6 +73,16 @@ export function isRandom({ trial, differences }: Compared, specification: Specif
     );
   });
   return differences.length > 0 && placesOf(differences).every((place) => places.includes(place));
+}
+
+/** Whether an interruption has left the lock of a worker behind. Until that expires, the worker's data is not final. */
+function blocksWorker({ trial, differences }: Compared, { tables }: Specification): boolean {
+  const isMinor = tables.minorIn(trial.experiment, trial);
+  return (
+    trial.experiment.kind === 'interruption' &&
+    trial.changes.some((change) => change.expires && isMinor(change) && tables.isPolled(change.table)) &&
+    differences.every(({ table }) => tables.isPolled(table))
+  );
 }
 
 /** A request without a reply may still be running, so the state after it is not final. */

@@ -103,8 +103,9 @@ export interface Trial {
 
 /** The service without any request: the value of the observation `BASELINE`, which precedes all trials. */
 export interface Baseline {
-  /** The tables that it reads, in lower case, and those that it changes. */
+  /** The tables that it reads and writes, in lower case, and those that it has changed in the end. */
   readonly reads: readonly string[];
+  readonly writes: readonly string[];
   readonly changed: readonly string[];
   /** The time of day on the hosts, in milliseconds since 1970. */
   readonly nowMillis: number;

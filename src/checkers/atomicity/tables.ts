@@ -62,7 +62,14 @@ export class Tables {
       this.#isWriteOnly(name) || (writes.includes(name) && !reads.includes(name) && !this.#read.has(name));
     return ({ table, before, expires }) =>
       before === null &&
-      (expires ? !this.#changed.has(table) : isLog(table.toLowerCase()) && !purposes.includes(table));
+      (expires
+        ? !this.#changed.has(table) || this.#isWorkerLock(table)
+        : isLog(table.toLowerCase()) && !purposes.includes(table));
+  }
+
+  /** A worker may by chance hold its lock at the end of two serial runs. */
+  #isWorkerLock(table: string): boolean {
+    return this.#baseline.writes.includes(table.toLowerCase()) && !this.#compared.includes(table);
   }
 
   /** A table that no call names is used by a trigger or a procedure, which may read it. */

@@ -6,6 +6,8 @@ import { groupBy } from '../../support/group-by.ts';
 export interface Snapshot {
   /** Returns how the data differs from the saved data, and undoes that. Sequences keep their values. */
   restore(): Promise<readonly RowChange[]>;
+  /** Removes from the saved data the expiring keys that are gone by now, such as a lock that a worker was holding. */
+  forgetReleased?(): Promise<void>;
   /** Whether some session waits for a lock. */
   hasLockWait?(): Promise<boolean>;
   /** Set for a substitute in which transactions cannot overlap. */

@@ -101,10 +101,12 @@ async function watchIdle(service: ServiceUnderTest): Promise<Omit<Baseline, 'isC
   const calls = await traffic.learnBackground(IDLE_MILLIS);
   traffic.pause();
   await traffic.drain();
+  await service.forgetReleased();
   const changes = await service.restore();
   traffic.resume();
   return {
     reads: service.resolve(calls.flatMap(({ reads }) => reads)),
+    writes: service.resolve(calls.flatMap(({ writes }) => writes)),
     changed: tablesOf(changes),
     nowMillis: Date.now(),
   };

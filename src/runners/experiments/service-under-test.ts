@@ -59,6 +59,10 @@ export class ServiceUnderTest {
     return (await Promise.all(restoring)).flat();
   }
 
+  async forgetReleased(): Promise<void> {
+    for (const snapshot of this.#snapshots.values()) await snapshot.forgetReleased?.();
+  }
+
   /** Calls the workload's `reset`. */
   async reset(): Promise<void> {
     const { reset } = this.#atomic;

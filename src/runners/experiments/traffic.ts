@@ -69,6 +69,11 @@ export class Traffic {
     return this.#background.has(this.#keyOf(call));
   }
 
+  /** Whether both background work and requests send such a call. */
+  isShared(call: Call): boolean {
+    return this.#shared.has(this.#keyOf(call));
+  }
+
   /** Stops or resumes to treat such calls as background work. */
   share(call: Call, isShared: boolean): void {
     this.#shared[isShared ? 'add' : 'delete'](this.#keyOf(call));

@@ -182,7 +182,8 @@ export class TrialRun {
       if (isAlone) this.#resumeIfStalled();
       else if (this.#now() >= deadline || (slow && (await this.#service.hasLockWait(slow.call.to)))) {
         if (slow?.hasEnded === false) slow.fate ??= 'blocked';
-        else if (this.#now() - this.#activeMillis > SLACK_MILLIS / 2) this.#queuedUntilMillis ??= this.#now();
+        else if (this.#now() - (active.calls.at(-1)?.atMillis ?? active.startMillis) > SLACK_MILLIS / 2)
+          this.#queuedUntilMillis ??= this.#now();
         return;
       }
     }
@@ -234,7 +235,9 @@ export class TrialRun {
     const send = (method: 'forward' | 'loseReply' | 'lose'): void => {
       this.#log.add(logged);
       traffic.send(held, method, (reply) => {
-        Object.assign(logged, { reply, hasEnded: true, outlastsReply: owner.reply?.outcome === 'ok' });
+        // A worker that makes the same calls as a request is not doing its late work.
+        const outlastsReply = owner.reply?.outcome === 'ok' && !traffic.isShared(call);
+        Object.assign(logged, { reply, hasEnded: true, outlastsReply });
         if (logged.fate === 'blocked' && this.#log.delete(logged)) this.#log.add(logged);
         if (!traffic.isRoutine(call) && call.kind !== 'other') this.#touch();
       });

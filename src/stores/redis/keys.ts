@@ -104,6 +104,12 @@ export async function saveKeys(host: string, password: string | undefined): Prom
   };
   for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
   return {
+    async forgetReleased() {
+      for (const [database, entries] of saved) {
+        const now = await readAll(send, database);
+        saved.set(database, new Map([...entries].filter(([key, { ttlMillis }]) => ttlMillis < 0 || now.has(key))));
+      }
+    },
     async restore() {
       const changes: RowChange[] = [];
       for (const database of await databases()) {

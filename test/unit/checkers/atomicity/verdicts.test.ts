@@ -210,3 +210,13 @@ test('a log to which only a failed request writes gives a note', () => {
   expect(verdict).toBe('holds');
   expect(notes).toMatch(/write-only.*: log/);
 });
+
+test('a lock that an interruption leaves behind excuses only the data of the worker that needs it', () => {
+  const lock = { ...inserted('lock', { id: 1 }), expires: true } as const;
+  const trials = [
+    ...times(2, () => serial('add0', [updated('cart', { items: 1 })])),
+    ...times(3, () => interruption('add0:error', [updated('cart', { items: 2 }), lock])),
+  ];
+  const countFor = (reads: readonly string[]): number => checkTrials(trials, { baseline: { reads } }).kinds.length;
+  expect([['lock', 'cart'], ['lock'], ['cart']].map(countFor)).toEqual([0, 1, 1]);
+});
