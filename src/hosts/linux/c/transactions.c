@@ -23,7 +23,10 @@ static bool contains_xend(const Thread *thread, Address from, Address to) {
   static char code[1 << 16];
   for (; from < to; from += sizeof code - sizeof XEND) {
     size_t length = to - from < sizeof code ? to - from : sizeof code;
-    if (peek(thread, from, code, length) && memmem(code, length, XEND, sizeof XEND)) return true;
+    if (!peek(thread, from, code, length)) continue;
+    // The last byte is rare, which makes this several times faster than memmem.
+    for (const char *last = code; (last = memchr(last, XEND[2], code + length - last)) != NULL; last++)
+      if (last - code >= 2 && memcmp(last - 2, XEND, sizeof XEND) == 0) return true;
   }
   return false;
 }
