@@ -4,6 +4,7 @@ import type { Plan } from '../definition/plan.ts';
 import type { Ending, RunOutput } from '../definition/run.ts';
 import type { RunContext } from '../definition/systems/system.ts';
 import { withDeclarations } from '../history/declarations.ts';
+import { isEffect } from '../history/effects.ts';
 import { History } from '../history/history.ts';
 import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
 import { Deviations } from '../simulation/deviations.ts';
@@ -11,6 +12,7 @@ import { LinkPriorities } from '../simulation/link-priorities.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
 import { placeInModel } from '../support/stack-frames.ts';
+import { NANOS_PER_MICRO } from '../support/units.ts';
 
 /** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
 export class SimulationError extends Error {
@@ -30,6 +32,8 @@ export class SimulationError extends Error {
 const SETTLE_MICROS = 1_000_000;
 /** The same for real servers, whose idle time is costly. */
 const REAL_SETTLE_MICROS = 250_000;
+/** Services have done their work when they have had no effect for this long. */
+const IDLE_MICROS = 5_000_000;
 
 /**
  * Simulates the quiet phase of servers whose recovery takes an unknown time, at least until the planned final phase.
@@ -97,8 +101,9 @@ export function runPhases(
       recorder.observe('nemesis', 'final', null);
       simulation.report(plan.core);
       const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
+      if (plan.runner === 'service' && !hasFinalOperations) runWhileEffectsOccur(simulation, endMicros);
       if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
-      else if (hasFinalOperations && system.phases.isEndFixed !== true)
+      else if ((hasFinalOperations || plan.runner === 'service') && system.phases.isEndFixed !== true)
         runUntilDone(simulation, endMicros, SETTLE_MICROS);
       else runUntil(endMicros);
       recordWaits(simulation);
@@ -127,9 +132,9 @@ export function runPhases(
 }
 
 /**
- * Runs until the clients are done and their effects have settled, or until the given time. Only for plans with final
- * operations: without them (`shrink` may remove them), the violation may come from later background work of the
- * servers.
+ * Runs until the clients are done and their effects have settled, or until the given time. For a model, the plan must
+ * have final operations: without them (`shrink` may remove them), the violation may come from later background work of
+ * the servers.
  */
 function runUntilDone({ kernel, nodes }: Simulation, endMicros: number, settleMicros: number): void {
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
@@ -139,6 +144,16 @@ function runUntilDone({ kernel, nodes }: Simulation, endMicros: number, settleMi
     kernel.runUntil(Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
   }
   kernel.runUntil(Math.min(kernel.nowMicros + settleMicros, endMicros));
+}
+
+/** Lets services work off a backlog, at most until the given time. */
+function runWhileEffectsOccur({ kernel, recorder }: Simulation, endMicros: number): void {
+  for (;;) {
+    const lastNanos = recorder.operations.findLast(({ f }) => isEffect(f))?.time ?? -Infinity;
+    const idleMicros = Math.min(endMicros, Math.ceil(lastNanos / NANOS_PER_MICRO) + IDLE_MICROS);
+    if (idleMicros <= kernel.nowMicros) return;
+    kernel.runUntil(idleMicros);
+  }
 }
 
 /**

@@ -60,7 +60,7 @@ export type Querier = (
 
 export interface QueryRows {
   readonly rows: readonly Readonly<Record<string, unknown>>[];
-  /** The tables that the query has scanned, and whether each has any row. Absent if the store cannot say. */
+  /** The tables that the query has scanned, and whether each contains rows. Absent if the store cannot say. */
   readonly tables?: Readonly<Record<string, boolean>>;
 }
 
