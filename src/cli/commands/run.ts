@@ -81,7 +81,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
     const finished = await performRuns(catalog, results, { ...flags, save, deadline }, terminal);
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));
-    const { summary, code } = await finish(finished, reporters, terminal);
+    const { summary, code } = await finish({ ...finished, shrink: flags.shrink !== false }, reporters, terminal);
     const page = summary.lastRun?.page;
     if (flags.open === true && page !== undefined) openInBrowser(page);
     return code;

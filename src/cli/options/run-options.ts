@@ -58,6 +58,7 @@ export interface SearchFlags {
   readonly workers: number;
   readonly maxTime: number;
   readonly bail: number;
+  readonly shrink: boolean;
   readonly resumable: boolean;
   readonly resume: boolean;
   readonly shard: Shard;
@@ -78,6 +79,7 @@ export const SEARCH_OPTIONS: Table<SearchFlags> = inGroup('Search:', {
     parseDuration,
   ),
   bail: optional(count('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS), 1),
+  shrink: toggle('--no-shrink', 'report failing runs as they were found, without shrinking them'),
   resumable: toggle('--resumable', 'write each result to campaign.jsonl in --out at once'),
   resume: toggle('--resume', 'like --resumable, but continue from the results in --out, if any'),
   shard: value(

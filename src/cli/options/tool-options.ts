@@ -20,7 +20,6 @@ export interface ToolFlags {
   readonly rangeSize: number;
   readonly sample: number;
   readonly clean: number;
-  readonly shrink: boolean;
   readonly blackBox: boolean;
   readonly cases: string;
 }
@@ -54,7 +53,6 @@ export const TOOL_OPTIONS: Table<ToolFlags> = {
   rangeSize: count('--range-size <n>', 'number of seeds in a range', MAX_RANGE_SEEDS),
   sample: count('--sample <n>', 'number of seeds of each variant on which its detections are counted', MAX_RANGE_SEEDS),
   clean: count('--clean <n>', 'number of seeds for the correct system under each preset', MAX_RANGE_SEEDS),
-  shrink: toggle('--no-shrink', 'do not shrink the first failing seed of each range'),
   blackBox: toggle('--no-black-box', 'do not search a second time with the black-box guarantees alone'),
   cases: text('--cases <dir>', 'save every shrunk case in this directory, and replay each in a separate process'),
 };

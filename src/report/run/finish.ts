@@ -45,6 +45,7 @@ export interface Finished extends KeepOptions, Pick<Limits, 'guarantee'> {
   /** Only those in memory get a report, since a file may have millions; `capcheck report` writes one for it. */
   readonly results: Results;
   readonly ended: StopReason;
+  readonly shrink?: boolean;
   /** Whether a report is written even without failures. */
   readonly isReportWanted?: boolean;
   /** Additional failures for the report, from injected bugs. */
@@ -93,7 +94,7 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
   const groups = tally.groups;
   const { canary } = tally;
   if (directory !== null && (groups.length > 0 || (canary?.groups.length ?? 0) > 0)) prepareDirectory(directory);
-  const kept = await keepFailures(finished, await diagnose(finished, groups, signal));
+  const kept = await keepFailures(finished, finished.shrink === false ? groups.map(undiagnosed) : await diagnose(finished, groups, signal));
   const keptCanary = await keepFailures(finished, (canary?.groups ?? []).slice(0, 1).map(undiagnosed));
   // The run for a page can be the first one that differs.
   const addNotes = (score: Score, system: string): Score => {
