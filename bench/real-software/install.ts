@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { type Entry, type Installer, ROOT } from './entries.ts';
 
 /** The folder of an installed test, and the environment that finds its programs. */
@@ -22,10 +22,10 @@ const COMMANDS: Readonly<Record<Installer, readonly string[]>> = {
 /**
  * Installs one version of an entry in a temporary folder. Packages are kept for the next call, and tests are copied again.
  *
- * @param capcheck the absolute path of a built checkout
+ * @param capcheck the absolute path of a built checkout, whose tests are used since they match its API
  */
 export function install(entry: Entry, version: string, capcheck: string): Installation {
-  const root = join(tmpdir(), 'capcheck-real-software', `${entry.folder}-${entry.name}-${version}`);
+  const root = join(tmpdir(), 'capcheck-real-software', basename(capcheck), `${entry.folder}-${entry.name}-${version}`);
   const cwd = join(root, entry.folder);
   const programs = ['bin', 'python/bin', 'conda/bin'].map((folder) => join(root, folder));
   const env = { ...process.env, PATH: [...programs, process.env['PATH']].join(delimiter), GOBIN: join(root, 'bin') };
@@ -45,7 +45,8 @@ export function install(entry: Entry, version: string, capcheck: string): Instal
     writeFileSync(stamp, JSON.stringify(entry.install));
   }
 
-  for (const folder of [entry.folder, 'common']) cpSync(join(ROOT, folder), join(root, folder), { recursive: true });
+  for (const folder of [entry.folder, 'common'])
+    cpSync(join(capcheck, ROOT, folder), join(root, folder), { recursive: true });
   const link = join(root, 'node_modules', 'capcheck');
   rmSync(link, { force: true });
   symlinkSync(capcheck, link);

@@ -1,6 +1,6 @@
 // Searches for publicly reported bugs in the last version that has each and in the first that does not, and tests current
 // releases. Exits with 1 if a verdict differs from the recorded one; --write records the results instead.
-// Needs Linux, a build, Redis, PostgreSQL and the installers that the entries name. The temporary folders keep the reports.
+// Needs Linux, perf, a build, Redis, PostgreSQL and the installers that the entries name. The temporary folders keep the reports.
 // Run: npm run bench -- real-software [PROJECT[/ENTRY]…] [--only bad|good|release] [--capcheck CHECKOUT] [--install-only] [--write]
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,7 +1,6 @@
-import { join } from 'node:path';
 import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
-import { runWithBudget } from './cpu-budget.ts';
+import { runCapcheck } from '../support/run-capcheck.ts';
 import type { Entry } from './entries.ts';
 import type { Installation } from './install.ts';
 
@@ -26,10 +25,8 @@ export interface Result {
  */
 export async function search(entry: Entry, installation: Installation, capcheck: string): Promise<Result> {
   const command = async (args: readonly string[], maxSeconds: number): Promise<[unknown, number]> => {
-    const all = [join(capcheck, 'dist/cli/main.js'), ...args, '--workers', '1', '--json'];
-    const { stdout, stderr, cpuSeconds } = await runWithBudget(all, installation, maxSeconds);
-    if (stdout === '') throw new Error(stderr);
-    return [JSON.parse(stdout), cpuSeconds];
+    const { document, cpuSeconds } = await runCapcheck(capcheck, args, { ...installation, maxSeconds });
+    return [document, Math.ceil(cpuSeconds)];
   };
 
   const variant = entry.variant === undefined ? [] : ['--variant', entry.variant];

@@ -1,16 +1,15 @@
 // Compares this build with an earlier commit on two public applications and on the fixed examples, under the default
 // faults: the operations that succeed, their number per CPU second, and the kinds of faults that occur. CPU time is that
-// of the whole command and its PostgreSQL. Both builds run concurrently. Needs a build, PostgreSQL and bash.
+// of the whole command and its PostgreSQL. Both builds run concurrently. Needs a build, PostgreSQL and perf.
 // Run: npm run bench -- applications COMMIT [--seeds 20] [--only unleash,postgraphile,cache,jobs,lock,payments,start]
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { buildCommit, HERE } from '../support/build-commit.ts';
 import { median } from '../support/measure.ts';
+import { runCapcheck } from '../support/run-capcheck.ts';
 
 const PACKAGES = ['unleash-server@6.10.1', 'postgraphile@4.14.1'];
 const EXAMPLES = ['cache', 'jobs', 'lock', 'payments'];
@@ -82,15 +81,10 @@ interface Measurement {
 
 async function measure(build: string, file: string, seeds: string): Promise<Measurement> {
   const out = mkdtempSync(join(folder, 'out-'));
-  const command = [process.execPath, join(build, 'dist/cli/main.js'), 'run', file, '--seeds', seeds];
-  const script = 'TIMEFORMAT="%U %S"; time "$@" --workers 1 --json';
-  const child = spawn('bash', ['-c', script, 'bash', ...command, '--out', out]);
-  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  if (child.exitCode! > 2) throw new Error(`${file} exited with ${child.exitCode}: ${stderr}`);
-  const { verdict, results } = JSON.parse(stdout) as { verdict: string; results: [Result] };
-  const [user, system] = stderr.trimEnd().split('\n').at(-1)!.split(' ').map(Number);
+  const { document, cpuSeconds } = await runCapcheck(build, ['run', file, '--seeds', seeds, '--out', out]);
+  const { verdict, results } = document as { verdict: string; results: [Result] };
   const kinds = results[0].marks.filter(({ name }) => /^fault [\w-]+$/.test(name)).length;
-  return { verdict, ...results[0].availabilityCost, kinds, seconds: user! + system! };
+  return { verdict, ...results[0].availabilityCost, kinds, seconds: cpuSeconds };
 }
 
 /** The test file of a subject for a build. */
