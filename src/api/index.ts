@@ -45,7 +45,7 @@ export { etcd } from '../stores/etcd/etcd.ts';
 export { galera } from '../stores/galera/galera.ts';
 export { kafkaCluster } from '../stores/kafka/kafka.ts';
 export type { ServerSettings, StoreOptions } from '../stores/command-store.ts';
-export { mariadb } from '../stores/mariadb/mariadb.ts';
+export { mariadb, type MariadbOptions } from '../stores/mariadb/mariadb.ts';
 export { mongodb } from '../stores/mongodb/mongodb.ts';
 export { nats } from '../stores/nats/nats.ts';
 export { postgres, type PostgresOptions } from '../stores/postgres/postgres.ts';

@@ -39,7 +39,7 @@ export function nodeArgv(file: string, ...imported: readonly string[]): readonly
  *
  * @throws Error with its error output, if it fails
  */
-export function execute([program = '', ...args]: readonly string[], input = ''): Promise<string> {
+export function execute([program = '', ...args]: readonly string[], input: string | Buffer = ''): Promise<string> {
   return new Promise((resolve, reject) => {
     const { stdin } = execFile(program, args, (error, stdout, stderr) =>
       error === null ? resolve(stdout) : reject(new Error(stderr.trim() || error.message)),

@@ -3,9 +3,12 @@ import { join } from 'node:path';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import { execute } from '../../support/processes.ts';
+import { checkOptions } from '../../support/unknown-name-error.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
+import { readSqlFiles } from '../sql/files.ts';
 import { query } from './connection.ts';
 import { mysqlProtocol } from './protocol.ts';
+import { loadSchema } from './schema.ts';
 import { saveTables } from './tables.ts';
 
 export const REQUIREMENTS: readonly Requirement[] = [
@@ -35,19 +38,34 @@ export async function createData({ hosts: [first, ...others] }: RoleContext): Pr
   for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
 }
 
+export interface MariadbOptions extends Pick<StoreOptions, 'settings'> {
+  /**
+   * SQL files, dumps of `mariadb-dump` or `mysqldump`, or folders of migrations, relative to the test file. They are applied
+   * to the database `test`, in order. Each run begins with the result.
+   */
+  readonly schema?: string | readonly string[];
+}
+
 /**
- * One MariaDB server on port 3306. It accepts any user and password, and has the empty database
+ * One MariaDB server on port 3306. It accepts any user and password, and has the database
  * `test`. `settings` are options of `mariadbd`.
  */
-export function mariadb(options: Pick<StoreOptions, 'settings'> = {}): NodeDefinition {
-  const storePort = Number(options.settings?.['port'] ?? 3306);
-  const store = commandStore('mariadb', options, {
-    argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...options.settings, port: host.port(storePort) })],
+export function mariadb(options: MariadbOptions = {}): NodeDefinition {
+  checkOptions('mariadb', options, { settings: undefined, schema: undefined });
+  const { schema = [], settings = {} } = options;
+  const storePort = Number(settings['port'] ?? 3306);
+  const store = commandStore('mariadb', { settings }, {
+    argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...settings, port: host.port(storePort) })],
     count: 1,
     refusesRoot: true,
     protocol: mysqlProtocol,
     requires: REQUIREMENTS,
-    prepare: createData,
+    async prepare(context) {
+      const files = readSqlFiles('mariadb', [schema].flat(), context.directory);
+      await createData(context);
+      const host = context.hosts[0]!;
+      if (files.length > 0) await loadSchema(files, [...serverArgv(host), ...formatFlags(settings), ...NO_SYNC], `${host.data}/socket`);
+    },
     ready: ({ host }) => query(host.name, 'select 1'),
   });
   const { live, ...node } = implementationOf(store);

@@ -5,6 +5,7 @@ import type { BackendMessage, DataRowMessage } from 'pg-protocol/dist/messages.j
 import { Parser } from 'pg-protocol/dist/parser.js';
 import { importPackage } from '../../support/machine.ts';
 import { PORT, POSTGRES, SOCKET } from './engine.ts';
+import { encodeQuery } from './wire.ts';
 
 /** A connection of the superuser. */
 export interface AdminSession {
@@ -13,7 +14,7 @@ export interface AdminSession {
    *
    * @throws DatabaseError; Error if the connection fails
    */
-  readonly query: (sql: string) => Promise<string>;
+  readonly query: (sql: string, copyInput?: string) => Promise<string>;
   readonly close: () => void;
 }
 
@@ -31,7 +32,6 @@ export async function openSession(host: string): Promise<AdminSession> {
   const receive = (message: BackendMessage): void => {
     if (message instanceof DatabaseError) failure = message;
     else if (message.name === 'dataRow') value = String((message as DataRowMessage).fields[0] ?? '');
-    else if (message.name === 'copyInResponse') socket.write(serialize.copyFail('use INSERT instead'));
     else if (message.name === 'readyForQuery') settle();
   };
   const send = (bytes: Buffer): Promise<string> =>
@@ -44,7 +44,7 @@ export async function openSession(host: string): Promise<AdminSession> {
   socket.on('error', fail).on('close', () => fail(new Error('the server closed the connection')));
   // `pauses.c` spares the sessions with this name.
   await send(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: 'capcheck-internal' }));
-  return { query: (sql) => send(serialize.query(sql)), close: () => void socket.end(serialize.end()) };
+  return { query: (sql, copyInput) => send(encodeQuery(sql, copyInput)), close: () => void socket.end(serialize.end()) };
 }
 
 /** Runs each text with `AdminSession.query`, on a connection of its own, and returns the last result. */

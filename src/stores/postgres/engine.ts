@@ -11,7 +11,7 @@ export const SOCKET = '.s.PGSQL.5432';
 export const POSTGRES = 'postgres';
 
 /** Runs SQL in one transaction, as the superuser. Throws a `DatabaseError`. */
-export type Query = (sql: string) => Rows;
+export type Query = (sql: string, copyInput?: string) => Rows;
 
 /** An implementation of PostgreSQL, with the state in which each run begins. */
 export interface PostgresEngine {

@@ -6,10 +6,11 @@ import type { SupervisedRole } from '../../definition/nodes/node-implementation.
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
 import { findHost, waitUntil } from '../requests.ts';
-import { query } from './connection.ts';
+import { readSqlFiles } from '../sql/files.ts';
+import { openSession, query } from './connection.ts';
 import { PORT, POSTGRES } from './engine.ts';
 import { initdb, pathOf } from './programs.ts';
-import { failIn, readSchema } from './schema.ts';
+import { sendSchema } from './schema.ts';
 import { relayToSocket } from './socket-relay.ts';
 import { serveFront } from './supervised-front.ts';
 
@@ -83,7 +84,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
   return {
     requires: [{ program: pathOf('postgres'), install: 'apt-get install postgresql' }],
     prepare({ hosts: [primary, ...standbys], directory }) {
-      readSchema(schema, directory);
+      readSqlFiles('postgres', schema, directory);
       initdb(join(primary!.data, 'postgres'));
       appendFileSync(join(primary!.data, 'postgres', 'pg_hba.conf'), TRUST_FRONT);
       // A copy of the new, stopped primary replaces a base backup.
@@ -103,8 +104,9 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     noSyncFlags: formatFlags({ fsync: 'off', full_page_writes: 'off' }),
     ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
     async afterReady({ hosts, directory }) {
-      for (const file of readSchema(schema, directory))
-        await query(hosts[0]!.address, file.sql).catch((error: unknown) => failIn(file, error));
+      if (schema.length === 0) return;
+      const session = await openSession(hosts[0]!.address);
+      await sendSchema(readSqlFiles('postgres', schema, directory), session).finally(session.close);
     },
     terminateSessions: ({ data }, probability) =>
       query(

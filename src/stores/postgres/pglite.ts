@@ -20,6 +20,8 @@ const PGLITE: EmbeddedPackage = {
     'transactions:\n  npm install --save-dev --save-exact @electric-sql/pglite@0.6.4',
 };
 
+const COPY_FILE = '/tmp/copy-input';
+
 /** The extensions that a schema may create, by the names of their modules and libraries. */
 const EXTENSIONS = {
   btree_gist: 'btree_gist',
@@ -124,10 +126,15 @@ export async function embeddedPostgres(directory: string, initialize: (query: Qu
   for (const library of ['plpgsql', 'dict_snowball', ...Object.values(EXTENSIONS)]) query(`load '${library}'`);
   query('select setseed(0)');
   const schema: string[] = [];
-  initialize((sql) => {
+  initialize((sql, copyInput) => {
     schema.push(sql);
     refuseUnsupported(sql, 'schema');
-    return query(sql);
+    if (copyInput === undefined) return query(sql);
+    // PGlite cannot wait for input within a statement.
+    pglite.Module.FS.writeFile(COPY_FILE, copyInput);
+    const rows = query(sql.replace(/\bfrom\s+stdin\b/i, `from '${COPY_FILE}'`));
+    module.FS.unlink(COPY_FILE);
+    return rows;
   });
   environment.isSealed = true;
   const snapshots = [takeSnapshot(module, 0)];

@@ -2,12 +2,13 @@ import { defineNode, type NodeDefinition } from '../../definition/nodes/node-def
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
+import { readSqlFiles } from '../sql/files.ts';
 import type { Query } from './engine.ts';
 import { queryPostgres } from './final-query.ts';
 import { livePostgres, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
 import { postgresProtocol } from './protocol.ts';
-import { applySchema, readSchema } from './schema.ts';
+import { applySchema } from './schema.ts';
 import { serve } from './serve.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
 import { saveTables } from './tables.ts';
@@ -17,8 +18,8 @@ const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
 
 export interface PostgresOptions extends StoreOptions {
   /**
-   * SQL files, or folders of migrations, relative to the test file. They are applied once, in order, each in one
-   * transaction. Each run begins with the result.
+   * SQL files, dumps of `pg_dump`, or folders of migrations, relative to the test file. They are applied once, in order.
+   * Each run begins with the result.
    */
   readonly schema?: string | readonly string[];
   /**
@@ -61,7 +62,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   return defineNode({
     ...store,
     async prepare({ directory }) {
-      const files = readSchema(schema, directory);
+      const files = readSqlFiles('postgres', schema, directory);
       const roles = new Set<string>();
       const initialize = (query: Query): void => {
         applySchema(files, query);

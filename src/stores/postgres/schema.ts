@@ -1,58 +1,82 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { isUtf8 } from 'node:buffer';
 import { DatabaseError } from 'pg-protocol';
-import { ServiceError } from '../../definition/tests/service-error.ts';
-import type { Query } from './engine.ts';
+import { errorIn, type SqlFile } from '../sql/files.ts';
+import type { AdminSession } from './connection.ts';
+import { POSTGRES, type Query } from './engine.ts';
+import { splitScript, type Statement } from './script.ts';
 
-export interface SqlFile {
-  readonly path: string;
-  readonly sql: string;
-}
+/** Yields statements, and gets the error of each. */
+type Loading = Generator<Omit<Statement, 'offset'>, void, DatabaseError | undefined>;
 
-/** pg_dump writes these commands for psql. */
-const PSQL_RESTRICTION = /^\\(un)?restrict .*/gm;
+/** Commands of psql without an effect on the database. */
+const HARMLESS_COMMAND = /^\\((un)?restrict|echo|set ON_ERROR_STOP)\b/;
+/** A dump sets the parameters of its own version, and may create a schema that every database has. */
+const HARMLESS_ERROR = /^(42704 SET \w+ = |42P06 CREATE SCHEMA public;)/;
+const PLAIN_DUMP = 'dump one database with pg_dump, without --create and --clean';
 
-/** The part that undoes a migration, in the files of dbmate, goose, sql-migrate and node-pg-migrate. */
-const DOWN_PART = /^-- *(?:migrate:down|\+(?:goose|migrate) down|down migration)\b[^]*/im;
-
-/**
- * Reads SQL files, without their down parts. A folder stands for all `.sql` files below it, ordered by path, except for down migrations.
- *
- * @throws ServiceError if a path does not exist, or is a folder without such files
- */
-export function readSchema(paths: readonly string[], directory: string): readonly SqlFile[] {
-  return paths
-    .flatMap((path) => filesAt(resolve(directory, path)))
-    .map((path) => ({ path, sql: readFileSync(path, 'utf8').replace(PSQL_RESTRICTION, '').replace(DOWN_PART, '') }));
-}
-
-function filesAt(path: string): readonly string[] {
-  if (!existsSync(path)) throw new ServiceError(`the schema of postgres() does not exist: ${path}`);
-  if (!statSync(path).isDirectory()) return [path];
-  const names = readdirSync(path, { recursive: true, encoding: 'utf8' });
-  const files = names.filter((name) => name.endsWith('.sql') && !/(^|[./\\])down\.sql$/.test(name));
-  if (files.length === 0) throw new ServiceError(`the schema of postgres() has no .sql files: ${path}`);
-  // So that 10_x.sql follows 9_x.sql.
-  const keyOf = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
-  return files.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)).map((name) => join(path, name));
-}
-
-/** @throws ServiceError with the file, and the line if PostgreSQL reports one */
+/** @throws ServiceError with the file, and the line if it is known */
 export function applySchema(files: readonly SqlFile[], query: Query): void {
-  for (const file of files) {
+  const loading = load(files);
+  for (let step = loading.next(); step.done !== true;) {
+    let failure;
     try {
-      query(file.sql);
+      query(step.value.sql, step.value.rows);
     } catch (error) {
-      failIn(file, error);
+      failure = asDatabaseError(error);
     }
-    query('reset role; reset all');
+    step = loading.next(failure);
   }
 }
 
-/** Throws an error again; one of PostgreSQL as a ServiceError with its place in the file. */
-export function failIn({ path, sql }: SqlFile, error: unknown): never {
-  if (!(error instanceof DatabaseError)) throw error;
-  const before = Array.from(sql).slice(0, Number(error.position) - 1);
-  const line = error.position === undefined ? '' : `:${before.join('').split('\n').length}`;
-  throw new ServiceError(`${relative(process.cwd(), path)}${line}: ${error.message} (SQLSTATE ${error.code})`);
+/** Like `applySchema`, over a connection. */
+export async function sendSchema(files: readonly SqlFile[], { query }: AdminSession): Promise<void> {
+  const loading = load(files);
+  for (let step = loading.next(); step.done !== true;)
+    step = loading.next(await query(step.value.sql, step.value.rows).then(() => undefined, asDatabaseError));
+}
+
+function asDatabaseError(error: unknown): DatabaseError {
+  if (error instanceof DatabaseError) return error;
+  throw error;
+}
+
+function* load(files: readonly SqlFile[]): Loading {
+  for (const file of files) {
+    if (!isUtf8(file.content))
+      throw errorIn(file.path, undefined, 'this is not UTF-8; convert it, or use pg_dump --encoding UTF8');
+    const sql = file.content.toString();
+    const statements = [...splitScript(sql)];
+    const isScript = file.isDump || statements.some((one) => one.rows !== undefined || one.sql.startsWith('\\'));
+    for (const statement of isScript ? statements : [{ sql, offset: 0 }]) yield* execute(file, statement, isScript);
+    yield { sql: `${file.isDump ? 'reset session authorization; ' : ''}reset role; reset all` };
+  }
+}
+
+/** @param isSingle false if the statement is a whole file */
+function* execute({ path, content, isDump }: SqlFile, statement: Statement, isSingle: boolean): Loading {
+  const { sql, offset } = statement;
+  const lineAfter = (start: string): number => (content.toString().slice(0, offset) + start).split('\n').length;
+  if (HARMLESS_COMMAND.test(sql)) return;
+  if (isDump && /^(\\connect|(CREATE|DROP) DATABASE|CREATE ROLE postgres)\b/.test(sql))
+    throw errorIn(path, lineAfter(''), `a postgres() node has one database; ${PLAIN_DUMP}`);
+  if (sql.startsWith('\\'))
+    throw errorIn(path, lineAfter(''), `${sql.split(' ')[0]} is a command of psql; use SQL, or run psql in "migrate"`);
+
+  let error = yield statement;
+  for (let role; isDump && (role = /^role "(.*)" does not exist$/.exec(error?.message ?? '')?.[1]) !== undefined;)
+    error = (yield { sql: createRole(role) }) ?? (yield statement);
+  if (error === undefined || (isDump && HARMLESS_ERROR.test(`${error.code} ${sql}`))) return;
+
+  const row = /^COPY .*?, line (\d+)/m.exec(error.where ?? '')?.[1];
+  const before = Array.from(sql).slice(0, Number(error.position ?? 1) - 1);
+  const line = row === undefined ? lineAfter(before.join('')) : lineAfter(sql) + Number(row);
+  const advice = isDump && /^(ALTER .* )?DROP /.test(sql) ? `; ${PLAIN_DUMP}` : '';
+  const problem = `${error.message} (SQLSTATE ${error.code})${advice}`;
+  throw errorIn(path, isSingle || error.position !== undefined ? line : undefined, problem);
+}
+
+/** A dump has neither its roles nor their rights on the database. A superuser would bypass its policies. */
+function createRole(name: string): string {
+  const role = `"${name.replaceAll('"', '""')}"`;
+  return `create role ${role} login; grant all on database ${POSTGRES} to ${role}; grant all on schema public to ${role}`;
 }

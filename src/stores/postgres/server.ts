@@ -12,7 +12,7 @@ import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { readLockWaits } from './lock-waits.ts';
 import { initdb, pathOf } from './programs.ts';
-import { messageReader, rowsOf } from './wire.ts';
+import { encodeQuery, messageReader, rowsOf } from './wire.ts';
 
 const PRIVATE_MEMORY = 'src/stores/postgres/private-memory.c';
 
@@ -125,9 +125,9 @@ function connect(server: LockstepServer): Query {
     const reply = Buffer.concat(output.splice(0));
     const rows = rowsOf(reply);
     if (messageReader()(reply).at(-1)?.type === 'Z') return rows;
-    throw new ServiceError('a statement of the schema waits for time or input, as pg_sleep and COPY FROM STDIN do');
+    throw new ServiceError('a statement of the schema waits for time, as pg_sleep does');
   };
   // `pauses.c` spares the sessions with this name.
   ask(serialize.startup({ user: POSTGRES, application_name: 'capcheck-internal' }));
-  return (sql) => ask(serialize.query(sql));
+  return (sql, copyInput) => ask(encodeQuery(sql, copyInput));
 }

@@ -1,5 +1,5 @@
 // The frontend's half of the PostgreSQL protocol, and framing. pg-protocol parses only the backend's half.
-import { DatabaseError } from 'pg-protocol';
+import { DatabaseError, serialize } from 'pg-protocol';
 import { BufferReader } from 'pg-protocol/dist/buffer-reader.js';
 import type { BackendMessage, DataRowMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
@@ -96,6 +96,12 @@ export function parametersOf({ body }: Message): Record<string, string> {
 
 export function fatalError(code: string, text: string): Buffer {
   return encode({ type: 'E', body: Buffer.from(`SFATAL\0VFATAL\0C${code}\0M${text}\0\0`) });
+}
+
+/** A query, and the input of its `COPY … FROM stdin`. A server that rejects the query ignores the input. */
+export function encodeQuery(sql: string, input?: string): Buffer {
+  const copy = input === undefined ? [] : [serialize.copyData(Buffer.from(input)), serialize.copyDone()];
+  return Buffer.concat([serialize.query(sql), ...copy]);
 }
 
 export type Rows = readonly (readonly (string | null)[])[];

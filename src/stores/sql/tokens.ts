@@ -43,17 +43,11 @@ const LEXERS = {
 };
 
 export function tokenize(sql: string, dialect: Dialect): { readonly tokens: Token[]; readonly comments: string[] } {
-  const lexer = LEXERS[dialect];
   const [tokens, comments]: [Token[], string[]] = [[], []];
   let followsSpace = false;
-  lexer.lastIndex = 0;
-  for (let match; (match = lexer.exec(sql)) !== null;) {
-    let text = match[0];
-    const type = TYPES[match.indexOf(text, 1) - 1]!;
-    if (text === '/*' || (type === 'literal' && text.startsWith('$'))) {
-      lexer.lastIndex = endOf(text, sql, lexer.lastIndex);
-      text = sql.slice(match.index, lexer.lastIndex);
-    }
+  for (let offset = 0; offset < sql.length;) {
+    const { type, text } = lexemeAt(sql, offset, dialect);
+    offset += text.length;
     const isSpace = type === 'space' || type === 'comment';
     const key = type === 'symbol' ? text : type === 'word' && tokens.at(-1)?.key !== '.' ? text.toUpperCase() : '';
     if (type === 'comment') comments.push(text);
@@ -61,6 +55,17 @@ export function tokenize(sql: string, dialect: Dialect): { readonly tokens: Toke
     followsSpace = isSpace;
   }
   return { tokens, comments };
+}
+
+/** The token, space or comment that begins at a position before the end. */
+export function lexemeAt(sql: string, offset: number, dialect: Dialect): Pick<Token, 'type' | 'text'> {
+  const lexer = LEXERS[dialect];
+  lexer.lastIndex = offset;
+  const match = lexer.exec(sql)!;
+  const [text] = match;
+  const type = TYPES[match.indexOf(text, 1) - 1]!;
+  const isOpening = text === '/*' || (type === 'literal' && text.startsWith('$'));
+  return { type, text: isOpening ? sql.slice(offset, endOf(text, sql, lexer.lastIndex)) : text };
 }
 
 /** The end of a string in dollar quotes, or of a comment, which may contain others. */

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { usesServer } from '../../../src/stores/simulated/choose-engine.ts';
 import { requireFrom } from '../../../src/stores/simulated/embedded-package.ts';
 import { postgres } from '../../../src/stores/postgres/postgres.ts';
-import { readSchema } from '../../../src/stores/postgres/schema.ts';
+import { readSqlFiles } from '../../../src/stores/sql/files.ts';
 import { redis } from '../../../src/stores/redis/redis.ts';
 import { prepare } from '../../helpers/stores/run-client.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
@@ -27,7 +27,7 @@ it("prefers the project's copy of a package, and refuses an untested version", a
 });
 
 it('orders migrations by number, without down migrations', () => {
-  const files = readSchema(['migrations'], 'test/fixtures/services');
+  const files = readSqlFiles('postgres', ['migrations'], 'test/fixtures/services');
   expect(files.map(({ path }) => basename(path))).toEqual(['9_accounts.sql', '10_rows.sql']);
 });
 
@@ -35,7 +35,7 @@ it.each(['-- migrate:down', '-- +goose Down', '-- +migrate Down', '-- Down Migra
   'leaves out the part of a migration after "%s"',
   (marker) => {
     const folder = writeProject({ '1.sql': `CREATE TABLE t ();\n${marker}\nDROP TABLE t;\n` });
-    expect(readSchema(['1.sql'], folder)).toMatchObject([{ sql: 'CREATE TABLE t ();\n' }]);
+    expect(readSqlFiles('postgres', ['1.sql'], folder)).toMatchObject([{ content: Buffer.from('CREATE TABLE t ();\n') }]);
   },
 );
 

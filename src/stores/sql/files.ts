@@ -1,0 +1,73 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+
+export interface SqlFile {
+  readonly path: string;
+  /** Bytes, since a dump can have binary values. */
+  readonly content: Buffer;
+  readonly isDump: boolean;
+}
+
+/** The part that undoes a migration, in the files of dbmate, goose, sql-migrate and node-pg-migrate. */
+const DOWN_PART = /^-- *(?:migrate:down|\+(?:goose|migrate) down|down migration)\b/im;
+const DOWN_FILE = /(^|[./\\])down\.sql$|(^|[/\\])U\d[\d._]*__/;
+/** Rails and dbmate remove the header of pg_dump, but not its settings. */
+const DUMP = /^(-- (PostgreSQL database( cluster)?|MariaDB|MySQL) dump|SET check_function_bodies = false;)/m;
+/** The custom and the tar format of pg_dump. */
+const ARCHIVE = /^(PGDMP|toc\.dat\0)/;
+const HEADER_BYTES = 2_000;
+
+/**
+ * Reads SQL files, without their down parts. A folder stands for all `.sql` files below it, ordered by path, except for down migrations.
+ *
+ * @param store the name of the store's function
+ * @throws ServiceError if a path does not exist, is a folder without such files, or has another format
+ */
+export function readSqlFiles(store: string, paths: readonly string[], directory: string): readonly SqlFile[] {
+  return paths.flatMap((path) => filesAt(store, resolve(directory, path))).map(readSqlFile);
+}
+
+function filesAt(store: string, path: string): readonly string[] {
+  if (!existsSync(path)) throw new ServiceError(`the schema of ${store}() does not exist: ${path}`);
+  if (!statSync(path).isDirectory()) return [path];
+  const names = readdirSync(path, { recursive: true, encoding: 'utf8' });
+  if (names.includes('toc.dat')) refuseArchive(path);
+  const files = names.filter((name) => /\.sql(\.gz)?$/.test(name) && !DOWN_FILE.test(name));
+  if (files.length === 0) throw new ServiceError(`the schema of ${store}() has no .sql files: ${path}`);
+  // So that 10_x.sql follows 9_x.sql. In Flyway's names, V1.1__x follows V1__x, and R__x follows all versions.
+  const keyOf = (name: string): string =>
+    name
+      .replace(/\bV\d[\d._]*?__/, (version) => `${version.slice(0, -2).replaceAll('_', '.')} `)
+      .replace(/\bR__/, '~')
+      .replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+  return files.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)).map((name) => join(path, name));
+}
+
+function readSqlFile(path: string): SqlFile {
+  const bytes = path.endsWith('.gz') ? decompress(path) : readFileSync(path);
+  const header = bytes.toString('latin1', 0, HEADER_BYTES);
+  if (ARCHIVE.test(header)) refuseArchive(path);
+  if (DUMP.test(header) && !/^-- *(migrate:up|\+(goose|migrate) up|up migration)\b/im.test(header))
+    return { path, content: bytes, isDump: true };
+  if (header.includes('\0')) throw errorIn(path, undefined, 'this is not SQL text; unpack it, or convert it to UTF-8');
+  return { path, content: bytes.subarray(0, DOWN_PART.exec(bytes.toString('latin1'))?.index), isDump: false };
+}
+
+function decompress(path: string): Buffer {
+  try {
+    return gunzipSync(readFileSync(path));
+  } catch (error) {
+    throw errorIn(path, undefined, `cannot decompress it: ${(error as Error).message}`);
+  }
+}
+
+function refuseArchive(path: string): never {
+  const command = `pg_restore --file dump.sql ${relative(process.cwd(), path)}`;
+  throw errorIn(path, undefined, `this is an archive of pg_dump; convert it to SQL with: ${command}`);
+}
+
+export function errorIn(path: string, line: number | undefined, problem: string): ServiceError {
+  return new ServiceError(`${relative(process.cwd(), path)}${line === undefined ? '' : `:${line}`}: ${problem}`);
+}
