@@ -19,7 +19,9 @@ async function withServer(command: readonly string[], action: () => void, user: 
   const server = spawn(command[0]!, command.slice(1), { ...user, cwd: folder });
   const exit = once(server, 'exit');
   try {
-    await new Promise<void>((resolve) => forEachLine(server.stderr, (line) => /ready .* connections/.test(line) && resolve()));
+    await new Promise<void>((resolve) =>
+      forEachLine(server.stderr, (line) => /ready .* connections/.test(line) && resolve()),
+    );
     action();
   } finally {
     server.kill();
@@ -55,14 +57,15 @@ describe.skipIf(!hasProgram(pathOf('pg_dump')))('pg_dump', () => {
     create table notes (body text, id serial primary key, data bytea); create table empty (name citext);
     insert into notes (body, data) values ('-- migrate:down', '\x00ff'), (E'it''s;\n\\.\n\t$$ é', null), ('\restrict x', ''), ('hidden', '');
     create function one() returns int language plpgsql as $f$ begin perform $$;
-COPY notes FROM stdin;
+\connect other
 $$; return 1; end $f$;
     create function two() returns int begin atomic select 1; select case when true then 2 end; end;
     create rule twice as on insert to empty do also (select 1; select 2);
     alter table notes owner to "Shop Owner"; alter table notes enable row level security;
     create policy visible on notes to reader using (body <> 'hidden');
-    grant select on notes, notes_id_seq to reader;`.replace('COPY notes FROM stdin', 'COPY notes');
-  const QUERY = 'select md5(array_agg(notes order by id)::text) || one() || two() || (select last_value from notes_id_seq) as x from notes';
+    grant select on notes, notes_id_seq to reader;`;
+  const QUERY =
+    'select md5(array_agg(notes order by id)::text) || one() || two() || (select last_value from notes_id_seq) as x from notes';
   const VALUE = `(await new driver.Pool({ host: 'db', user: 'reader' }).query('${QUERY}')).rows[0].x`;
   const askWith = (command: string, options: string) => ask(command, `postgres({ ${options} })`, 'pg', VALUE);
   let expected: string;
@@ -115,7 +118,8 @@ describe.skipIf(!hasProgram('mariadb-dump'))('mariadb-dump', () => {
     create definer = owner@elsewhere trigger fill before insert on notes for each row begin set new.body = 'a'; set new.data = 'b'; end//`;
   const QUERY = 'insert into notes values (); select x from summary';
   const VALUE = `(await driver.createPool('mysql://app@db/test?multipleStatements=true').query('${QUERY}'))[0][1][0].x`;
-  const askWith = (command: string, file: string) => ask(command, `mariadb({ schema: '${file}' })`, 'mysql2/promise', VALUE);
+  const askWith = (command: string, file: string) =>
+    ask(command, `mariadb({ schema: '${file}' })`, 'mysql2/promise', VALUE);
   let expected: string;
 
   beforeAll(async () => {

@@ -3,6 +3,7 @@ import { writeFiles } from '../../support/write-files.ts';
 import { graceOf } from './grace.ts';
 import type { Argv, HostContext, RoleContext, RoleHooks, StartContext } from './live-role.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
+import { checkWorkingFolder } from './working-folder.ts';
 
 type Texts = Readonly<Record<string, string>>;
 type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
@@ -19,9 +20,9 @@ export interface CommandOptions extends RoleHooks {
   readonly files?: Texts | ((context: HostContext) => Texts);
   /**
    * The working directory. `test` (the default) is the folder of the test file; what a host writes there goes to its
-   * own disk. `data` is the host's data folder.
+   * own disk. `data` is the host's data folder. A path, such as `./backend`, is relative to the test file.
    */
-  readonly cwd?: 'test' | 'data';
+  readonly cwd?: string;
   /** Runs the program as `nobody`. Set it for programs that refuse to run as root. */
   readonly refusesRoot?: boolean;
   /** Makes the node a fake of an outside service with these host names, as for `node()`. */
@@ -33,7 +34,7 @@ export interface CommandOptions extends RoleHooks {
 }
 
 const OPTIONS = {
-  ...{ count: undefined, env: undefined, files: undefined, cwd: ['test', 'data'], refusesRoot: undefined },
+  ...{ count: undefined, env: undefined, files: undefined, cwd: undefined, refusesRoot: undefined },
   ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
   ...{ prepare: undefined, ready: undefined, afterReady: undefined, leader: undefined, promote: undefined },
   fixedPorts: undefined,
@@ -60,6 +61,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
     aliases,
     ...hooks
   } = options;
+  checkWorkingFolder('command()', cwd, ['test', 'data']);
   const versions = [argv, upgrade ?? argv];
   if (versions.some((one) => typeof one !== 'function' && !(Array.isArray(one) && one.length > 0)))
     throw new TypeError(`command() takes a program and its arguments as a list, such as ['python3', 'server.py'].`);

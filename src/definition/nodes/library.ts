@@ -22,7 +22,7 @@ const PORT = 7411;
  */
 export function library<Exports extends object = object>(
   module: string,
-  options: Omit<NodeOptions, 'args' | 'aliases'> = {},
+  options: Omit<NodeOptions, 'args' | 'cwd' | 'aliases'> = {},
 ): LibraryNode<NoInfer<Exports>> {
   checkOptions('library', options, {
     count: undefined,

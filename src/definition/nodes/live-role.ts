@@ -61,8 +61,8 @@ export interface ProcessCommand {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Set if `env` is added to the environment of capcheck, or in the simulation to the part of it that locates runtimes. */
   readonly inheritsEnv?: true;
-  /** The working directory: the folder of the test file, or the host's `data`. */
-  readonly cwd: 'test' | 'data';
+  /** The working directory: the folder of the `test` file, a path from there, or the host's `data`. */
+  readonly cwd: string;
   readonly refusesRoot?: boolean;
   /** Sent before the kill at the end of a live run, to a server that would otherwise leave shared memory behind. */
   readonly quitSignal?: NodeJS.Signals;

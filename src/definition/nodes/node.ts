@@ -11,6 +11,7 @@ import { graceOf } from './grace.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
 import type { NodeImplementation } from './node-implementation.ts';
 import { Replacements } from './replacements.ts';
+import { checkWorkingFolder, workingFolder } from './working-folder.ts';
 
 /** Makes jiti follow the `paths` of tsconfig.json. */
 const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
@@ -20,6 +21,8 @@ export interface NodeOptions {
   readonly count?: number;
   /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The working directory, as a path from the test file, such as `./backend`. Default: the folder of that file. */
+  readonly cwd?: string;
   /** Command-line arguments after the entry file. */
   readonly args?: readonly string[];
   /** The time between SIGTERM and the kill, in the faults `shutdown` and `rolling-upgrade`. Default: 5,000. */
@@ -45,8 +48,7 @@ export interface NodeOptions {
 }
 
 /**
- * A Node program, unmodified. Its working directory is the folder of the test file. It restarts half a second after it
- * exits.
+ * A Node program, unmodified. It restarts half a second after it exits.
  *
  * @param entry the main module, relative to the test file: CommonJS, ESM or TypeScript
  * @throws RangeError if `count`, `graceMillis` or `maxSteps` is not a positive integer; TypeError if `upgrade` is not a path, or
@@ -56,6 +58,7 @@ export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
   checkOptions('node', options, {
     count: undefined,
     env: undefined,
+    cwd: undefined,
     args: undefined,
     graceMillis: undefined,
     upgrade: undefined,
@@ -74,7 +77,8 @@ export function nodeProcess(
   options: NodeOptions,
   launch: (file: string) => { readonly entry: string; readonly args: readonly string[] },
 ): NodeImplementation {
-  const { count = 1, env = {}, upgrade, aliases, replace = {}, maxSteps } = options;
+  const { count = 1, env = {}, cwd = 'test', upgrade, aliases, replace = {}, maxSteps } = options;
+  checkWorkingFolder(`${callee}("${entry}")`, cwd, ['test']);
   const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
   if (upgrade !== undefined && typeof upgrade !== 'string')
     throw new TypeError(`${callee}("${entry}"): upgrade must be the path of a main module, such as './v2/server.js'`);
@@ -102,6 +106,7 @@ export function nodeProcess(
     ...(aliases && { aliases }),
     async prepare({ role, directory }) {
       const files = find(directory, role);
+      const folder = workingFolder(cwd, directory);
       const replacements = new Replacements(role, directory, replace);
       const hook = replaced.length > 0 && { replace: replacements.find.bind(replacements) };
       return {
@@ -111,7 +116,7 @@ export function nodeProcess(
         boot(machine) {
           const { version } = machine.host;
           if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
-          machine.spawn({ ...launch(files[version - 1]!), env, maxSteps, cwd: directory, ...hook });
+          machine.spawn({ ...launch(files[version - 1]!), env, maxSteps, cwd: folder, ...hook });
         },
       };
     },
@@ -126,7 +131,7 @@ export function nodeProcess(
           {
             argv: [...argvOf(main, file), ...args],
             env: { HOSTNAME: host.name, NODE_ENV: 'production', ...(isTypeScript(entry) && JITI_PATHS), ...env },
-            cwd: 'test',
+            cwd,
           },
         ];
       },

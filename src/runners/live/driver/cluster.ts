@@ -13,6 +13,7 @@ import {
   READY_MILLIS,
   startOrderOf,
 } from '../../../definition/nodes/role-life.ts';
+import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
@@ -235,7 +236,8 @@ export class Cluster {
     return this.network.adapt(name, live.processes(context)).map((command, i) => {
       const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
       const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);
-      const prefix = [...this.network.prefixOf(name), ...(cwd === 'test' ? this.disks.enterView(name) : [])];
+      const folder = cwd === 'data' ? context.host.data : workingFolder(cwd, context.directory);
+      const prefix = [...this.network.prefixOf(name), ...(cwd === 'data' ? [] : this.disks.enterView(name, folder))];
       return {
         // The prefix needs root.
         ...(refusesRoot && prefix.length === 0
@@ -250,7 +252,7 @@ export class Cluster {
           // The prefixes need their programs.
           PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
         },
-        cwd: cwd === 'test' ? context.directory : context.host.data,
+        cwd: folder,
         quitSignal,
       };
     });

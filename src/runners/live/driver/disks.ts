@@ -72,10 +72,10 @@ export class Disks {
   }
 
   /** Prefix of the command line for a process that works in its host's view of the folder of the test file. */
-  enterView(host: string): readonly string[] {
+  enterView(host: string, cwd: string): readonly string[] {
     if (!this.isolates(host)) return [];
-    const script = 'mount --bind "$0" "$1" && cd "$1" && shift && exec "$@"';
-    return ['unshare', '--mount', 'sh', '-c', script, `${this.#diskOf(host)}.view`, this.#testDirectory];
+    const script = 'mount --bind "$0" "$1" && cd "$2" && shift 2 && exec "$@"';
+    return ['unshare', '--mount', 'sh', '-c', script, `${this.#diskOf(host)}.view`, this.#testDirectory, cwd];
   }
 
   /** Gives the disks to the user `nobody`, for servers that refuse to run as root. */

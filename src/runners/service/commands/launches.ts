@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import type { LiveRole, StartContext } from '../../../definition/nodes/live-role.ts';
+import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Launch } from '../../../hosts/linux/session.ts';
 import { findProgram, SEARCH_PATH } from '../../../support/machine.ts';
@@ -37,7 +38,7 @@ export function launchesOf(role: LiveRole, context: StartContext): readonly Laun
     }
     return {
       argv: [program, ...args],
-      cwd: cwd === 'test' ? directory : host.data,
+      cwd: cwd === 'data' ? host.data : workingFolder(cwd, directory),
       env: { ...(inheritsEnv ? inheritedEnvironment() : { PATH: stablePath() }), ...env, CAPCHECK_BIND: host.bind },
     };
   });

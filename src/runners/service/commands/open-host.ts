@@ -23,7 +23,7 @@ interface HostOptions extends SessionOptions {
 /** Starts the session of a host. `root` is the path at which this process finds the host's files. */
 export function openHost(test: Test, name: string, options: HostOptions): { session: Session; root: string } {
   const addressOf = (host: string): string => describeHost(test, host).address;
-  const mentioned = options.launches.flatMap(({ argv, env }) => [...argv, ...Object.values(env).map(String)]);
+  const mentioned = options.launches.flatMap(({ argv, env, cwd }) => [cwd, ...argv, ...Object.values(env).map(String)]);
   const session = new Session(options);
   const root = session.isolate({
     name,
