@@ -65,7 +65,7 @@ function faultSchema(kinds: readonly string[], fields: FaultFields): object {
   const all = Object.entries({ ...interval, ...fields });
   return {
     type: 'object',
-    required: ['kind', ...all.filter(([, type]) => type !== 'optionalCount').map(([name]) => name)],
+    required: ['kind', ...all.filter(([, type]) => !type.startsWith('optional')).map(([name]) => name)],
     additionalProperties: false,
     properties: {
       kind: { enum: kinds },

@@ -51,6 +51,8 @@ export interface Plan {
   readonly durationMicros?: number;
   /** Set if time 0 is the first start of the services, instead of the end of the setup phase. */
   readonly isColdStart?: true;
+  /** Set if faults at calls were drawn. Their layer changes the timing of a run, so it stays when they are removed. */
+  readonly interceptsCalls?: true;
   /** For an atomicity test. Without it, a run derives all its experiments from the seed and the calls of the operations. */
   readonly experiments?: readonly (Race | Interruption)[];
 }

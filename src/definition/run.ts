@@ -1,3 +1,4 @@
+import type { CallCount } from '../checkers/core/claims/call-counts.ts';
 import type { ClaimResult } from '../checkers/core/claims/claim-result.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
@@ -41,6 +42,8 @@ export interface Run extends Pick<ClaimResult, 'faultEffects' | 'clientErrors'> 
   readonly ending?: Ending;
   /** For a simulated service that may hang: sentences about what each process waits for at the end. */
   readonly waits?: readonly string[];
+  /** For a run with the fault `lost-call`: the distinct calls between its servers. */
+  readonly calls?: readonly CallCount[];
   /** Set if another run of the plan should have been equal, but was not: a note with the first difference. */
   readonly unreplayable?: string;
   /** Why the run is no evidence that a guarantee holds. */

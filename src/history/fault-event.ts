@@ -10,13 +10,14 @@ export interface FaultEvent {
 
 /**
  * Reads an entry of the nemesis; undefined if it neither begins nor ends a fault. One planned fault can crash several
- * servers, each for a different duration, so the key contains the targets.
+ * servers or stall several messages, each for a different duration, so the key contains them.
  */
 export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
   const [, verb, kind] = /^(start|stop)-(.*)$/.exec(f) ?? [];
   if (kind === undefined) return undefined;
-  const { fault, targets }: { readonly fault?: unknown; readonly targets?: unknown } = value ?? {};
-  return { isStart: verb === 'start', kind, key: `${kind} ${String(fault)} ${String(targets)}` };
+  const { fault, targets, message } = Object(value) as Readonly<Record<string, unknown>>;
+  const key = `${kind} ${String(fault)} ${String(targets)}`;
+  return { isStart: verb === 'start', kind, key: kind === 'stalled-call' ? `${key} ${String(message)}` : key };
 }
 
 /** The grudge in the value of a `start-partition`: for each node, the nodes from which it receives nothing. */

@@ -17,10 +17,17 @@ const ID_STEP = 1_000;
  * Draws episodes of up to three overlapping faults. After each, the servers have time to start, and then to work: a
  * single server for at least half as long as both took, and several for less, since a fault hits only one of them. Every
  * kind occurs before any is repeated.
+ *
+ * @param leading the kinds that occur first
  */
-export function drawEpisodes(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
+export function drawEpisodes(
+  random: Random,
+  preset: Preset,
+  field: FaultField,
+  leading: readonly FaultKind[] = [],
+): readonly Fault[] {
   const { healMicros, startMicros = 0 } = field;
-  const schedule = new Schedule(random, preset, field);
+  const schedule = new Schedule(random, preset, field, leading);
   const servers = Math.max(1, field.targetsOf('crash').length);
   let beginMicros = Math.ceil(random.between(1, 4) * Math.min(preset.gapMicros / 2, healMicros / 8));
   while (beginMicros < healMicros && schedule.hasKinds) {
@@ -60,13 +67,15 @@ class Schedule {
   readonly #random: Random;
   readonly #preset: Preset;
   readonly #field: FaultField;
+  readonly #leading: readonly FaultKind[];
   readonly #drawn: FaultKind[] = [];
   #round: FaultKind[] = [];
 
-  constructor(random: Random, preset: Preset, field: FaultField) {
+  constructor(random: Random, preset: Preset, field: FaultField, leading: readonly FaultKind[] = []) {
     this.#random = random;
     this.#preset = preset;
     this.#field = field;
+    this.#leading = leading;
   }
 
   /** Whether some kind may occur again. */
@@ -77,6 +86,8 @@ class Schedule {
   /** Adds a fault of the next kind, and returns the time of its end. */
   add(atMicros: number, drawnMicros: number): number {
     if (this.#round.length === 0) this.#round = this.#random.shuffle(this.#remainingKinds());
+    const rank = (kind: FaultKind): number => this.#leading.toReversed().indexOf(kind);
+    if (this.#drawn.length === 0) this.#round.sort((a, b) => rank(a) - rank(b));
     const kind = this.#round.pop()!;
     const durationMicros = definitionOf(kind).lastsMicros ?? drawnMicros;
     const interval = { id: ID_STEP * this.#drawn.push(kind), atMicros, durationMicros };

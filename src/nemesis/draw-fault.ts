@@ -29,6 +29,8 @@ export interface FaultField {
   readonly healMicros: number;
   /** The measured time that the servers need to start. */
   readonly startMicros?: number | undefined;
+  /** The seed of the run, by which the kinds of a test take turns. Default: 1. */
+  readonly seed?: number;
   readonly customFaults?: readonly CustomFaultDefinition[] | undefined;
   readonly turns?: Turns | undefined;
   readonly upgrade?: Upgrade | undefined;

@@ -2,9 +2,10 @@ import type { Random } from '../workloads/random.ts';
 import { drawDuringStartup, drawEpisodes } from './draw-episodes.ts';
 import { drawDuration, drawFault, expandSwizzle, type FaultField, maxFaults, whyNotDrawable } from './draw-fault.ts';
 import { drawInTurn } from './draw-in-turn.ts';
-import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isCallFault } from './faults/catalogue.ts';
 import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
+import { selectKinds } from './rotation.ts';
 import { drawUpgrade } from './upgrade.ts';
 import { keepWithinFaultModel } from './within-fault-model.ts';
 
@@ -26,11 +27,24 @@ export function drawFaults(random: Random, preset: Preset, field: FaultField): r
     const kinds = [...preset.kinds, ...preset.rareKinds].filter((kind) => whyNotDrawable(kind, field) === undefined);
     return drawInTurn(random, { ...preset, kinds }, field, field.turns);
   }
+  if (preset.hasEpisodes === true && preset.isSwarm) return drawInRotation(random, preset, field);
   const areIndependent = field.topology.servers.every(({ quorum, region }) => quorum === region);
   const isConfined = preset.isSwarm && areIndependent && random.stream('region').percent(ONE_REGION_PERCENT);
   if (!isConfined) return drawWithin(random, preset, field);
   const [confined, region] = inOneRegion(random, preset, field);
   return drawWithin(random, confined, region, ['partition']).map((fault) => withoutUplinks(fault, region, field));
+}
+
+function drawInRotation(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
+  const possible = preset.kinds.filter((kind) => whyNotDrawable(kind, field) === undefined);
+  const selection = selectKinds(field.seed ?? 1, possible);
+  if ('leading' in selection) {
+    const kinds = possible.filter((kind) => !isCallFault(kind) || selection.leading.includes(kind));
+    return drawWithin(random, { ...preset, kinds }, field, selection.leading);
+  }
+  const { only } = selection;
+  if (!isCallFault(only)) return drawWithin(random, { ...preset, kinds: [only] }, field);
+  return [drawFault(random, only, { id: 1, atMicros: 0, durationMicros: field.healMicros }, preset, field)];
 }
 
 /**
@@ -69,7 +83,7 @@ function inOneRegion(random: Random, preset: Preset, field: FaultField): readonl
   ];
 }
 
-/** @param forced kinds that a swarm run enables in any case, if the preset has them */
+/** @param forced kinds that a swarm run enables in any case, if the preset has them; episodes begin with them */
 function drawWithin(
   random: Random,
   preset: Preset,
@@ -85,15 +99,20 @@ function drawWithin(
   const rare = preset.rareKinds.filter(
     (kind) => isAllowed(kind) && random.stream(`rare ${kind}`).percent(percentOf(kind)),
   );
-  const faults = drawSchedule(random, { ...preset, kinds: [...drawn, ...rare] }, field);
+  const faults = drawSchedule(random, { ...preset, kinds: [...drawn, ...rare] }, field, forced);
   const begun = faults.filter((fault) => fault.atMicros < field.healMicros);
   begun.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id);
   return keepWithinFaultModel(begun, field.faultModel);
 }
 
-function drawSchedule(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
+function drawSchedule(
+  random: Random,
+  preset: Preset,
+  field: FaultField,
+  leading: readonly FaultKind[],
+): readonly Fault[] {
   if (preset.isColdStart === true) return drawDuringStartup(random, preset, field);
-  if (preset.hasEpisodes === true) return drawEpisodes(random, preset, field);
+  if (preset.hasEpisodes === true) return drawEpisodes(random, preset, field, leading);
   return preset.kinds.flatMap((kind, i) => drawKind(random.stream(kind), kind, 1000 * (i + 1), preset, field));
 }
 

@@ -4,12 +4,14 @@ import { MICROS_PER_SECOND } from '../support/units.ts';
 import type { Random } from '../workloads/random.ts';
 import { drawFault, expandSwizzle, type FaultField, maxFaults, type Turns } from './draw-fault.ts';
 import type { Interval } from './fault-definition.ts';
-import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isCallFault } from './faults/catalogue.ts';
 import { drawGrudge } from './faults/partition.ts';
 import type { Grudge, PartitionShape } from './partition-shapes.ts';
 import type { Preset } from './preset.ts';
 
 const LEADER_PERCENT = 70;
+/** Ten short runs in random order would often miss one of more kinds than these. */
+const MAX_SHUFFLED_KINDS = 6;
 const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
@@ -25,7 +27,7 @@ export function drawInTurn(random: Random, preset: Preset, field: FaultField, tu
   const faults: Fault[] = [];
   let atMicros = turns.firstMicros ?? gapMicros;
   for (let round = preset.kinds; round.length > 0; round = repeated)
-    for (const kind of random.shuffle(round)) {
+    for (const kind of orderOf(random, round, field)) {
       // A reset is instantaneous, and the damage of a power loss doesn't depend on the time until the restart.
       const durationMicros = kind === 'reset' || kind === 'power-loss' ? Math.round(gapMicros / 4) : turns.faultMicros;
       const extendsRun = turns.mayExtendRun && round === preset.kinds;
@@ -35,6 +37,14 @@ export function drawInTurn(random: Random, preset: Preset, field: FaultField, tu
       atMicros += 3 * gapMicros;
     }
   return faults;
+}
+
+/** A random order. Short runs with many kinds begin with two that depend on the seed, so that ten seeds have all. */
+function orderOf(random: Random, kinds: readonly FaultKind[], { turns, seed = 1 }: FaultField): readonly FaultKind[] {
+  const shuffled = random.shuffle(kinds);
+  if (turns?.firstMicros === undefined || kinds.length <= MAX_SHUFFLED_KINDS) return shuffled;
+  const leading = [2 * seed - 2, 2 * seed - 1].map((i) => kinds.at(i % kinds.length)!);
+  return [...new Set([...random.shuffle(leading), ...shuffled])];
 }
 
 /** Returns a function that draws the next fault of one kind. If there is a leader, at least half of them hit it. */
@@ -62,7 +72,12 @@ function createDrawer(
       ...(kind === 'slow-disk' && { micros: SLOW_SYNC_MICROS }),
       ...(kind === 'clock-offset' && { amount: random.pick(CLOCK_OFFSETS_SECONDS) * MICROS_PER_SECOND }),
     } as Fault;
-    if (kind === 'fail-over' || kind === 'rolling-upgrade' || preset.scopes.some((scope) => scope !== 'node'))
+    if (
+      kind === 'fail-over' ||
+      kind === 'rolling-upgrade' ||
+      isCallFault(kind) ||
+      preset.scopes.some((scope) => scope !== 'node')
+    )
       return fault;
     // Replicas hide the loss of unsynced writes, unless all of them lose power at once.
     if (kind === 'power-loss') return { ...fault, targets: eligible } as Fault;

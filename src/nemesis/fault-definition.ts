@@ -22,6 +22,7 @@ export interface FieldTypes {
   readonly shape: PartitionShape;
   readonly grudge: Grudge;
   readonly optionalCount: number;
+  readonly optionalText: string;
 }
 
 export type FaultFields = Readonly<Record<string, keyof FieldTypes>>;
@@ -31,8 +32,8 @@ export type OnTargets = { readonly targets: 'targets' };
 
 /** The values of such fields. */
 export type Values<F extends FaultFields> = {
-  readonly [Name in keyof F as F[Name] extends 'optionalCount' ? never : Name]: FieldTypes[F[Name]];
-} & { readonly [Name in keyof F as F[Name] extends 'optionalCount' ? Name : never]?: number };
+  readonly [Name in keyof F as F[Name] extends `optional${string}` ? never : Name]: FieldTypes[F[Name]];
+} & { readonly [Name in keyof F as F[Name] extends `optional${string}` ? Name : never]?: FieldTypes[F[Name]] };
 
 /** A fault in a plan. Plain data. */
 export type PlannedFault<Kind extends string, F extends FaultFields> = Interval & { readonly kind: Kind } & Values<F>;

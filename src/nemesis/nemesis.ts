@@ -85,7 +85,7 @@ export class Nemesis {
     const { coverage } = this.#simulation.kernel;
     coverage.reachable(`fault ${fault.kind}`);
     coverage.recordMax('faults at once', this.#active.size);
-    this.#simulation.recorder.observe('nemesis', `start-${fault.kind}`, { fault: fault.id, ...effect.resolved });
+    this.#record('start', fault, effect);
   }
 
   #finish(fault: Fault): void {
@@ -99,6 +99,10 @@ export class Nemesis {
     if (effect === undefined) return;
     this.#active.delete(fault);
     effect.heal();
-    this.#simulation.recorder.observe('nemesis', `stop-${fault.kind}`, { fault: fault.id, ...effect.resolved });
+    this.#record('stop', fault, effect);
+  }
+
+  #record(verb: 'start' | 'stop', { kind, id }: Fault, { resolved, recordsItself }: Effect): void {
+    if (!recordsItself) this.#simulation.recorder.observe('nemesis', `${verb}-${kind}`, { fault: id, ...resolved });
   }
 }

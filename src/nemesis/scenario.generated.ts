@@ -120,6 +120,8 @@ export interface Step {
         | 'shutdown'
         | 'terminated-session'
         | 'read-only'
+        | 'lost-call'
+        | 'stalled-call'
       )
     | `custom-${string}`;
   /**

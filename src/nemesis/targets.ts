@@ -7,6 +7,8 @@ import type { Random } from '../workloads/random.ts';
 export interface Effect {
   /** Fields for the history: the actual targets, links and amounts. */
   readonly resolved: Readonly<Record<string, unknown>>;
+  /** Set if it records a start and a stop for each of its strikes, in place of those of its interval. */
+  readonly recordsItself?: true;
   /** Set if the fault found nothing to act on. */
   readonly whyMissed?: string;
   /**

@@ -1,3 +1,4 @@
+import type { CallListener } from './call-message.ts';
 import { Clock, CLOCK_START_MICROS } from './clock.ts';
 import { Disk } from './disk.ts';
 import type { EventLog } from './digest.ts';
@@ -21,6 +22,8 @@ export class Simulation {
   operator: Operator | undefined = undefined;
   /** Whether clients reach both sides of a partition between servers, instead of staying with their local server. */
   hasRemoteClients = false;
+  /** The active faults at calls. The runner of services offers them each message. */
+  readonly callListeners: Set<CallListener> = new Set();
   readonly #nodes: Node[] = [];
   /** Whether upgrades replace the code of running programs, instead of restarting them. */
   swapsCode = false;

@@ -1,5 +1,5 @@
 import type { Call, CallReply } from '../../history/call.ts';
-import type { HeldCall } from './interceptor.ts';
+import type { HeldCall, UnsentReply } from './interceptor.ts';
 import type { ClientPart, Protocol, Request } from './protocol.ts';
 import { lineOf } from './source-line.ts';
 import { Splitter } from './splitter.ts';
@@ -28,7 +28,7 @@ type Identity = Pick<Call, 'from' | 'to' | 'connection'>;
 
 interface Forwarded {
   readonly request: Request;
-  readonly onEnd: (reply: CallReply | undefined) => void;
+  readonly onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void;
 }
 
 /** One connection of a `CallLayer`. It keeps the buffers that it gets, so the caller must not reuse them. */
@@ -44,6 +44,8 @@ export class CallConnection {
   /** For each write of the client with unread bytes, its source and the offset of its end. */
   readonly #sources: { readonly source: string | undefined; readonly end: number }[] = [];
   #readBytes = 0;
+  /** The number of parts in the output to the client that precede the reply to the first unanswered call. */
+  #earlierParts = 0;
   #held: Request | undefined = undefined;
   /** The request in place of whose reply the connection is reset. */
   #doomed: Request | undefined = undefined;
@@ -116,8 +118,30 @@ export class CallConnection {
     if (first === undefined || (first.request.reply === undefined && mayGetReply)) return false;
     this.#unanswered.shift();
     if (first.request === this.#doomed) this.#reset();
-    first.onEnd(first.request.reply);
+    first.onEnd(first.request.reply, this.#unsentReply(first.request));
+    this.#earlierParts = this.#output.toClient.length;
     return true;
+  }
+
+  #unsentReply(request: Request): UnsentReply | undefined {
+    const { toClient } = this.#output;
+    if (this.#isClosed || this.#delayed !== undefined || toClient.length === this.#earlierParts) return undefined;
+    return {
+      lose: () => {
+        toClient.length = this.#earlierParts;
+        this.#reset();
+      },
+      stall: () => this.#delay(request, toClient.splice(this.#earlierParts)),
+    };
+  }
+
+  #delay(request: Request, parts: Buffer[]): () => void {
+    this.#delayed ??= { request, parts };
+    return () => {
+      for (const part of this.#delayed?.parts ?? []) this.#earlierParts = this.#output.toClient.push(part);
+      this.#delayed = undefined;
+      this.#advance();
+    };
   }
 
   #readClient(): boolean {
@@ -158,14 +182,7 @@ export class CallConnection {
       ),
       forward: (onEnd) => release(() => send(onEnd, false)),
       loseReply: (onEnd) => release(() => send(onEnd, true)),
-      holdReply: () => {
-        this.#delayed ??= { request, parts: [] };
-        return () => {
-          this.#output.toClient.push(...(this.#delayed?.parts ?? []));
-          this.#delayed = undefined;
-          this.#advance();
-        };
-      },
+      holdReply: () => this.#delay(request, []),
       lose: () => release(() => this.#reset()),
     };
   }
@@ -195,6 +212,7 @@ export class CallConnection {
     }
     const direction = this.#output.toServer.length > 0 ? 'toServer' : 'toClient';
     const parts = this.#output[direction].splice(0);
+    if (direction === 'toClient') this.#earlierParts = 0;
     if (parts.length > 0) this.#transport[direction](parts.length === 1 ? parts[0]! : Buffer.concat(parts));
     return parts.length > 0;
   }

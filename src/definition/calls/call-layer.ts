@@ -31,6 +31,10 @@ export class CallLayer implements CallSource {
     this.#onCall = onCall;
   }
 
+  roleOf(server: string): string {
+    return this.#roles.get(server)!;
+  }
+
   /** Whether the traffic between two hosts consists of calls: they are different servers, and not both of stores. */
   covers(from: string, to: string): boolean {
     const [sender, receiver] = [this.#roles.get(from), this.#roles.get(to)];
@@ -40,7 +44,7 @@ export class CallLayer implements CallSource {
 
   /** Call it before the first byte of a connection. */
   open({ from, to }: Pick<Call, 'from' | 'to'>, transport: Transport): CallConnection {
-    const { protocol = httpProtocol } = this.#nodes[this.#roles.get(to)!]!;
+    const { protocol = httpProtocol } = this.#nodes[this.roleOf(to)]!;
     return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {
       directory: this.#directory,
       nextTransaction: () => ++this.#transactions,

@@ -7,13 +7,21 @@ import type { Call, CallReply } from '../../history/call.ts';
 export interface HeldCall {
   readonly call: Call;
   /** Passes it on. `onEnd` is called once: with the reply, or without one if the connection ends first. */
-  forward(onEnd: (reply: CallReply | undefined) => void): void;
+  forward(onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void): void;
   /** Like `forward`, but the connection is reset in place of the reply. */
   loseReply(onEnd: (reply: CallReply | undefined) => void): void;
   /** To be called before `forward`. Holds its reply, and all later ones of its connection, until the result is called. */
   holdReply(): () => void;
   /** Resets the connection at both ends, so that the call never arrives. */
   lose(): void;
+}
+
+/** A reply, or its last part, that leaves when `onEnd` returns. One that waits behind a held reply has none. */
+export interface UnsentReply {
+  /** Resets the connection in its place. */
+  lose(): void;
+  /** Holds it, and all later ones of its connection, until the result is called. */
+  stall(): () => void;
 }
 
 /** The calls between the servers of a run. Those of the test's clients and hooks are not among them. */

@@ -43,6 +43,7 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
     name: exportName === 'default' ? name : `${name}/${variantName(exportName)}`,
     clients: Number.parseInt(clients, 10) * (clients.endsWith('n') ? allHosts(definition).length : 1),
     hasFixedClients: (overrides.clients ?? definition.clients) !== undefined,
+    statesFaults: definition.faults !== undefined,
     statesGuarantees: definition.guarantees !== undefined,
     recoveryMillis,
     ...(overrides.timeLimitMillis !== undefined && { timeLimitMillis: overrides.timeLimitMillis }),

@@ -112,7 +112,7 @@ export interface TestDefinition<
   /**
    * The faults to inject, as for `--faults`: one preset, or kinds, partition shapes and aliases. Default: crash,
    * power-loss, pause, partition, reset, lost-reply, delay, broken-reply and, if some node can have them, shutdown,
-   * terminated-session and rolling-upgrade. Results name the kinds that did not occur.
+   * terminated-session, rolling-upgrade and (simulated) lost-call and stalled-call. Results name the kinds that did not occur.
    */
   readonly faults?: readonly FaultName[];
   /** The roles that faults may hit, except those of the network and of a store's sessions. Default: all but stores and fakes. */

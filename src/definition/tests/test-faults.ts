@@ -1,5 +1,5 @@
 // The faults that suit the nodes of a test.
-import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
+import { type FaultKind, isCallFault, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
 import type { NodeImplementation } from '../nodes/node-implementation.ts';
 import { hasPrograms, type Test } from './test.ts';
 
@@ -23,12 +23,23 @@ export function hasUpgrade({ nodes }: Pick<Test, 'nodes'>): boolean {
   return Object.values(nodes).some(({ upgrade }) => upgrade !== undefined);
 }
 
+/** Whether a role may call another host, or be called by one, in a known protocol. Stores make no calls. */
+function mayHaveCalls(role: string, nodes: Nodes['nodes']): boolean {
+  const own = nodes[role]!;
+  const mayCall = (from: NodeImplementation, to: NodeImplementation): boolean =>
+    !from.isStore && (!to.isStore || to.protocol !== undefined);
+  return Object.entries(nodes).some(
+    ([name, peer]) => (name !== role || own.count > 1) && (mayCall(own, peer) || mayCall(peer, own)),
+  );
+}
+
 /** The roles that faults of a kind may hit. */
 export function rolesHitBy(kind: FaultKind, test: Nodes): readonly string[] {
   const { nodes, targets } = test;
   const having = (field: keyof NodeImplementation, roles: readonly string[]): readonly string[] =>
     roles.filter((role) => nodes[role]![field] !== undefined);
   if (kind === 'terminated-session' || kind === 'read-only') return having('hasSessions', Object.keys(nodes));
+  if (isCallFault(kind)) return targets.filter((role) => mayHaveCalls(role, nodes));
   if (kind === 'shutdown') return having('graceMillis', targets);
   if (kind === 'rolling-upgrade' && hasUpgrade(test)) return having('upgrade', targets);
   return isNetworkFault(kind) ? Object.keys(nodes) : targets;

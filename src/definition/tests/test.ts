@@ -35,6 +35,8 @@ export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestCo
   readonly hasFixedClients: boolean;
   /** Whether the test gives `guarantees`, even as an empty list. */
   readonly statesGuarantees: boolean;
+  /** Whether the test gives `faults`. */
+  readonly statesFaults: boolean;
 }
 
 /** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */

@@ -1,5 +1,6 @@
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Draw, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
+import * as calls from './calls.ts';
 import * as clients from './clients.ts';
 import * as clock from './clock.ts';
 import * as connections from './connections.ts';
@@ -32,6 +33,7 @@ type Planned<D> = D extends FaultDefinition<infer Kind, infer F> ? PlannedFault<
 type FaultsIn<Module> = Module extends unknown ? Planned<Module[keyof Module]> : never;
 
 type BuiltInFault = FaultsIn<
+  | typeof calls
   | typeof clients
   | typeof clock
   | typeof connections
@@ -117,6 +119,8 @@ export const FAULTS: readonly AnyDefinition[] = [
   shutdown.SHUTDOWN,
   sessions.TERMINATED_SESSION,
   sessions.READ_ONLY,
+  calls.LOST_CALL,
+  calls.STALLED_CALL,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
@@ -172,6 +176,13 @@ export const EVERYDAY_FAULTS: readonly FaultKind[] = [
 /** Whether faults of this kind can destroy durable records. */
 export function isDiskDamage(kind: FaultKind): boolean {
   return kind === 'disk-loss' || definitionOf(kind).family === 'disk-damage';
+}
+
+/** The kinds that act on the layer of calls. */
+export const CALL_FAULTS: readonly FaultKind[] = ['lost-call', 'stalled-call'];
+
+export function isCallFault(kind: string): boolean {
+  return CALL_FAULTS.includes(kind as FaultKind);
 }
 
 /** Whether a kind affects links, as opposed to the servers themselves. */

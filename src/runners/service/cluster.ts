@@ -24,6 +24,8 @@ export interface ClusterOptions {
   readonly aliases?: ReadonlyMap<string, string>;
   /** Gets the traffic between servers. It runs in events of the kernel that belong to no host, and drain no promise jobs. */
   readonly calls?: CallLayer | undefined;
+  /** Whether the sources of calls become a part of the history, which a trace must not change. */
+  readonly recordsCalls?: boolean;
 }
 
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
@@ -172,7 +174,7 @@ export class Cluster {
     if (known !== undefined) return known;
     const tcp = new TcpStack(this.#simulation, node, this.#stacks, this.#options.aliases ?? new Map());
     const { kernel } = this.#simulation;
-    const { onOutput, isInterrupted = false, calls } = this.#options;
+    const { onOutput, isInterrupted = false, calls, recordsCalls } = this.#options;
     const to = node.name;
     tcp.tapFor = (from) => (calls?.covers(from, to) ? (transport) => calls.open({ from, to }, transport) : undefined);
     const chassis = {
@@ -181,9 +183,10 @@ export class Cluster {
       tcp,
       processes: new ProcessManager(),
       isInterrupted,
-      // Calls become a part of the history, which a trace must not change.
       findsSources: () =>
-        calls ? calls.findsSources && node.role === 'server' && runsUserCode() : kernel.trace !== undefined,
+        calls && recordsCalls
+          ? calls.findsSources && node.role === 'server' && runsUserCode()
+          : kernel.trace !== undefined,
       usedKeys: this.#usedKeys,
       limits: new Set<string>(),
       recordsEffects: true,

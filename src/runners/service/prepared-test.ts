@@ -22,6 +22,7 @@ import {
 import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
 import type { OutputLine } from '../../history/text/output-lines.ts';
+import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import type { Host } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
@@ -29,6 +30,7 @@ import { addClients, type Client } from '../../workloads/client-program.ts';
 import { probeOptionsOf } from '../recovery-probes.ts';
 import { runPhases } from '../run-phases.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
+import { CallWatch } from './call-watch.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { prepareSupervised } from './commands/supervised-role.ts';
 import { describeTraffic } from './describe-traffic.ts';
@@ -170,11 +172,14 @@ class PreparedTest {
     const survey = supervisedRolesOf(test).length === this.#nodes.size ? undefined : this.survey(options.onEvent);
     const isMigrated = survey?.isMigrated === true && !isColdStart;
     const system = { ...this.#system, phases: { ...servicePhases(test, plan.durationMicros), marksFinal: true } };
+    const calls =
+      plan.interceptsCalls || plan.faults.some(({ kind }) => isCallFault(kind)) ? new CallLayer(test) : undefined;
+    let watch: CallWatch | undefined;
     let waits: readonly string[] = [];
     const run = runPhases(plan, { ...options, system }, (simulation, phases) => {
       system.build(simulation, plan);
       simulation.hasRemoteClients = turnsOf(test) !== undefined;
-      const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, options);
+      const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, { ...options, calls });
       const sharedModules = this.#sharedModules;
       const clients = plan.topology.clients.reduce((count, { name }) => Math.max(count, Number(name.slice(1))), 0);
       const listeners = operator === undefined ? survey!.first.listeners : undefined;
@@ -197,6 +202,7 @@ class PreparedTest {
           );
         };
         addClients(simulation, plan, system.phases, makeClient, inputs);
+        watch = calls && new CallWatch(simulation, calls, system.phases.finalMicros);
         phases(operator && (() => operator.recover(plan.core === undefined)));
         cluster.ignoreEffects();
         if (plan.core === undefined) probes.start();
@@ -205,7 +211,8 @@ class PreparedTest {
       });
       this.#noteWiring(simulation, cluster);
     });
-    return { ...run, ...(waits.length > 0 && { waits }) };
+    const counted = plan.faults.some(({ kind }) => kind === 'lost-call') && { calls: watch!.counts() };
+    return { ...run, ...counted, ...(waits.length > 0 && { waits }) };
   }
 
   /** A service that misses its store, for example because it reads another variable, may still answer. */
@@ -277,7 +284,7 @@ class PreparedTest {
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || output !== undefined),
       isInterrupted: interrupt,
       aliases: aliasesOf(test),
-      ...(calls && { calls }),
+      ...(calls && { calls, recordsCalls: isAtomic(test) }),
       onOutput:
         (output ?? onLine) &&
         ((node, stream, lines) => {

@@ -7,7 +7,13 @@ import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../.
 import { rolesHitBy } from '../../definition/tests/test-faults.ts';
 import { choosePartitions } from '../../definition/tests/test-partitions.ts';
 import type { FaultStyle } from '../../nemesis/fault-names.ts';
-import { definitionOf, type FaultKind, isDiskDamage, supportsForServices } from '../../nemesis/faults/catalogue.ts';
+import {
+  CALL_FAULTS,
+  definitionOf,
+  type FaultKind,
+  isDiskDamage,
+  supportsForServices,
+} from '../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { turnsOf } from './timing.ts';
 
@@ -22,10 +28,11 @@ const FAULT_STYLE: FaultStyle = {
 /** The fields of a test's system that concern faults. */
 export function describeFaults(
   test: ServiceTest,
-): Pick<System, 'faultStyle' | 'faultTargets' | 'primaries' | 'whyImmune' | 'roles'> {
+): Pick<System, 'defaultFaults' | 'faultStyle' | 'faultTargets' | 'primaries' | 'whyImmune' | 'roles'> {
   const { nodes } = test;
   const turns = turnsOf(test);
   return {
+    defaultFaults: [...test.faults, ...(!test.statesFaults && expectsCalls(test) ? CALL_FAULTS : [])],
     faultStyle: turns === undefined ? FAULT_STYLE : styleInTurns(test, turns.leaders.length > 0),
     ...(turns && { roles: { ...describeTest(test).roles, [CLIENTS]: [] } }),
     ...(supervisedRolesOf(test).length > 0 && { primaries: hostsOf(test, leadingRoleOf(test)) }),
@@ -42,6 +49,12 @@ export function describeFaults(
 export function supportsFault(test: ServiceTest, kind: FaultKind): true | string {
   const reasons = rolesAimedAt(kind, test).map((role) => whyImmune(kind, test.nodes[role]!));
   return (reasons.includes(undefined) ? undefined : reasons[0]) ?? supportsForServices(kind);
+}
+
+/** The hosts of one role rarely call each other, and a run that waits for their calls would have no fault. */
+function expectsCalls(test: ServiceTest): boolean {
+  const known = Object.values(test.nodes).filter(({ isStore, protocol }) => !isStore || protocol !== undefined);
+  return known.length > 1 && rolesAimedAt('lost-call', test).length > 0;
 }
 
 function styleInTurns(test: ServiceTest, hasLeader: boolean): FaultStyle {

@@ -17,7 +17,7 @@ import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
-import { definitionOf, type Fault } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
@@ -58,7 +58,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const core = drawCoreFor(system, topology, drawn, random.stream('core'), request);
   const { isColdStart } = presetNamed(system, request.preset);
   const timing = system.measure?.(isColdStart === true);
-  const field = { ...faultFieldOf(system, topology), ...timing };
+  const field = { ...faultFieldOf(system, topology), ...timing, seed: request.seed };
   const faults = drawFaultsFor(system, field, core, random.stream('faults'), request);
   const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
   const priorities = drawPriorities(system, topology, random.stream('priorities'), request);
@@ -77,6 +77,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
     ...(system.turns && { durationMicros: durationOf(system.phases, system.turns, faults) }),
     ...(timing && { durationMicros: timing.healMicros }),
     ...(isColdStart && { isColdStart }),
+    ...(faults.some(({ kind }) => isCallFault(kind)) && { interceptsCalls: true }),
     topology,
     settings,
     operations,
@@ -106,11 +107,14 @@ function fitOperations(
     const instants = edges.map((micros) => ({ atMicros: Math.min(micros, healMicros), durationMicros: 0 }));
     return scheduleBursts(random, operations, instants, [0, healMicros]);
   }
-  const outages = faults.map(({ kind, atMicros, durationMicros }) => ({
-    atMicros,
-    durationMicros:
-      Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
-  }));
+  // A fault at calls waits for operations, so they need no aim.
+  const outages = faults
+    .filter(({ kind }) => !isCallFault(kind))
+    .map(({ kind, atMicros, durationMicros }) => ({
+      atMicros,
+      durationMicros:
+        Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
+    }));
   return scheduleBursts(random, operations, outages, [0, healMicros]);
 }
 

@@ -6,7 +6,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { recordedGrudge } from '../../history/fault-event.ts';
 import { isFields } from '../../history/text/values.ts';
 import { NO_TARGET } from '../../nemesis/draw-fault.ts';
-import { definitionOf, type Fault, type FaultKind, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isCallFault, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 import { stepOf } from '../../nemesis/follow-script.ts';
 import type { CheckedRun } from './check-run.ts';
 
@@ -92,6 +92,7 @@ function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): stri
 function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
   const { plan, history, coverage } = run;
   const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
+  if (starts.length === 0 && isCallFault(kind)) return 'it met no call of SQL, Redis or HTTP between servers';
   if (starts.length === 0)
     return run.isSimulated ? 'planned after the end of the faults' : 'the history has no start of it';
   if (starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0)) return NO_TARGET;

@@ -5,6 +5,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { Random } from '../../workloads/random.ts';
+import { CALL_PASSES } from './calls.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
@@ -290,6 +291,7 @@ const SERVICE_PASSES: readonly Pass[] = [
 
 /** All passes, the most effective first. They are repeated until none succeeds. */
 const allPasses = ({ topology, durationMicros }: Plan, system: System): readonly Pass[] => [
+  ...CALL_PASSES,
   dropPriorities,
   dropUnneeded,
   ...(durationMicros === undefined ? [dropFaults, dropClients, dropOperations] : SERVICE_PASSES),

@@ -2,6 +2,7 @@ import { countText, listText, partOf, patternOf } from '../../../history/text/pl
 import { groupBy } from '../../../support/group-by.ts';
 import type { Guarantee, Rate } from '../guarantee.ts';
 import { combinedVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
+import type { CallCount } from './call-counts.ts';
 
 /** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
 export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters' | 'isRequired'>> {
@@ -115,6 +116,8 @@ export interface ClaimResult {
   /** Things that the run could not test, and processes that exited, as sentences. */
   readonly caveats?: readonly string[];
   readonly skippedFaults?: readonly SkippedFault[];
+  /** For a test with the fault `lost-call`: the distinct calls between its servers. */
+  readonly calls?: readonly CallCount[];
   /** For a live run: the faults that were injected, by kind. */
   readonly faultEffects?: readonly FaultEffect[];
   /** For a live run: the most frequent errors of its clients. */

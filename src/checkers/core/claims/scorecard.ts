@@ -6,6 +6,7 @@ import {
   type Verdict,
   type VerdictKind,
 } from '../verdict.ts';
+import { type CallCount, mergeCalls } from './call-counts.ts';
 import {
   type AvailabilityCost,
   type ClaimResult,
@@ -41,7 +42,7 @@ export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
 }
 
 /** The combined results of many runs of one system. */
-export interface Score extends Pick<ClaimResult, 'faultEffects' | 'clientErrors' | 'errorsWithoutFaults'> {
+export interface Score extends Pick<ClaimResult, 'calls' | 'faultEffects' | 'clientErrors' | 'errorsWithoutFaults'> {
   readonly verdict: VerdictKind;
   readonly runs: number;
   readonly guarantees: readonly GuaranteeScore[];
@@ -94,6 +95,7 @@ export class ScoreTally {
   readonly #effects = new Map<string, FaultEffect>();
   #errors: readonly ErrorCount[] = [];
   #errorsWithoutFaults: readonly OperationErrors[] = [];
+  #calls: readonly CallCount[] = [];
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
@@ -117,7 +119,8 @@ export class ScoreTally {
       const sum = this.#effects.get(kind) ?? { count: 0, effect };
       this.#effects.set(kind, { kind, count: sum.count + count, effect: effect === 'none' ? sum.effect : effect });
     }
-    const { clientErrors, errorsWithoutFaults } = claimResult;
+    const { calls, clientErrors, errorsWithoutFaults } = claimResult;
+    if (calls) this.#calls = mergeCalls([...this.#calls, ...calls]);
     if (clientErrors) this.#errors = mergeErrors([...this.#errors, ...clientErrors]);
     if (errorsWithoutFaults)
       this.#errorsWithoutFaults = mergeErrors([...this.#errorsWithoutFaults, ...errorsWithoutFaults]);
@@ -138,6 +141,7 @@ export class ScoreTally {
       availabilityCost: this.#availabilityCost,
       ...(caveats.length > 0 && { caveats }),
       ...(skippedFaults.length > 0 && { skippedFaults }),
+      ...(this.#calls.length > 0 && { calls: this.#calls }),
       ...(this.#effects.size > 0 && { faultEffects: [...this.#effects.values()] }),
       ...(this.#errors.length > 0 && { clientErrors: this.#errors }),
       ...(this.#errorsWithoutFaults.length > 0 && { errorsWithoutFaults: this.#errorsWithoutFaults }),

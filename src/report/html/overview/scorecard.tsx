@@ -7,7 +7,7 @@ import {
   scoreRuns,
 } from '../../../checkers/core/claims/scorecard.ts';
 import type { CapChoice } from '../../../checkers/core/claims/vocabulary.ts';
-import { words } from '../../../history/text/plain-text.ts';
+import { countOf, words } from '../../../history/text/plain-text.ts';
 import { ExercisedList, RunCounts, Terms, VerdictMark } from '../document.tsx';
 import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
@@ -89,7 +89,7 @@ function SystemScores({ view, system }: SystemScoresProps): VNode {
   );
 }
 
-/** The faults that were skipped, the caveats, and the errors of clients. */
+/** The faults that were skipped, the caveats, the errors of clients, and the calls that never failed. */
 export function ScoreNotes({ score }: { readonly score: RunsScore }): VNode {
   return (
     <>
@@ -98,7 +98,28 @@ export function ScoreNotes({ score }: { readonly score: RunsScore }): VNode {
           <b>Note:</b> {note}
         </p>
       ))}
+      <NeverFailed score={score} />
     </>
+  );
+}
+
+function NeverFailed({ score: { calls = [] } }: { readonly score: RunsScore }): VNode | null {
+  const never = calls.filter(({ failed }) => failed === 0);
+  if (never.length === 0) return null;
+  return (
+    <details>
+      <summary>
+        {never.length} of {countOf(calls.length, 'distinct call')} never failed
+      </summary>
+      <p class="quiet">No run with the fault lost-call lost their request or reply. More seeds may reach them.</p>
+      <ul>
+        {never.map(({ from, to, call, count }, i) => (
+          <li key={i}>
+            {from} → {to}, {countOf(count, 'time')}: <code>{call}</code>
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 

@@ -1,3 +1,4 @@
+import { describeNeverFailed } from '../../../checkers/core/claims/call-counts.ts';
 import {
   type AvailabilityCost,
   describeSkipped,
@@ -56,6 +57,7 @@ export function notesOf(score: Score): readonly string[] {
   return noteLines([
     ...new Set([...undecided, ...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])]),
     ...describeClientView(score),
+    ...(score.verdict === 'holds' ? describeNeverFailed(score.calls) : []),
   ]);
 }
 

@@ -1,0 +1,30 @@
+// Faults can repair each other: a crash frees the work that a lost reply has stranded. So most runs of services have one kind.
+import { type FaultKind, isCallFault } from './faults/catalogue.ts';
+
+/** The kinds of faults in one run of services. */
+export type Selection =
+  | { readonly only: FaultKind }
+  /** These occur first, in a mix with a random half of the others. */
+  | { readonly leading: readonly FaultKind[] };
+
+/**
+ * The runs of ten consecutive seeds, from 1. Deployments and failed calls are the most frequent faults in production. The
+ * numbered mixes divide the other kinds among them, so that each occurs.
+ */
+const ROUND = ['mix', 'lost-call', 'shutdown', 0, 'stalled-call', 'lost-call', 1, 'shutdown', 'any', 2] as const;
+const NUMBERED_MIXES = 3;
+
+/** Chooses among the possible kinds. A run whose own kind is not among them is a mix. */
+export function selectKinds(seed: number, kinds: readonly FaultKind[]): Selection {
+  const slot = ROUND.at((seed - 1) % ROUND.length)!;
+  const round = Math.floor((seed - 1) / ROUND.length);
+  if (kinds.length > 0 && kinds.every(isCallFault)) return { only: kinds.at((seed - 1) % kinds.length)! };
+  const others = kinds.filter((kind) => !ROUND.some((named) => named === kind));
+  if (typeof slot === 'number') {
+    // The layer of calls hides back pressure, so few mixes have it.
+    const atCalls = slot === NUMBERED_MIXES - 1 ? kinds.filter(isCallFault) : [];
+    return { leading: [...others.filter((_, i) => i % NUMBERED_MIXES === slot), ...atCalls] };
+  }
+  const only = slot === 'any' ? others.at(round % others.length) : kinds.find((kind) => kind === slot);
+  return only === undefined ? { leading: [] } : { only };
+}
