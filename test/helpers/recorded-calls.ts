@@ -38,7 +38,7 @@ export type Traffic = readonly (readonly ['fromClient' | 'fromServer', Buffer])[
 
 /** Passes traffic through a layer, in pieces whose sizes repeat. Returns the connection, and what comes out as Latin-1. */
 export function replay(
-  { layer }: RecordedCalls,
+  { layer }: Pick<RecordedCalls, 'layer'>,
   traffic: Traffic,
   sizes: readonly number[] = [Infinity],
 ): {

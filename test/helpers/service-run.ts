@@ -74,6 +74,7 @@ export function runHosts(
   const output = Object.fromEntries(Object.keys(hosts).map((name): [string, string[]] => [name, []]));
   const cluster = new Cluster(simulation, {
     calls,
+    recordsCalls: true,
     onOutput: (host, _, text) => {
       output[host]!.push(...text.trimEnd().split('\n'));
       onOutput?.(text);

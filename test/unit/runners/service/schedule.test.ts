@@ -3,6 +3,7 @@ import { node } from '../../../../src/definition/nodes/node.ts';
 import type { Plan } from '../../../../src/definition/plan.ts';
 import type { TestDefinition } from '../../../../src/definition/tests/test-definition.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
+import { redis } from '../../../../src/stores/redis/redis.ts';
 import { groupBy } from '../../../../src/support/group-by.ts';
 import { set } from '../../../../src/workloads/catalogue/objects.ts';
 import { serviceTest, unstartedSystem } from '../../../helpers/service-test.ts';
@@ -78,3 +79,27 @@ test('the preset startup hits the first start, and operations follow the faults'
     expect(Math.min(...timesOf(plan))).toBeGreaterThan(Math.max(...ends));
   }
 });
+
+const WITH_STORE = { nodes: { api: node('none.js', { upgrade: 'next.js' }), cache: redis() } };
+const kindsOf = (plans: readonly Plan[]): readonly string[] =>
+  [...new Set(plans.flatMap(({ faults }) => faults.map(({ kind }) => kind)))].sort();
+
+test.each([{}, { faultMillis: 5_000 }])('any ten consecutive seeds have all 13 default kinds (%o)', (options) => {
+  const plans = drawPlans({ ...WITH_STORE, ...options }, 5 * SECOND);
+  for (let first = 0; first <= 30; first++) expect(kindsOf(plans.slice(first, first + 10))).toHaveLength(13);
+});
+
+test('some runs have one kind, and others several', () => {
+  const kinds = drawPlans(WITH_STORE).map((plan) => kindsOf([plan]));
+  for (const kind of ['lost-call', 'stalled-call', 'shutdown', 'crash', 'pause']) expect(kinds).toContainEqual([kind]);
+  expect(shareOf(kinds.map(({ length }) => length > 1))).toBeGreaterThan(1 / 3);
+});
+
+test.each([[['crash', 'delay']], [['crash', 'lost-call']], [['lost-call', 'stalled-call']]] as const)(
+  'the runs of a test with the faults %j have these and no others',
+  (faults) => {
+    const plans = drawPlans({ ...WITH_STORE, faults });
+    expect(kindsOf(plans)).toEqual(faults);
+    for (const plan of plans) expect(plan.faults).not.toEqual([]);
+  },
+);
