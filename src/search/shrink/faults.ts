@@ -1,6 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import { recordedGrudge } from '../../history/fault-event.ts';
-import type { Fault } from '../../nemesis/faults/catalogue.ts';
+import { type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 import type { ObservedFault } from './probe.ts';
@@ -71,7 +71,8 @@ export const shortenFaults: Pass = {
 function shorter(fault: Fault): readonly Fault[] {
   const { atMicros, durationMicros } = fault;
   const halfMicros = Math.ceil(durationMicros / 2);
-  if (halfMicros < SHORTEST_MICROS) return [];
+  // A fault at calls only waits during its interval.
+  if (halfMicros < SHORTEST_MICROS || isCallFault(fault.kind)) return [];
   return [
     { ...fault, durationMicros: halfMicros },
     { ...fault, atMicros: atMicros + durationMicros - halfMicros, durationMicros: halfMicros },

@@ -15,7 +15,10 @@ export function scenarioText(view: CaseView): readonly string[] {
   const { history, topology, wording, citations, isCited } = view;
   const faults = view.faults.map(({ start, fromNanos, toNanos, kind, value }) => {
     const lasts = durationText(Math.round((toNanos - fromNanos) / NANOS_PER_MICRO));
-    return { line: start, sentence: `${faultText({ kind, value }, topology)} It lasts ${lasts}.` };
+    return {
+      line: start,
+      sentence: `${faultText({ kind, value }, topology)}${toNanos > fromNanos ? ` It lasts ${lasts}.` : ''}`,
+    };
   });
   const operations = history.invocations.map((invocation) => {
     const { invoke } = invocation;

@@ -5,6 +5,7 @@ import type { Invocation } from '../../../history/history.ts';
 import { extraFields, extraText } from '../../../history/text/operation-text.ts';
 import { formatPart } from '../../../history/text/part.ts';
 import { asSentence, clipped, countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
+import { isCallFault } from '../../../nemesis/faults/catalogue.ts';
 import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
 import { faultText } from '../faults.ts';
@@ -188,7 +189,7 @@ function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
     const kind = planned.get(fault.id ?? -1);
     if (known === undefined || (known.kind !== kind && fault.kind === kind)) chosen.set(fault.id, fault);
   }
-  return faults.filter((fault) => fault.id === undefined || chosen.get(fault.id) === fault);
+  return faults.filter((fault) => fault.id === undefined || isCallFault(fault.kind) || chosen.get(fault.id) === fault);
 }
 
 /** The common description of summarized faults. */
@@ -210,7 +211,9 @@ function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
           Fault {number}
         </a>{' '}
         {clipped(faultText(fault, view.topology), TEXT_LENGTH)}{' '}
-        <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
+        {toNanos > fromNanos && (
+          <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
+        )}
       </Line>
     ),
   };
