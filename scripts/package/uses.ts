@@ -106,7 +106,8 @@ export function useService(project: Project): void {
   project.write({
     'server.js': "import http from 'node:http'; http.createServer((_, reply) => reply.end()).listen(3000);",
   });
-  assert.match(project.run(project.bin('capcheck'), ['init', '--seeds', '1..1']), /recovery +holds/);
+  project.run(project.bin('capcheck'), ['init']);
+  assert.match(project.run(project.bin('capcheck'), ['run', 'capcheck.ts', '--seeds', '1..1']), /recovery +holds/);
 }
 
 /** A runner outside the package gets presets, seeds, cases, replay, shrinking and pages. */

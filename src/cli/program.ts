@@ -13,7 +13,7 @@ interface CommandEntry {
 const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
   'Test a system:': {
     init: {
-      summary: 'write and run a first test of a Node service',
+      summary: 'write a first test of a service',
       load: async () => (await import('./commands/init.ts')).INIT,
     },
     run: {
@@ -76,7 +76,7 @@ Exit codes: 0 holds, 1 violated, 2 unknown or vacuous, 130 interrupted,
             254 bad usage or input, 255 internal error (including a nondeterministic run)
 
 Examples:
-  capcheck init                                         write and run a first test of the Node service in this folder
+  capcheck init                                         write a first test of the service in this folder
   capcheck run ./shop.ts --faults partition,crash       simulate your test, with seeds 1..30
   capcheck live ./shop.ts --faults partition,crash      run the same test with real processes
   capcheck maelstrom -w lin-kv --bin ./my-node          test a program that speaks Maelstrom's protocol

@@ -84,13 +84,14 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   });
 });
 
-test('init writes a test for the service of package.json, runs it, and never overwrites it', async () => {
+test('init writes a working test for the service of package.json, and never overwrites it', async () => {
   const cwd = project(GENERATE);
   writeFileSync(
     join(cwd, 'package.json'),
     JSON.stringify({ name: '@acme/ids', scripts: { start: 'node server.mjs' } }),
   );
-  const first = await runBuiltCli(['init', '--seeds', '1..1'], { cwd });
+  await runBuiltCli(['init'], { cwd });
+  const first = await runBuiltCli(['run', 'capcheck.ts', '--seeds', '1..1'], { cwd });
   expect(first).toMatchObject({ code: 0, out: expect.stringMatching(/^acme-ids: .*\n +recovery +holds +1 holds/) });
   expect(await runBuiltCli(['init'], { cwd })).toMatchObject({
     code: 254,
@@ -98,8 +99,10 @@ test('init writes a test for the service of package.json, runs it, and never ove
   });
 });
 
-test('init does not pass if the chosen path is not found', async () => {
-  expect(await runBuiltCli(['init', '--path', '/helth'], { cwd: project(GENERATE) })).toMatchObject({
+test('the test of init does not pass if the chosen path is not found', async () => {
+  const cwd = project(GENERATE);
+  await runBuiltCli(['init', '--path', '/helth'], { cwd });
+  expect(await runBuiltCli(['run', 'capcheck.ts', '--seed', '1'], { cwd })).toMatchObject({
     code: 254,
     err: expect.stringMatching(/check never succeeded; .*: status 404/),
   });

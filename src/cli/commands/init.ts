@@ -1,30 +1,30 @@
 import { existsSync, writeFileSync } from 'node:fs';
+import { whyNoHosts } from '../../hosts/linux/availability.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition } from '../command.ts';
-import { composeFirstTest } from '../init/first-test.ts';
-import { run } from './run.ts';
+import { adviseOn } from '../init/advice.ts';
+import { planFirstTest } from '../init/first-test.ts';
+import { formatTest } from '../init/format-test.ts';
 
 const FILE = 'capcheck.ts';
 
-export const INIT: CommandDefinition<'port' | 'path' | 'seeds'> = {
+export const INIT: CommandDefinition = {
   description:
-    `Writes ${FILE} for the Node service in the current folder, with the stores that its package.json suggests, ` +
-    'and runs it. The test checks that the service answers again after crashes, pauses and network faults.',
-  argument: ['[entry]', "the service's main module (default: from package.json, or a usual name such as server.js)"],
-  options: ['port', 'path', 'seeds'],
-  defaults: { port: '3000', path: '/', seeds: '1..10' },
-  examples: ['capcheck init', 'capcheck init src/server.ts --port 8080 --path /health'],
-  run(input) {
-    const {
-      args: [entry],
-      flags: { port, path, seeds },
-      terminal,
-    } = input;
+    `Writes ${FILE} for the service in the current folder: its nodes, migrations and health check, and the outline of a test of atomicity. ` +
+    'It reads compose files, Dockerfiles, Procfiles, templates of .env and the usual files of Django, FastAPI, Flask, Rails, Spring, Go and Node, and runs none of them.',
+  argument: ['[service]', 'its folder or main file (default: the most likely one)'],
+  options: ['port', 'path'],
+  examples: ['capcheck init', 'capcheck init backend', 'capcheck init src/server.ts --port 8080 --path /health'],
+  run({ args: [entry], flags: { port, path }, terminal }) {
     if (existsSync(FILE)) throw new UsageError(`${FILE} already exists; run it with: npx capcheck run ${FILE}`);
-    const { text, notes } = composeFirstTest('.', { entry, port, path });
-    writeFileSync(FILE, text);
-    for (const note of notes) terminal.err(`note: ${note}\n`);
-    terminal.err(`wrote ${FILE}; running: npx capcheck run ${FILE} --seeds ${seeds.first}..${seeds.last}\n`);
-    return run({ ...input, args: [], flags: { seeds, workers: 1 }, load: () => input.load({ file: FILE }) });
+    const test = planFirstTest('.', { entry, port, path });
+    writeFileSync(FILE, formatTest(test));
+    const lines = [
+      `Wrote ${FILE} for the ${test.stack} service in ${test.cwd === '.' ? 'this folder' : test.cwd}. Check the lines that are marked as a guess.`,
+      ...test.notes.map((note) => `note: ${note}`),
+      ...adviseOn(test, FILE, { name: process.platform, whyNoHosts }),
+    ];
+    terminal.out(`${lines.join('\n')}\n`);
+    return Promise.resolve(0);
   },
 };

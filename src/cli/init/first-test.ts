@@ -1,179 +1,215 @@
-import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
-import { isSourceFile } from '../../report/run/find-modules.ts';
-import { UsageError } from '../../support/usage-error.ts';
-import { composeEnvironment, type StoreAddress } from './first-environment.ts';
-import {
-  frameworkProgram,
-  type Manifest,
-  notesOn,
-  otherStoresOf,
-  prismaOf,
-  readJson,
-  replacementsFor,
-} from './project-stack.ts';
+// Plans the first test of a repository. It only reads files.
+import { basename, posix } from 'node:path';
+import { readDeclarations } from './declarations.ts';
+import { chooseStores, databaseOf, roleOf, type Store } from './environment/choose-stores.ts';
+import { adaptVariables } from './environment/own-variables.ts';
+import { isLocated, NOWHERE, REDIRECTED, redirectStores, urlOf } from './environment/store-variables.ts';
+import { fact, type Fact, guess, type Variables, type Words } from './fact.ts';
+import { Folder } from './folder.ts';
+import { declaredHealthPath, findHealthRoute, findPort } from './health-check.ts';
+import { findProcesses, GIVEN_PORT, isMigration, type Worker } from './processes.ts';
+import { findUsedVariables } from './sources/code-variables.ts';
+import { readManifest } from './sources/package-json.ts';
+import { findSqlSchema } from './sources/sql-schema.ts';
+import { findApplication } from './stacks/catalogue.ts';
+import type { Service, Stack } from './stacks/stack.ts';
 
-/** The service for which `init` writes a test. */
-export interface FirstTest {
-  /** Path of the main module from the project's folder. By default, it is searched for. */
-  readonly entry: string | undefined;
-  readonly port: number;
+/** The choices of the user, which override the repository. */
+export interface Choices {
+  /** The folder or the main file of the service. */
+  readonly entry?: string | undefined;
+  readonly port?: number | undefined;
   /** The path that the clients request. */
-  readonly path: string;
+  readonly path?: string | undefined;
 }
 
-interface OfferedStore extends StoreAddress {
-  readonly factory: string;
-  /** Its clients, unless `otherStoresOf` knows them. */
-  readonly packages?: readonly string[];
-  readonly options?: string;
-  readonly comment?: string;
+export interface FirstTest extends Pick<Service, 'server' | 'module' | 'files' | 'prerequisites'> {
+  readonly name: string;
+  readonly stack: string;
+  /** The folder of the service. */
+  readonly cwd: string;
+  readonly stores: readonly Store[];
+  readonly usesStripe: boolean;
+  readonly migrate: readonly Fact<Words>[];
+  readonly workers: readonly Worker[];
+  readonly env: Variables;
+  readonly port: Fact<number>;
+  readonly health: Fact;
+  /** Sentences on all that the test lacks. */
+  readonly notes: readonly string[];
 }
 
-const STORES: readonly OfferedStore[] = [
-  {
-    packages: ['pg', 'postgres', 'pg-promise', '@prisma/adapter-pg', '@mikro-orm/postgresql'],
-    factory: 'postgres',
-    role: 'db',
-    port: 5432,
-    comment: "To create tables first: postgres({ schema: './schema.sql' })",
-    url: ['DATABASE_URL', 'postgres://postgres@db/app'],
-    settings: /^(PG|POSTGRES|DB|DATABASE)/,
-  },
-  {
-    packages: ['ioredis', 'redis', '@redis/client', 'bullmq'],
-    factory: 'redis',
-    role: 'redis',
-    port: 6379,
-    url: ['REDIS_URL', 'redis://redis'],
-    settings: /^(REDIS|CACHE)/,
-  },
-  {
-    factory: 'mariadb',
-    role: 'mysql',
-    port: 3306,
-    comment: 'It accepts any user and password, and has the empty database "test".',
-    url: ['DATABASE_URL', 'mysql://root@mysql/test'],
-    settings: /^(MYSQL|MARIA|DB|DATABASE)/,
-    database: 'test',
-  },
-  {
-    factory: 'mongodb',
-    options: '{ count: 1 }',
-    role: 'mongo',
-    port: 27017,
-    url: ['MONGODB_URI', 'mongodb://mongo/app'],
-    settings: /^(MONGO|DB|DATABASE)/,
-  },
-  {
-    factory: 'nats',
-    role: 'nats',
-    host: 'nats1',
-    port: 4222,
-    url: ['NATS_URL', 'nats://nats1:4222'],
-    settings: /^NATS/,
-  },
-];
+const CONFIG_TEMPLATE =
+  /^(?=([^/]+\/){0,2}(local_)?(config|configuration|settings|secrets)[._-][^/]*$)(.*)[._-](?:example|sample|dist|template)(\.(?:py|ya?ml|toml|json|js|ini)|)$/;
 
-const MAX_INLINE_VARIABLES = 3;
-const MIGRATION_FOLDERS = ['./migrations', './db/migrations', './database/migrations', './drizzle'];
+/** @throws UsageError if the folder has no service, or one of its files is invalid */
+export function planFirstTest(folder: string, choices: Choices = {}): FirstTest {
+  const { app, stack, entry, others } = findApplication(new Folder(folder), choices.entry);
+  const declarations = readDeclarations(app);
+  const { image, services } = declarations;
+  const processes = findProcesses(app, stack, declarations);
+  const declared = { ...declarations.env, ...processes.server?.env };
+  const named = findUsedVariables(app, stack.code);
+  const used = stack.variables?.(app, named) ?? named;
+  const packages = stack.packages(app);
+  const supportsSqlite = /sqlite/i.test(packages) || app.search(/(settings|config)[\w/]*\.py$/, /sqlite/) !== undefined;
+  const stores = chooseStores({
+    services,
+    env: declared,
+    used,
+    packages,
+    supportsSqlite,
+    configured: stack.database?.(app, declared),
+  });
 
-const USUAL_ENTRIES = ['', 'src/'].flatMap((folder) =>
-  ['server', 'app', 'index', 'main'].flatMap((name) =>
-    ['ts', 'js', 'mjs', 'cjs'].map((extension) => `${folder}${name}.${extension}`),
-  ),
-);
+  const port =
+    chosen(choices.port) ??
+    findPort(app, { ...declarations, env: declared }, processes.server, used) ??
+    stack.defaultPort(app);
+  const adapt = (variables: Variables, read = used): Variables => ({
+    ...adaptVariables(variables, read, { app, image, port: port.value }),
+    ...redirectStores(stores, variables, read),
+  });
+  const adapted = { PORT: fact(String(port.value), REDIRECTED), ...adapt(declared) };
+  const server =
+    processes.server &&
+    fact(
+      processes.server.value.map((word) => adaptArgument(word, port.value, stores)),
+      processes.server.source,
+    );
+  const declaredHealth = chosen(choices.path) ?? declaredHealthPath(app, declarations);
+  const health = declaredHealth ?? findHealthRoute(app, stack.code);
+  const service = stack.describe({
+    app,
+    entry,
+    image,
+    server,
+    port: port.value,
+    declared,
+    env: adapted,
+    used,
+    stores,
+    health,
+  });
 
-/**
- * The text of a test for the service in a folder, with the stores that its package.json suggests, and notes on what it lacks.
- *
- * @throws UsageError if the main module cannot be found
- */
-export function composeFirstTest(
-  folder: string,
-  { entry: given, port, path }: FirstTest,
-): { readonly text: string; readonly notes: readonly string[] } {
-  const manifest: Manifest = readJson(join(folder, 'package.json'));
-  const program = given === undefined ? frameworkProgram(folder, manifest) : undefined;
-  const entry = findEntry(folder, manifest, given ?? program?.entry);
-  const prisma = prismaOf(folder, manifest);
-  const clients = { ...manifest.dependencies, ...(prisma?.provider === 'postgresql' && { pg: '' }) };
-  const others = otherStoresOf(manifest, prisma).map(({ store }) => store.factory);
-  const stores = STORES.filter(
-    ({ packages, factory }) => packages?.some((name) => name in clients) ?? others.includes(factory),
+  const env: Record<string, Fact> = { ...adapted, ...service.env };
+  const unlocated = stores.filter((store) => !isLocated(store, env, service.server.value));
+  for (const store of unlocated)
+    env[store.value.urlVariable] = guess(urlOf(store), 'the service reads these variables');
+  const adaptCommand = <T extends Fact<Words>>(command: T): T => ({
+    ...command,
+    value: command.value.map((word) => adaptArgument(word, port.value, stores)),
+  });
+  const steps = processes.steps.filter((step) => !(service.prefersSql === true && isMigration(step)));
+  const isMigrated = steps.some(isMigration);
+  const hasBroker = !Object.entries(env).some(
+    ([name, { value }]) => name.includes('BROKER') && value.includes(NOWHERE),
   );
-  const factories = stores.map(({ factory }) => factory);
-  const migrations = prisma?.migrations ?? findMigrations(folder);
-  const storeLines = stores.map(({ role, factory, options = '', comment = '' }) =>
-    factory === 'postgres' && migrations !== undefined
-      ? `    ${role}: postgres({ schema: ${quote(migrations)} }),\n`
-      : `    ${role}: ${factory}(${options}),${comment && ` // ${comment}`}\n`,
+  const unmapped = services.filter((one) => !stores.some((store) => store.service === one));
+  return {
+    ...service,
+    name: roleOf((service.module && readManifest(app).name) ?? basename(app.root.absolute)),
+    stack: stack.name,
+    cwd: app.path,
+    stores: [
+      ...stores.map((store) => withSchema(app, store, !isMigrated && service.migrate === undefined)),
+      ...(service.extraStores ?? []),
+    ],
+    usesStripe: /\bstripe\b/.test(packages),
+    migrate: (isMigrated
+      ? steps
+      : [...steps.filter(isFolderStep), ...(service.migrate ?? []), ...steps.filter((step) => !isFolderStep(step))]
+    ).map(adaptCommand),
+    workers: (hasBroker ? processes.workers : []).map((worker) => ({
+      ...adaptCommand(worker),
+      env: adapt(worker.env, new Map()),
+    })),
+    env,
+    port,
+    health: declaredHealth ?? service.health ?? health ?? guess('/', 'nothing declares a health check'),
+    prerequisites: [...service.prerequisites, ...(needsEnvFile(app, stack) ? ['touch .env'] : [])],
+    notes: [
+      ...declarations.notes,
+      ...processes.notes,
+      ...(hasBroker ? [] : processes.workers).map(
+        ({ name }) => `The test omits the worker "${name}", since it lacks the broker.`,
+      ),
+      ...(service.notes ?? []),
+      ...(unmapped.length === 0
+        ? []
+        : [
+            `The test omits these services of ${unmapped[0]!.source}: ${unmapped.map(({ name }) => name).join(', ')}. Add those that it needs with command().`,
+          ]),
+      ...unlocated.map(
+        ({ role }) =>
+          `No variable was found for the address of "${role}". If a file has that address, change it before a live run, which could reach your own server.`,
+      ),
+      ...(databaseOf(stores)
+        ? []
+        : [
+            'The test has no database server. A test of atomicity cannot see an embedded database, and a live run may change its files in this folder.',
+          ]),
+      ...notesOnFiles(app),
+      ...(others.length === 0
+        ? []
+        : [
+            `There are further services in ${others.join(', ')}. To test one, name its folder: capcheck init ${others[0]}`,
+          ]),
+    ],
+  };
+}
+
+function chosen<T>(value: T | undefined): Fact<T> | undefined {
+  return value === undefined ? undefined : fact(value, 'the command line');
+}
+
+function isFolderStep({ value }: Fact<Words>): boolean {
+  return value[0] === 'mkdir';
+}
+
+/** Arguments can have addresses, just as variables. */
+function adaptArgument(word: string, port: number, stores: readonly Store[]): string {
+  const [, flag = '', value = ''] = /^(-[\w.-]+=)?(.*)/s.exec(word.replaceAll(GIVEN_PORT, String(port)))!;
+  return flag + (redirectStores(stores, { argument: fact(value, '') }, new Map())['argument']?.value ?? value);
+}
+
+/** @param needsTables whether nothing else creates them */
+function withSchema(app: Folder, store: Store, needsTables: boolean): Store {
+  if (store.value.user === undefined) return store;
+  const { root } = app;
+  // The node has one database, and needs no users.
+  const scripts = (store.service?.initScripts ?? [])
+    .flatMap((path) => [path, ...root.list(path).map((name) => posix.join(path, name))])
+    .filter(
+      (file) => file.endsWith('.sql') && root.hasFile(file) && !/create (database|user)|^\\c/im.test(root.read(file)),
+    );
+  const hasTables = scripts.some((file) => /create table/i.test(root.read(file)));
+  const found = needsTables && !hasTables ? findSqlSchema(app, store.value.factory) : undefined;
+  if (found !== undefined) return { ...store, schema: { ...found, value: [...scripts, found.value] } };
+  return scripts.length === 0 ? store : { ...store, schema: fact(scripts, store.service!.source) };
+}
+
+/** These ways to load the file fail without it. */
+function needsEnvFile(app: Folder, { code }: Stack): boolean {
+  return (
+    !app.has('.env') &&
+    app.search(code, /= godotenv\.Load\(|SetConfigFile\("\.env"|loadEnvFile\(|dotenv-safe/) !== undefined
   );
-  const replace = replacementsFor(manifest).map((pair) => pair.map(quote).join(': '));
-  const options = [
-    ...(program?.args === undefined ? [] : [`args: [${program.args.map(quote).join(', ')}]`]),
-    ...(replace.length === 0 ? [] : [`replace: { ${replace.join(', ')} }`]),
+}
+
+function notesOnFiles(app: Folder): readonly string[] {
+  const copies = app
+    .find(CONFIG_TEMPLATE)
+    .map((file) => [file, file.replace(CONFIG_TEMPLATE, '$4$5')] as const)
+    .filter(([, copy]) => !app.has(copy));
+  return [
+    ...copies.map(([file, copy]) => `If the service needs ${app.pathOf(copy)}, create it from ${app.pathOf(file)}.`),
+    ...app
+      .upwards('.env')
+      .filter(app.hasFile)
+      .map(
+        (file) =>
+          `The private values of ${app.pathOf(file)} were not copied, but the service may still read that file itself.`,
+      ),
   ];
-  const imports = ['defineTest', 'node', ...factories, 'workloads'];
-  const env = Object.entries(composeEnvironment(folder, port, stores)).map(
-    ([key, value]) => `${/^[a-z_]\w*$/i.test(key) ? key : quote(key)}: ${quote(value)}`,
-  );
-  const envText =
-    env.length > MAX_INLINE_VARIABLES
-      ? `\n${env.map((line) => `        ${line},\n`).join('')}      `
-      : ` ${env.join(', ')} `;
-  const name =
-    manifest.name
-      ?.toLowerCase()
-      .match(/[a-z0-9]+/g)
-      ?.join('-') ?? 'service';
-  // Many services have no route for the root, but an error for a path that the user chose means that nothing was tested.
-  const isFailure = path === '/' ? 'response.status >= 500' : '!response.ok';
-  const text = `import { ${imports.join(', ')} } from 'capcheck';
-
-export default defineTest({
-  name: '${name}',
-  nodes: {
-${storeLines.join('')}    api: node(${quote(entry)}, {
-      count: 2,
-      env: {${envText}},
-${options.map((option) => `      ${option},\n`).join('')}    }),
-  },
-  // This checks only that the service recovers from faults. To check its data, choose a workload such as payments()
-  // or uniqueIds(), and write a client function for each of its operations: see node_modules/capcheck/docs/reference/test-file.md.
-  workload: workloads.healthCheck(),
-  client: ({ pick }) => ({
-    async check() {
-      const response = await fetch(new URL(${quote(path)}, \`http://\${pick('api')}:${port}\`));
-      await response.arrayBuffer();
-      if (${isFailure}) throw new Error(\`status \${response.status}\`);
-      return response.status;
-    },
-  }),
-});
-`;
-  return { text, notes: notesOn(resolve(folder), manifest, entry, factories) };
-}
-
-/** A folder of SQL migrations with a usual name. */
-function findMigrations(folder: string): string | undefined {
-  const hasSql = (path: string): boolean =>
-    statSync(path, { throwIfNoEntry: false })?.isDirectory() === true &&
-    readdirSync(path).some((name) => name.endsWith('.sql'));
-  return MIGRATION_FOLDERS.find((name) => hasSql(join(folder, name)));
-}
-
-function findEntry(folder: string, { scripts = {}, main = '' }: Manifest, given: string | undefined): string {
-  // The last file of a script is its main module; earlier ones are preloaded. express-generator's has no extension.
-  const isProgram = (word: string): boolean => isSourceFile(word) || /(^|\/)bin\/[\w-]+$/.test(word);
-  const started = ['start', 'dev'].flatMap((name) => scripts[name]?.split(/\s+/).findLast(isProgram) ?? []);
-  const candidates = given === undefined ? [...started, ...[main].filter(isSourceFile), ...USUAL_ENTRIES] : [given];
-  const found = candidates.find((candidate) => existsSync(resolve(folder, candidate)));
-  if (found !== undefined) return `./${relative(folder, resolve(folder, found)).replaceAll('\\', '/')}`;
-  if (given !== undefined) throw new UsageError(`file not found: "${given}".`);
-  throw new UsageError('cannot find the main module of a service; name it, as in: capcheck init src/server.ts');
-}
-
-function quote(text: string): string {
-  return `'${text.replaceAll(/['\\]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}'`;
 }

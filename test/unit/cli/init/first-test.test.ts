@@ -1,77 +1,113 @@
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { composeFirstTest } from '../../../../src/cli/init/first-test.ts';
-import { writeProject } from '../../../helpers/project.ts';
+import { adviseOn } from '../../../../src/cli/init/advice.ts';
+import { init, nodeProject, virtualEnvironment } from '../../../helpers/init.ts';
 
-function init(packages: readonly string[], files: Readonly<Record<string, string>>, start?: string) {
-  const dependencies = Object.fromEntries(packages.map((name) => [name, '*']));
-  const folder = writeProject({ 'package.json': JSON.stringify({ dependencies, scripts: { start } }), ...files });
-  return composeFirstTest(folder, { entry: undefined, port: 3000, path: '/' });
-}
+const CONTAINERS = {
+  ...virtualEnvironment('fastapi', 'uvicorn'),
+  'package.json': '{}',
+  '.env.example': '# REGION=old\nREGION=north\n',
+  'compose.yaml': `
+x-code: &code
+  build: { context: ./backend, target: service }
+  env_file: .env
+  environment:
+    - STORE=postgresql+asyncpg://shop:\${PASSWORD}@pg/shop?ssl=true
+    - LABEL=\${REGION}-\${ZONE:-a}-$$1
+    - EVENTS=amqp://events.example.com
+services:
+  tables: { <<: *code, command: alembic upgrade head }
+  jobs: { <<: *code, command: [celery, -A, shop, worker] }
+  shop:
+    <<: *code
+    depends_on: { tables: { condition: service_completed_successfully } }
+  pg: { image: 'postgres:17' }
+  cache: { image: valkey/valkey }
+  search: { image: opensearch }`,
+  'backend/Dockerfile': `
+FROM python AS base
+ARG ROOT=/srv/shop
+WORKDIR $ROOT
+ENV RULES=$ROOT/rules.json UPLOADS=/var/uploads PATH=/opt/bin:$PATH
+COPY . .
+COPY deploy/boot /start
+FROM base AS service
+HEALTHCHECK CMD curl -f http://localhost:7000/alive
+CMD ["/start"]
+FROM base
+CMD ["pytest"]`,
+  'backend/deploy/boot':
+    '#!/bin/sh\nchown -R shop /srv\ncron\npython /srv/shop/seed.py\nexec gosu shop uvicorn shop:app --port ${P:-7000} --reload',
+  'backend/requirements.txt': '',
+  'backend/rules.json': '',
+  'backend/seed.py': '',
+  'backend/shop.py': 'import fastapi\nclass Settings(BaseSettings):\n    redis_host: str\n    retries: int\n',
+};
 
-const prisma = (provider: string) => ({
-  'server.js': '',
-  'prisma/schema.prisma': `generator client {\n provider = "prisma-client"\n}\ndatasource db {\n provider = "${provider}"\n}`,
-  'prisma/migrations/1/migration.sql': '',
-});
-
-test('starts NestJS from its source, and replaces a known add-on', () => {
-  const files = { 'nest-cli.json': '{ "sourceRoot": "api" }', 'api/main.ts': '', 'dist/main.js': '' };
-  const { text, notes } = init(['@nestjs/core', 'bcrypt', 'argon2'], files, 'node dist/main.js');
-  expect(text).toMatch(/node\('\.\/api\/main\.ts', [^]*replace: \{ 'bcrypt': 'bcryptjs' \}/);
-  expect(notes).toEqual([expect.stringContaining('loads bcryptjs'), expect.stringMatching(/^argon2 .* replace/)]);
-});
-
-test('starts the build of Next.js, or asks for one', () => {
-  const files = { 'node_modules/next/dist/bin/next': '' };
-  expect(() => init(['next'], files, 'next start')).toThrow('npx next build');
-  expect(init(['next'], { ...files, '.next/BUILD_ID': '' }, 'next start').text).toMatch(
-    /bin\/next', [^]*args: \['start'\]/,
-  );
-});
-
-test("gives Prisma a database with its migrations, and points to the adapter if it's missing", () => {
-  const { text, notes } = init(['@prisma/client'], prisma('postgresql'));
-  expect(text).toContain(`db: postgres({ schema: './prisma/migrations' })`);
-  expect(notes).toEqual([expect.stringContaining('@prisma/adapter-pg')]);
-  expect(init(['@prisma/client', '@prisma/adapter-pg'], prisma('postgresql')).notes).toEqual([]);
-});
-
-test('says how to add the stores that the test lacks', () => {
-  const { text, notes } = init(['@prisma/client', 'amqplib'], prisma('sqlite'));
-  expect(text).not.toContain('postgres');
-  expect(notes).toEqual([
-    expect.stringMatching(/SQLite.*command\(\['node'/),
-    expect.stringMatching(/RabbitMQ.*command\(\)/),
-  ]);
-});
-
-test('adds MariaDB and MongoDB, and gives general variables only to the first', () => {
-  const template = 'DB_HOST=localhost\nDB_NAME=shop\nDB_USERNAME=me\n';
-  const { text, notes } = init(['mongoose', 'mysql2'], { 'server.js': '', '.env.example': template });
-  const variables = ["DB_HOST: 'mysql'", "DB_NAME: 'test'", "DB_USERNAME: 'me'", "MONGODB_URI: 'mongodb://mongo/app'"];
-  for (const part of ['mysql: mariadb()', 'mongo: mongodb({ count: 1 })', ...variables]) expect(text).toContain(part);
-  expect(notes).toEqual([]);
-});
-
-test('notes a preloaded module, unless the platform does its work', () => {
-  const start = 'node -r ts-node/register -r tsconfig-paths/register -r dotenv/config main.ts';
-  expect(init([], { 'main.ts': '' }, start).notes).toEqual([expect.stringContaining('preloads dotenv/config')]);
-});
-
-test('takes values from a template of .env, but only names from .env itself, and finds SQL migrations', () => {
-  const { text } = init(['pg'], {
-    'server.js': '',
-    '.env': 'API_KEY=secret\nDB_HOST=production\n',
-    '.env.example': 'LOG_LEVEL=debug\nEMPTY=\nPOSTGRES_URL=127.0.0.1:5433\nDB_PORT=5433\nAPP_PORT=8080\n',
-    'db/migrations/1.sql': '',
+test('follows a compose file through the Dockerfile and its script', () => {
+  const result = init(CONTAINERS);
+  expect(result).toMatchObject({
+    test: { cwd: 'backend', workers: [{ name: 'jobs', value: ['../.venv/bin/celery', '-A', 'shop', 'worker'] }] },
+    server: '../.venv/bin/uvicorn --host 0.0.0.0 --port 7000 shop:app',
+    migrate: ['../.venv/bin/alembic upgrade head', '../.venv/bin/python seed.py'],
+    stores: { pg: 'postgres', cache: 'redis' },
+    health: '7000/alive',
+    env: {
+      STORE: expect.stringMatching(/^postgresql\+asyncpg:.*@pg:5432\/\w+$/),
+      ...{ LABEL: 'north-a-$1', EVENTS: 'amqp://unused.invalid', RULES: 'rules.json', UPLOADS: '$CAPCHECK_DATA' },
+      ...{ REDIS_HOST: 'cache', REDIS_PORT: '6379' },
+    },
   });
-  const entries = [
-    "LOG_LEVEL: 'debug'",
-    "DB_HOST: 'db'",
-    "POSTGRES_URL: 'db:5432'",
-    "DB_PORT: '5432'",
-    "APP_PORT: '3000'",
+  expect(result.env).not.toHaveProperty('PATH');
+  expect(result.notes).toMatch(/boot: cron[^]*compose.yaml: search/);
+  expect(result.text).toMatch(/Guess: .*\n +RETRIES: '\d+'[^]*From backend\/Dockerfile.\nconst healthPath/);
+});
+
+test('copies no private value, not even through another variable', () => {
+  const names = ['API_KEY', 'DB_HOST', 'PASSWORD', 'ZONE', 'OTHER', 'SMTP_USER'];
+  const lines = [
+    ...names.map((name) => `${name}=hush`),
+    'A=mysql://hush:hush@hush/hush?k=hush',
+    'B=${OTHER}',
+    'CARD_PIN=7391',
   ];
-  for (const entry of [...entries, "schema: './db/migrations'"]) expect(text).toContain(entry);
-  expect(text).not.toMatch(/secret|production|EMPTY/);
+  expect(init({ ...CONTAINERS, '.env': lines.join('\n') }).text).not.toMatch(/hush|7391/);
+});
+
+test.each([
+  [
+    'DATABASE_URL=postgres://me:p@ss@far.example.com:6543/x?sslmode=require&host=far',
+    /@db:5432\/app\?sslmode=disable$/,
+  ],
+  ['SOURCE="host=far.example.com dbname=x"', /^host=db port=5432 /],
+  ['SOURCE=me@tcp(far.example.com)/x?parseTime=true', /@tcp\(mysql:3306\)\/test\?parseTime=true$/],
+  ['SOURCE=mongodb+srv://me:pw@far.example.com/x?authSource=admin', /^mongodb:\/\/mongo:27017\/app$/],
+  ['SOURCE=rediss://:pw@far.example.com/2', /^redis:\/\/redis:6379\/2$/],
+  ['POSTGRES_URL=far.example.com:5433', /^db:5432$/],
+  ['PGHOST=far.example.com', /^db$/],
+  ['MYSQL_HOST=far.example.com', /\.invalid$/],
+  ['ELASTIC_URL=https://far.example.com', /\.invalid$/],
+  ['DATABASE_URL=sqlite:///mine.db', /^sqlite:\/\/\/\$CAPCHECK_DATA\/mine.db$/],
+])('redirects %s', (line, expected) => {
+  expect(init({ ...nodeProject(['pg']), '.env.example': line }).env[line.split('=')[0]!]).toMatch(expected);
+});
+
+test('quotes the values of the repository', () => {
+  const value = 'a\'b"c\\"\n`{x}`\\';
+  const compose = JSON.stringify({ services: { web: { build: '.', environment: { TEXT: value } } } });
+  const { text } = init({ ...nodeProject([]), 'compose.yml': compose });
+  expect(runInNewContext(/TEXT: (.*),/.exec(text)![1]!)).toBe(value);
+});
+
+test('names an invalid file, and says what to do without a service', () => {
+  expect(init({ ...nodeProject([]), 'compose.yml': 'a: 1\nb: [' }).notes).toMatch(/compose.yml: .* line 2/);
+  expect(() => init({ 'README.md': '' })).toThrow(/Name its folder .* command\(\)/);
+});
+
+test('advises a live run where commands cannot be simulated', () => {
+  const advise = (files: Record<string, string>, obstacle?: string): string =>
+    adviseOn(init(files).test, 'capcheck.ts', { name: 'linux', whyNoHosts: () => obstacle }).join('\n');
+  expect(advise(CONTAINERS)).toContain('capcheck run');
+  expect(advise(CONTAINERS, 'this is ARM')).toMatch(/capcheck live[^]*this is ARM/);
+  expect(advise(nodeProject([]), 'this is ARM')).toContain('capcheck run');
 });

@@ -1,0 +1,158 @@
+// Combines what the compose file, the Dockerfile, the Procfile and the environment files say about one application.
+import { basename, posix } from 'node:path';
+import { UsageError } from '../../support/usage-error.ts';
+import { storeNamed } from './environment/store-kinds.ts';
+import { fact, type Fact, type Variables, variablesOf, type Words } from './fact.ts';
+import { best, type Folder } from './folder.ts';
+import { COMPOSE_FILE, type ComposeService, readCompose } from './sources/compose.ts';
+import { findDockerfile, type Image, readDockerfile } from './sources/dockerfile.ts';
+import { readEnvFile } from './sources/env-files.ts';
+import { readGeneratedSecrets, readProcfile } from './sources/procfile.ts';
+
+/** A further process with the application's code. */
+export interface Companion extends Fact<Words> {
+  readonly name: string;
+  readonly env: Variables;
+  readonly isOneShot: boolean;
+}
+
+export interface Declarations {
+  readonly image: Image | undefined;
+  /** Ways to start the server, the most specific first. */
+  readonly starts: readonly Fact<Words>[];
+  readonly companions: readonly Companion[];
+  readonly env: Variables;
+  readonly ports: readonly Fact<number>[];
+  readonly healthChecks: readonly Fact[];
+  /** The services of the compose file that run other software. Those that the server depends on come first. */
+  readonly services: readonly ComposeService[];
+  readonly notes: readonly string[];
+}
+
+const ONE_SHOT = /migrat|prestart|release|\b(init|setup|seed)/;
+const NOT_SERVER =
+  /work|celery|sidekiq|beat|cron|sched|flower|queue|cable|test|front|client|nginx|proxy|asset|webpack|vite|docs|^(js|css|ui|db)$/;
+const ENV_FILES = ['app.env', '.flaskenv', '.env.development', '.env'];
+/** The ports of SSH, mail, TLS and debuggers. */
+const OTHER_PORTS = new Set([22, 25, 443, 2345, 5005, 5678, 9229, Number.NaN]);
+
+export function readDeclarations(app: Folder): Declarations {
+  const { root } = app;
+  const notes: string[] = [];
+  const all = chooseCompose(app, notes);
+  const main = mainOf(app, all);
+  const build = main?.build ?? findDockerfile(app);
+  const image = build && readDockerfile(root, build);
+  const commandOf = (service?: ComposeService): Fact<Words> => {
+    const { entrypoint, command } = service ?? {};
+    // As in Docker, another entry point also discards the command of the image.
+    const words = [
+      ...(entrypoint ?? image?.entrypoint ?? []),
+      ...(command ?? (entrypoint ? [] : image?.command) ?? []),
+    ];
+    return fact(words, ((entrypoint ?? command) ? service : image)?.source ?? '');
+  };
+  const sharesCode = (one: ComposeService): boolean =>
+    one.build === undefined ? one.image === main?.image : one.build.file === build?.file;
+  const siblings = all.filter((one) => one !== main && sharesCode(one));
+  const { web, ...types } = readProcfile(app);
+  const companions = [
+    ...siblings.map((one) => ({
+      ...commandOf(one),
+      name: one.name,
+      env: one.env,
+      isOneShot: one.isAwaited || ONE_SHOT.test(one.name),
+    })),
+    ...Object.entries(types).map(([name, command]) => ({ ...command, name, env: {}, isOneShot: ONE_SHOT.test(name) })),
+  ].filter(
+    (one, i, list) =>
+      i < siblings.length || !list.slice(0, siblings.length).some(({ isOneShot }) => isOneShot === one.isOneShot),
+  );
+  const files = ENV_FILES.flatMap((name) => app.upwards(name).toReversed()).map((file) => readEnvFile(app, file));
+  const containers = [main ?? [], image ?? []].flat();
+  const rank = ({ name }: ComposeService): number => (main?.dependencies.includes(name) ? 0 : 1);
+  return {
+    image,
+    starts: [commandOf(main), commandOf(), web ?? []].flat(),
+    companions,
+    env: Object.assign(
+      {},
+      readGeneratedSecrets(root),
+      ...files,
+      image && variablesOf(image.env, image.source),
+      main?.env,
+    ) as Variables,
+    ports: containers.flatMap(({ ports, source }) =>
+      ports.filter((port) => !OTHER_PORTS.has(port)).map((port) => fact(port, source)),
+    ),
+    healthChecks: containers.map(({ healthCheck, source }) => fact(healthCheck, source)),
+    services: all.filter((one) => one !== main && !siblings.includes(one)).sort((a, b) => rank(a) - rank(b)),
+    notes,
+  };
+}
+
+/** Prefers a file that runs the application with a database server, since a test of atomicity needs one. */
+function chooseCompose(app: Folder, notes: string[]): readonly ComposeService[] {
+  const { root } = app;
+  const files = root.find(COMPOSE_FILE).filter((file) => !/test|e2e|\bci\b|override/.test(file));
+  const choices = files.map((file) => {
+    try {
+      return readCompose(root, file).map((one) => withBaseImage(root, one));
+    } catch (error) {
+      // A template of a deployment tool has the same name, but not the same structure.
+      notes.push(error instanceof UsageError ? error.message.split('\n')[0]! : `${file} is not a valid compose file.`);
+      return [];
+    }
+  });
+  const score = (services: readonly ComposeService[]): number => {
+    const stores = services.map(({ image }) => storeNamed(image)?.factory);
+    const { source } = services[0]!;
+    const isNear = ['.', app.path].includes(posix.dirname(source));
+    return (
+      4 * Number(mainOf(app, services) !== undefined) +
+      2 * Number(stores.includes('postgres')) +
+      Number(stores.some(Boolean)) +
+      2 * Number(isNear) +
+      Number(/compose\.ya?ml$/.test(source)) -
+      Number(/prod/.test(source))
+    );
+  };
+  return (
+    best(
+      choices.filter((services) => services.length > 0),
+      score,
+    ) ?? []
+  );
+}
+
+/** A store with a few added scripts is still that store. */
+function withBaseImage(root: Folder, service: ComposeService): ComposeService {
+  const base = [...root.read(service.build?.file ?? '.').matchAll(/^FROM +([^\s:@]+)/gim)].at(-1)?.[1] ?? '';
+  return storeNamed(base) === undefined ? service : { ...service, image: base, build: undefined };
+}
+
+function mainOf(app: Folder, services: readonly ComposeService[]): ComposeService | undefined {
+  const { root } = app;
+  const letters = (text: string): string => text.toLowerCase().replaceAll(/[^a-z\n]/g, '');
+  const headings = ['go.mod', 'pyproject.toml', 'package.json', 'README.md'].map(
+    (file) => /^(module |name *=| *"name":|# ).*/m.exec(root.read(file))?.[0],
+  );
+  const names = letters([basename(root.absolute), ...headings].join('\n'));
+  const isOwn = ({ build, image, name }: ComposeService): boolean =>
+    build === undefined
+      ? image !== '' &&
+        storeNamed(image) === undefined &&
+        !/nginx|caddy|traefik|httpd/.test(image) &&
+        (names.includes(letters(basename(image))) || /^(app|web|api|backend)$/.test(name))
+      : build.context === '.' || `${app.path}/`.startsWith(`${build.context}/`);
+  const score = ({ name, build, ports, isAwaited, dependencies }: ComposeService): number =>
+    2 * Number(build?.file === app.pathOf('Dockerfile')) +
+    Number(ports.length > 0) +
+    Number(dependencies.length > 0) +
+    Number(/web|api|app|server|backend/.test(name)) -
+    4 * Number(isAwaited || ONE_SHOT.test(name) || NOT_SERVER.test(name));
+  return best(
+    services.filter((one) => isOwn(one) && score(one) >= 0),
+    score,
+  );
+}
