@@ -30,7 +30,7 @@ export async function search(entry: Entry, installation: Installation, capcheck:
   };
 
   const variant = entry.variant === undefined ? [] : ['--variant', entry.variant];
-  const flags = [...variant, '--seeds', '1..100000', '--bail', '--out', '../reports'];
+  const flags = [...variant, '--seeds', '1..100000', '--bail', '--no-shrink', '--out', '../reports'];
   const [document, cpuSeconds] = await command(['run', entry.test, ...flags], SEARCH_SECONDS);
   const { runs, failures, broken, results } = document as RunDocument;
   const cost = { runs: runs.finished, cpuSeconds };

@@ -1,6 +1,8 @@
 // Connects the definition of a command to commander.
 import type { Command } from 'commander';
+import { DEFAULT_DIRECTORY } from '../report/folders.ts';
 import type { Terminal } from '../report/terminal.ts';
+import { savingLogs } from '../search/cases/logs.ts';
 import type { CommandDefinition } from './command.ts';
 import { createLoader, type NamedCode } from './options/load-systems.ts';
 import { optionNames, type Typed } from './options/option.ts';
@@ -55,12 +57,14 @@ export function invoke(
   const typed = { ...definition.defaults, ...given };
   const names = definition.argument?.[0].includes('system') === true ? args : [];
   const flags = parseFlags(typed);
-  return definition.run({
-    args,
-    flags,
-    slowFlags: parseFlags({ ...definition.slowDefaults, ...given }),
-    given,
-    load: createLoader(typed, { ...code, names }),
-    terminal,
-  });
+  return savingLogs(flags.out ?? DEFAULT_DIRECTORY, () =>
+    definition.run({
+      args,
+      flags,
+      slowFlags: parseFlags({ ...definition.slowDefaults, ...given }),
+      given,
+      load: createLoader(typed, { ...code, names }),
+      terminal,
+    }),
+  );
 }

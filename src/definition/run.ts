@@ -68,6 +68,8 @@ export type RunOutput = Pick<Run, 'history'> & Partial<Omit<Run, 'plan'>>;
 export interface SimulateOptions {
   /** Records all messages for a replay. */
   readonly trace?: boolean;
+  /** Returns the output of services as `Run.output`. */
+  readonly keepsOutput?: boolean;
   /** Receives a text for every event, to compare two runs. */
   readonly log?: EventLog;
   /** Interrupts supervised processes at random real times, to test that this changes nothing. */

@@ -14,6 +14,10 @@ export interface TracedMessage {
   readonly source?: string;
   /** Index of the invocation that caused it, directly or indirectly; -1 for none. */
   readonly operation: number;
+  /** Set if `operation` was only in progress on the sender at that time. */
+  readonly isGuessed?: true;
+  /** The requests that it completes, if their protocol is known. */
+  readonly calls?: readonly TracedCall[];
   /** Number of copies that the network made; 0 for a message that was lost at once. */
   readonly copies: number;
   /** Arrival of each copy, and whether it was lost there because the node was down or the link was cut. */
@@ -21,6 +25,17 @@ export interface TracedMessage {
   /** The content, for a message between the hosts of services. */
   readonly segment?: Segment;
   readonly datagram?: Datagram;
+}
+
+/** A statement, a command or an HTTP request, with the tables or keys that it uses. */
+export interface TracedCall {
+  readonly text: string;
+  readonly kind: string;
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** As the server sent it. */
+  readonly reply?: { readonly text: string; readonly isError?: boolean } | undefined;
+  readonly isReplyLost?: boolean;
 }
 
 /** An annotation of a node, made with `Host.annotate`. */

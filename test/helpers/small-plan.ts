@@ -44,5 +44,14 @@ export function bestOf(plan: Plan, tookMicros = 0): Best {
       return [id, { startMicros, endMicros: startMicros + tookMicros, lines: [2 * position, 2 * position + 1] }];
     }),
   );
-  return { plan, timing, witness: [], observedFaults: [], isSimulated: true };
+  return {
+    plan,
+    timing,
+    witness: [],
+    prerequisites: [],
+    citedSpans: [],
+    digest: '',
+    observedFaults: [],
+    isSimulated: true,
+  };
 }

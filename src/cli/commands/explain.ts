@@ -54,7 +54,7 @@ async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<n
     throw new UsageError(
       `${path} is not an exact run of a model, a service or a program, which \`explain\` needs; use \`replay\` and \`shrink\`.`,
     );
-  const signature = await chooseFailure(opened, flags.guarantee);
+  const signature = chooseFailure(opened, failure, flags.guarantee);
   const prober = chooseProber(catalog, system, flags);
   const onRun = (runs: number): void => {
     if (runs % runsPerLine(system) === 0) terminal.err(`${runs} runs\n`);

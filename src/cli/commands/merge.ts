@@ -15,7 +15,7 @@ export const MERGE: CommandDefinition = {
     'Merges the results of one campaign in run order into --out, and prints a summary. Duplicate runs count once. If ' +
     'runs are missing and no violation was found, exits with 2; `capcheck campaign --resume` performs the missing runs.',
   argument: ['<results...>', 'results files or campaign directories'],
-  options: [...optionNames(OUTPUT_OPTIONS), ...TEST_NAMES],
+  options: [...optionNames(OUTPUT_OPTIONS), 'shrink', ...TEST_NAMES],
   examples: ['capcheck merge part-1 part-2 --out merged'],
   run: merge,
 };
@@ -34,8 +34,8 @@ async function merge({ args, flags, load, terminal }: CommandInput): Promise<num
   const file = readResultsFile(catalog, path);
   const ended = file.count === file.numbers.total ? 'complete' : 'incomplete';
   try {
-    return (await finish({ systems: catalog.systems, results: file, ended, directory: flags.out }, reporters, terminal))
-      .code;
+    const finished = { systems: catalog.systems, results: file, directory: flags.out, shrink: flags.shrink !== false };
+    return (await finish({ ...finished, ended }, reporters, terminal)).code;
   } finally {
     file.close();
   }

@@ -36,8 +36,8 @@ const LOG_NAMES: readonly OptionName[] = ['logStderr', 'logNetSend', 'logNetRecv
 export const RUN: CommandDefinition<'seeds'> = {
   description:
     'Runs each test or system (default: all reference systems) with each seed under faults, and checks every history. ' +
-    `For each kind of failure, saves the shortest run as a case with a page, in --out or ${DEFAULT_DIRECTORY}, and prints ` +
-    'a command that reproduces it.',
+    `For each kind of failure, saves the shortest run as a case in --out or ${DEFAULT_DIRECTORY}, shrinks it within ` +
+    'a budget if it replays exactly, writes its page, and prints a command that reproduces it.',
   argument: ['[system...]', 'the path of a test file, or names of systems or stores (see `capcheck list`)'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'exhaustive', 'maxFaults'],
   defaults: { seeds: `1..${DEFAULT_SEEDS}` },
@@ -65,8 +65,9 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const reporters = chooseReporters(flags);
   const catalog = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
+  const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
   const results = openResults(input, catalog, () => {
-    const chosen = chooseSettings(catalog, args, flags, seeds.first, deadline);
+    const chosen = chooseSettings(catalog, args, { ...flags, save: isWanted }, seeds.first, deadline);
     const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
     const systems = systemsOf(catalog, settings);
     return composeHead(catalog, settings, chooseSeeds(forSystems(input, systems)), flags);
@@ -77,11 +78,10 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     if (results instanceof ResultsFile) await confirmResults(catalog, results);
     if (!systemsOf(catalog, results.head.settings).every((system) => capabilitiesOf(system).usesKernelNetwork))
       refuseFlags(given, ['logNetSend', 'logNetRecv'], 'applies only to simulated runs');
-    const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
     const finished = await performRuns(catalog, results, { ...flags, save, deadline }, terminal);
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));
-    const { summary, code } = await finish({ ...finished, shrink: flags.shrink !== false }, reporters, terminal);
+    const { summary, code } = await finish(finished, reporters, terminal);
     const page = summary.lastRun?.page;
     if (flags.open === true && page !== undefined) openInBrowser(page);
     return code;

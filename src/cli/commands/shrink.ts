@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
-import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { ATTEMPTS_FOLDER, DEFAULT_DIRECTORY } from '../../report/folders.ts';
 import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
@@ -10,19 +9,19 @@ import { failureHeadline } from '../../report/html/case/headline.ts';
 import { scenarioText } from '../../report/html/case/scenario-text.ts';
 import { countOfFaults } from '../../report/html/faults.ts';
 import { writeCasePage } from '../../report/html/write-report.ts';
-import { narrateRuns, runsPerLine } from '../../report/progress.ts';
+import { narrateRuns } from '../../report/progress.ts';
 import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { count } from '../../report/reporters/text/words.ts';
-import { loadFailureCase } from '../../report/run/load-failure.ts';
-import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../../report/terminal.ts';
+import { describeSize, reportShrinking } from '../../report/shrink-progress.ts';
+import { EXIT_INCOMPLETE, EXIT_INTERRUPTED, exitCodeOf } from '../../report/terminal.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
-import { readCaseFile } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { canExplain, chooseFailure } from '../../search/cases/recorded-case.ts';
-import { fileBeside, saveRun } from '../../search/cases/saved-run.ts';
+import { canExplain, chooseFailure, runCase } from '../../search/cases/recorded-case.ts';
+import { fileBeside } from '../../search/cases/saved-run.ts';
 import { shrinkCase } from '../../search/shrink/shrink-case.ts';
-import { DEFAULT_BUDGET, type ShrinkProgress } from '../../search/shrink/shrink-plan.ts';
-import { type PlanSize, type ShrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
+import { DEFAULT_BUDGET } from '../../search/shrink/shrink-plan.ts';
+import type { ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
+import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
@@ -59,12 +58,14 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
   const { system, recorded } = opened;
   if (isExact(system)) refuseFlags(given, ['attempts', 'out'], 'applies only to runs in real time');
   else if (flags.workers !== 1) refuseFlags(given, ['workers'], 'must be 1, since runs in real time never overlap');
-  const signature = await chooseFailure(opened, flags.guarantee);
-  const caseFile = flags.case ?? `${path.replace(/(\.case)?\.json$/, '')}.shrunk.json`;
+  const first = isExact(system) ? await runCase(opened) : undefined;
+  const signature = chooseFailure(opened, first, flags.guarantee);
+  const caseFile = flags.case ?? shrunkFile(path);
   const reporter = reportShrinking(isExact(system) ? terminal : { ...terminal, isInteractive: false }, system);
-  const how = await shrinkCase(opened, {
+  const smallest = await shrinkCase(opened, {
     ...forSystems(input, [system]).flags,
     signature,
+    firstRun: first?.run,
     caseFile,
     signal: terminal.signal,
     directory: join(flags.out, ATTEMPTS_FOLDER),
@@ -73,7 +74,7 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     onAttempt: ({ result }, attempt) =>
       terminal.err(`attempt ${attempt} of ${flags.attempts}: ${result.claimResult.verdict}\n`),
   }).finally(reporter.stop);
-  if (how === undefined) {
+  if (smallest === undefined) {
     if (terminal.signal.aborted) return EXIT_INTERRUPTED;
     if (isExact(system) && !capabilitiesOf(system).mayDiverge)
       throw new UsageError(
@@ -85,8 +86,8 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     terminal.err(`capcheck: ${path} did not violate ${signature.guarantee} again; ${advice}.\n`);
     return EXIT_INCOMPLETE;
   }
-  const reported = await loadFailureCase({ system, path: caseFile, recorded: readCaseFile(caseFile) });
-  if (reported.run.unreplayable !== undefined) await saveRun(system, caseFile, reported, how);
+  const how = smallest.shrunk;
+  const reported = { ...smallest, caseFile, codeVersion: codeVersion(system) };
   const { verdict, caveats } = reported.result.claimResult;
   const scenarioFile = `${caseFile.replace(/\.json$/, '')}.txt`;
   const scenario = describeEvents(caseViewOf(reported, system), how.signature);
@@ -161,44 +162,4 @@ function formatShrunk(document: ShrinkDocument): string {
     `reproduce: ${document.reproduce}`,
     '',
   ].join('\n');
-}
-
-/** Such as `2 faults, 1 operation, 1 client, 3 servers`. The plan of a live run has no operations. */
-function describeSize({ faults, operations, clients, servers }: PlanSize): string {
-  return [
-    count(faults, 'fault'),
-    ...(operations === 0 ? [] : [count(operations, 'operation')]),
-    count(clients, 'client'),
-    count(servers, 'server'),
-  ].join(', ');
-}
-
-const CLEAR_LINE = '\r\u001B[K';
-
-/** Reports the progress of a search on standard error. */
-interface ShrinkReporter {
-  report(progress: ShrinkProgress): void;
-  stop(): void;
-}
-
-/** On a terminal, updates one line. In a log, writes a line for each successful pass. */
-function reportShrinking(terminal: Terminal, system: System): ShrinkReporter {
-  let reportedSize = '';
-  let reportedPass = '';
-  return {
-    report: ({ plan, runs, pass }) => {
-      const size = describeSize(sizeOf(plan));
-      const line = `${count(runs, 'run')}: ${size}; simplifying ${pass}`;
-      if (terminal.isInteractive) {
-        terminal.err(`${CLEAR_LINE}${line}`);
-        return;
-      }
-      if ((pass === reportedPass || size === reportedSize) && runs % runsPerLine(system) !== 0) return;
-      terminal.err(`${line}\n`);
-      [reportedPass, reportedSize] = [pass, size];
-    },
-    stop: () => {
-      if (terminal.isInteractive) terminal.err(CLEAR_LINE);
-    },
-  };
 }

@@ -76,7 +76,7 @@ async function tour(
   const results = new MemoryResults(composeHead(catalog, settings, seeds));
   const ended = await runWithProgress(results, engine, {}, terminal);
   const reported = { systems: catalog.systems, results, ended, directory, isReportWanted: true, injected };
-  const summary = await summarize(reported, terminal.signal);
+  const summary = await summarize(reported, terminal);
   terminal.out(describeSystems(catalog, summary));
   return reportProblems(summary, terminal);
 }

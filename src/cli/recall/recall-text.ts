@@ -1,7 +1,7 @@
 import { countOf } from '../../history/text/plain-text.ts';
 import { formatTable } from '../../report/reporters/text/table.ts';
 import { median } from '../../search/recall/recall.ts';
-import { MAX_SMALL_FAULTS, MAX_SMALL_OPERATIONS } from '../../search/shrink/shrink-plan.ts';
+import { MAX_SMALL_FAULTS, MAX_SMALL_OPERATIONS } from '../../search/shrink/pass-order.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { RecallCases, RecallDocument, VariantEntry } from './recall-document.ts';
 

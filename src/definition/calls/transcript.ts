@@ -11,6 +11,11 @@ export class Transcript {
     this.#splitter = new Splitter(protocol);
   }
 
+  /** The requests so far. Each gets its reply when that is read. */
+  get requests(): readonly Request[] {
+    return this.#requests;
+  }
+
   /** The text of the first request without a reply. */
   get unanswered(): string | undefined {
     return this.#splitter.isOpaque ? undefined : this.#requests.find(({ reply }) => reply === undefined)?.text;

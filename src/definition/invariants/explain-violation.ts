@@ -1,25 +1,26 @@
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { stripVTControlCharacters } from 'node:util';
 import { isInvocation } from '../../checkers/core/evidence.ts';
 import type { Anomaly } from '../../checkers/core/verdict.ts';
 import { BROKEN_INVARIANT } from '../../history/broken-invariant.ts';
-import { clipped } from '../../history/text/plain-text.ts';
+import { effectF } from '../../history/effects.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { isFields } from '../../history/text/values.ts';
 import { packageFile } from '../../support/package-files.ts';
+import { assertedValues, describeAssertion, isAssertionError } from './assertion.ts';
+import type { Counterexample } from './counterexamples.ts';
 import type { Source } from './invariant-context.ts';
+import { findProducers } from './producers.ts';
 
 /** Longer lists are only counted. */
 const MAX_CITED = 6;
-const MAX_MESSAGE_LENGTH = 1_000;
+/** Of a larger item, only the fields that matter are shown. */
+const MAX_FIELDS = 4;
 /** With source maps, the frames of the build name the sources. */
 const OWN_CODE = ['dist/', 'src/'].map((folder) => fileURLToPath(packageFile(folder)));
 const FRAME = /^ +at (?:.*? \()?(.+):(\d+):\d+\)?$/;
-
-/** Whether an error is a failed assertion of Node, Chai, Vitest or Jest. */
-export function isAssertionError(error: unknown): error is Error {
-  return error instanceof Error && (error.name === 'AssertionError' || 'matcherResult' in error);
-}
 
 /** The first place in a stack trace that is neither in Node nor in a package, as `file:line`. */
 export function placeOf(error: unknown): string | undefined {
@@ -34,6 +35,10 @@ export function placeOf(error: unknown): string | undefined {
 }
 
 interface Failure {
+  readonly history: History;
+  readonly counterexamples: readonly Counterexample[];
+  /** The names of the fields that the check read. */
+  readonly fields: readonly string[];
   readonly sources: readonly Source[];
   /** The failed assertion; undefined for a predicate. */
   readonly error: unknown;
@@ -43,44 +48,72 @@ interface Failure {
 }
 
 /** The anomaly of a failed check. */
-export function explainViolation(name: string, { sources, error, place, note }: Failure): Anomaly {
-  const hasStopped = sources.some(({ last = Infinity, entries }) => last < entries.length - 1);
-  const read = sources.flatMap((source) => describeSource(source, hasStopped));
-  const basis = read.length === 0 ? sentence`` : sentence` The check read ${cite.join(read, '; ')}.`;
-  const where = place === undefined ? sentence`` : sentence` (${place})`;
-  const failure = isAssertionError(error) ? sentence` ${describeAssertion(error)}` : sentence``;
+export function explainViolation(name: string, failure: Failure): Anomaly {
+  const { history, sources, counterexamples, error, place, note } = failure;
+  const assertion = isAssertionError(error) ? error : undefined;
+  const { operations, effects, links } = findProducers(
+    history,
+    sources,
+    counterexamples,
+    assertion ? assertedValues(assertion) : [],
+  );
+  const fields = new Set([...failure.fields, ...links.map(({ field }) => field)]);
+  const failing = counterexamples.map((one) => describeCounterexample(one, fields));
+  const others = sources.filter((source) => !counterexamples.some((one) => one.source === source));
+  const read = others.map((source) => describeSource(source, fields, failing.length > 0));
+  const related = [...operations, ...effects].map((entry) => describeEntry(entry, fields));
+  const sentences = [
+    sentence`"${name}" does not hold${place === undefined ? sentence`` : sentence` (${place})`}.`,
+    ...(failing.length === 0 ? [] : [sentence`It fails for ${cite.join(failing, ', with ')}.`]),
+    ...(read.length === 0
+      ? []
+      : [sentence`The check ${failing.length === 0 ? sentence`read` : sentence`also read`} ${cite.join(read, '; ')}.`]),
+    ...(related.length === 0 ? [] : [sentence`The same values occur in ${cite.list(related)}.`]),
+    ...(note === undefined ? [] : [note]),
+  ];
   return {
     kind: BROKEN_INVARIANT,
-    ...sentence`"${name}" does not hold${where}.${basis}${note === undefined ? sentence`` : sentence` ${note}`}${failure}`,
+    ...sentence`${cite.join(sentences, ' ')}${assertion ? describeAssertion(assertion) : sentence``}`,
   };
 }
 
-/** @param hasStopped whether the check stopped before the end of some list */
-function describeSource({ kind, name, entries, last }: Source, hasStopped: boolean): readonly Sentence[] {
-  const cited = entries.map((entry) =>
-    isInvocation(entry)
-      ? sentence`${entry}`
-      : sentence`${cite.value(entry.value)} from ${cite.node(entry.process)}${cite.entries(entry)}`,
-  );
-  const [first] = entries;
-  if (kind === 'rows' && first !== undefined && !isInvocation(first))
-    return [sentence`the rows ${cite.value((first.value as { readonly rows: unknown }).rows)}${cite.entries(first)}`];
-  if (kind === 'final' && first !== undefined && isInvocation(first))
-    return [sentence`${first}, which returned ${cite.value(first.completion!.value)}`];
-  const call = sentence`${kind}('${name}')`;
-  if (cited.length <= MAX_CITED) return [sentence`${call}: ${cited.length === 0 ? sentence`none` : cite.list(cited)}`];
-  const count = sentence`${call}: ${cite.count(cited.length, kind === 'effects' ? 'effect' : 'operation')}`;
-  if (last === undefined) return [count];
-  // `every`, `some` and a failed assertion in a loop stop at the item that decides. After shrinking, that is often the last one.
-  if (last < cited.length - 1) return [sentence`${count}, and stopped at ${cited[last]!}`];
-  return [hasStopped ? count : sentence`${count}, ending with ${cited[last]!}`];
+function describeCounterexample(
+  { source: { kind, entries, items }, positions }: Counterexample,
+  fields: ReadonlySet<string>,
+): Sentence {
+  if (kind !== 'final' && kind !== 'rows') return cite.list(positions.map((at) => describeEntry(entries[at]!, fields)));
+  const values = cite.list(positions.map((at) => cite.value(reduced(items[at], fields))));
+  const origin = entries[0]!;
+  return sentence`${values} in the result of ${isInvocation(origin) ? origin : sentence`its query${cite.entries(origin)}`}`;
 }
 
-/** Node's generated messages have a diff. Others abbreviate the values or leave them out. */
-function describeAssertion(error: Error): Sentence {
-  const { actual, expected, generatedMessage } = error as Error & Readonly<Record<string, unknown>>;
-  const message = clipped(stripVTControlCharacters(error.message).trim(), MAX_MESSAGE_LENGTH);
-  return generatedMessage === true || expected === undefined || typeof expected === 'boolean'
-    ? sentence`${message}`
-    : sentence`${message} (actual: ${cite.literal(actual)}, expected: ${cite.literal(expected)})`;
+/** @param isBrief whether lists are only counted, since other entries explain the failure */
+function describeSource(
+  { kind, name, entries, items }: Source,
+  fields: ReadonlySet<string>,
+  isBrief: boolean,
+): Sentence {
+  const [first] = entries;
+  if (kind === 'rows' && first !== undefined && !isInvocation(first))
+    return sentence`${items.length === 0 ? sentence`no rows` : sentence`the rows ${cite.value(items)}`}${cite.entries(first)}`;
+  if (kind === 'final' && first !== undefined && isInvocation(first))
+    return sentence`${first}, which returned ${cite.value(reduced(first.completion!.value, fields))}`;
+  const call = sentence`${kind}('${name}')`;
+  if (entries.length === 0) return sentence`${call}: none`;
+  if (isBrief || entries.length > MAX_CITED)
+    return sentence`${call}: ${cite.count(entries.length, kind === 'effects' ? 'effect' : 'operation')}`;
+  return sentence`${call}: ${cite.list(entries.map((entry) => describeEntry(entry, fields)))}`;
+}
+
+function describeEntry(entry: Invocation | Operation, fields: ReadonlySet<string>): Sentence {
+  if (isInvocation(entry)) return sentence`${entry}`;
+  const name = entry.f.slice(effectF('').length);
+  return sentence`${name} ${cite.value(reduced(entry.value, fields))} from ${cite.node(entry.process)}${cite.entries(entry)}`;
+}
+
+function reduced(value: unknown, fields: ReadonlySet<string>): unknown {
+  if (Array.isArray(value)) return value.map((item) => reduced(item, fields));
+  if (!isFields(value) || Object.keys(value).length <= MAX_FIELDS) return value;
+  const kept = Object.entries(value).filter(([name]) => fields.has(name));
+  return kept.length === 0 ? value : Object.fromEntries(kept);
 }

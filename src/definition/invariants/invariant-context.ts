@@ -2,8 +2,9 @@ import { declarationsOf } from '../../history/declarations.ts';
 import { effectF } from '../../history/effects.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { isFields } from '../../history/text/values.ts';
 import type { Untyped } from '../../support/json-data.ts';
-import { NANOS_PER_MICRO, MICROS_PER_MILLI } from '../../support/units.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
 import { functionNameOf, type InputIn, type NameIn, type OutputIn } from '../tests/call-types.ts';
@@ -59,8 +60,8 @@ export interface Source {
   readonly kind: 'ok' | 'possible' | 'failed' | 'final' | 'effects' | 'rows';
   readonly name: string;
   readonly entries: readonly (Invocation | Operation)[];
-  /** The position in a list that the check read last. */
-  last?: number;
+  /** The entries as the check sees them or, for a final result and for rows, the items of their list. */
+  readonly items: readonly unknown[];
 }
 
 /** The variable parts of one call of a check. */
@@ -71,6 +72,8 @@ export interface View {
   readonly isOk: (operation: Invocation) => boolean;
   /** The observation with the rows of the invariant's query. */
   readonly rows: Operation | undefined;
+  /** The positions of the only items that the check gets, by the keys of `Reading.sources`. */
+  readonly only?: ReadonlyMap<string, ReadonlySet<number>>;
 }
 
 const millisOf = ({ time }: Operation): number => time / (NANOS_PER_MICRO * MICROS_PER_MILLI);
@@ -119,7 +122,14 @@ export class Reading {
     const key = `${kind} ${name}`;
     if (!this.#values.has(key)) {
       const [entries, value] = read();
-      this.sources.set(key, { kind, name, entries });
+      const list = listIn(value);
+      const items = [...list];
+      const only = this.#view.only?.get(key);
+      if (only !== undefined) {
+        list.length = 0;
+        for (const [position, item] of items.entries()) if (only.has(position)) list.push(item);
+      }
+      this.sources.set(key, { kind, name, entries, items });
       this.#values.set(key, value);
     }
     return this.#values.get(key);
@@ -134,17 +144,10 @@ export class Reading {
     const items = this.#once(kind, name, () => {
       const entries = select();
       for (const entry of entries) if (!this.#items.has(entry)) this.#items.set(entry, present(entry));
-      return [entries, new Map(entries.map((entry, position) => [this.#items.get(entry), position]))];
-    }) as ReadonlyMap<unknown, number>;
-    const source = this.sources.get(`${kind} ${name}`)!;
+      return [entries, entries.map((entry) => this.#items.get(entry))];
+    }) as readonly unknown[];
     // Each call gets its own list, which it may sort.
-    return new Proxy([...items.keys()], {
-      get(target, key) {
-        const item: unknown = Reflect.get(target, key);
-        if (items.has(item)) source.last = items.get(item)!;
-        return item;
-      },
-    });
+    return [...items];
   }
 
   #final(name: string): readonly [Source['entries'], unknown] {
@@ -169,6 +172,12 @@ export class Reading {
       throw new TypeError(`"rows" needs a query, as in invariant(name, check, { sql: 'SELECT …' })`);
     return [[rows], structuredClone((rows.value as { readonly rows: unknown }).rows)];
   }
+}
+
+/** The value itself, or the longest list among its fields, as in `{ items, total }`. */
+function listIn(value: unknown): unknown[] {
+  const lists = (isFields(value) ? Object.values(value) : [value]).filter((one) => Array.isArray(one));
+  return lists.sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
 /**

@@ -14,8 +14,10 @@ import type { UntypedCalls } from '../../workloads/workload.ts';
 import type { QueryResult, QueryRows } from '../nodes/node-implementation.ts';
 import type { TestGuarantee, WorkloadCalls } from '../tests/call-types.ts';
 import { type FinalQuery, findAnswer } from '../tests/final-queries.ts';
+import { isAssertionError } from './assertion.ts';
 import { Audit } from './audit.ts';
-import { explainViolation, isAssertionError, placeOf } from './explain-violation.ts';
+import { findCounterexamples, type Positions } from './counterexamples.ts';
+import { explainViolation, placeOf } from './explain-violation.ts';
 import {
   type InvariantContext,
   type InvariantOptions,
@@ -128,7 +130,15 @@ function decide({ name, check, query, optional, place }: Subject, history: Histo
       const exercised = { evaluations: round + 1 };
       const doubt = findDoubt(check, history, view, reading);
       if (doubt?.isExcuse === true) return { verdict: 'unknown', exercised, reason: doubt.text };
+      const resultWith = (only: Positions): Evaluation['result'] => {
+        const other = evaluate(check, history, { ...view, only });
+        // Another assertion, such as one that a list is not empty, is not this failure.
+        return other.result === 'failed' && placeOf(other.error) !== placeOf(error) ? 'passed' : other.result;
+      };
       const failure = {
+        history,
+        counterexamples: findCounterexamples(reading.sources, resultWith),
+        fields: audit.fields().map((field) => field.name),
         sources: [...reading.sources.values()],
         error,
         place: placeOf(error) ?? place,

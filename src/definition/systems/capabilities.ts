@@ -2,7 +2,7 @@
 export interface Capabilities {
   /** A run takes seconds, so commands make fewer by default, and skip optional ones. */
   readonly isSlow: boolean;
-  /** Although `replay` is `exact`, a program can defeat it. So each failure is run twice, and its first history kept. */
+  /** Although `replay` is `exact`, a program can defeat it. So the first history of each failure is kept. */
   readonly mayDiverge: boolean;
   /** It runs the nodes as real processes, as `--live` requests. */
   readonly isLive: boolean;
@@ -16,6 +16,8 @@ export interface Capabilities {
   readonly hasReliableClientLinks: boolean;
   /** The numbers of the servers must have no gaps, so shrinking removes only the last one. */
   readonly needsConsecutiveServers: boolean;
+  /** `tryOut` runs the first plan of a command, and `run` returns that result in the same thread. */
+  readonly triesFirstPlan: boolean;
   /** One run performs all experiments of an atomicity test, and repeats its own findings. Each of them gets a case. */
   readonly runsExperiments: boolean;
 }
@@ -30,5 +32,6 @@ export const NO_CAPABILITIES: Capabilities = {
   mayBlock: false,
   hasReliableClientLinks: false,
   needsConsecutiveServers: false,
+  triesFirstPlan: false,
   runsExperiments: false,
 };

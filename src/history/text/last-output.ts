@@ -1,24 +1,73 @@
-const MAX_LAST_LINES = 20;
+import { stripVTControlCharacters } from 'node:util';
+import { groupBy } from '../../support/group-by.ts';
+import type { OutputLine } from './output-lines.ts';
+import { clipped } from './plain-text.ts';
 
-/** The end of an error message; empty without lines. */
-export function formatLastOutput(lines: readonly string[]): string {
-  return lines.length === 0 ? '' : [' Last output:', ...lines.slice(-MAX_LAST_LINES)].join('\n  ');
+const MAX_LINES = 20;
+const MAX_LINE_LENGTH = 400;
+const LINES_BEFORE_ERROR = 2;
+const LINES_FROM_ERROR = 14;
+/** The first error may be harmless, so the end of the output follows it. */
+const LAST_LINES = 8;
+/** A level, a label or the name of an exception, but not a word in a path or a setting, such as `error.log`. */
+const ERROR =
+  /\b(?:ERROR|FATAL|PANIC|CRITICAL|SEVERE)\b|(?:Error|Exception)(?::|\)| [[(]|$)|\b(?:error|fatal|panic):|\[(?:error|emerg|E)\]|level"?[=:] ?"?(?:error|fatal|[56]0)|^Traceback|^Exception in/;
+const FRAME = String.raw`\n(?:[ \t]+(?:at|from) .*|  File ".*(?:\n {4}(?!at |from ).*)*)`;
+/** The middle of a long stack trace. Python has the cause at its end, and most other languages at its start. */
+const MIDDLE_FRAMES = new RegExp(`((?:${FRAME}){2})(?:${FRAME}){2,}(${FRAME})`, 'g');
+
+type Line = Pick<OutputLine, 'node' | 'text' | 'micros'>;
+
+/** Whether a line of output seems to report an error. */
+export function isErrorLine(text: string): boolean {
+  return ERROR.test(stripVTControlCharacters(text));
 }
 
-/** Keeps the last lines that each host has written, for error messages. */
-export class LastOutput {
-  readonly #lines = new Map<string, string[]>();
+/** The lines around the first error, and the last ones. */
+export function excerptOf(output: string, maxLastLines: number = MAX_LINES): readonly string[] {
+  const lines = stripVTControlCharacters(output).replaceAll(MIDDLE_FRAMES, '$1\n    …$2').match(/.+/g) ?? [];
+  const first = lines.findIndex(isErrorLine);
+  const rest = first < 0 ? lines.slice(-maxLastLines) : lines.slice(Math.max(0, first - LINES_BEFORE_ERROR));
+  const head = LINES_BEFORE_ERROR + LINES_FROM_ERROR;
+  const shown = rest.length <= head + LAST_LINES ? rest : [...rest.slice(0, head), '…', ...rest.slice(-LAST_LINES)];
+  return shown.map((line) => clipped(line, MAX_LINE_LENGTH));
+}
 
-  add(node: string, line: string): void {
-    this.#lines.set(node, [...(this.#lines.get(node) ?? []).slice(1 - MAX_LAST_LINES), line]);
+/**
+ * The end of an error message, with an excerpt for each host; empty without lines.
+ * Errors of the start-up, whose times are negative, count only if there are no later ones.
+ */
+export function formatOutput(all: readonly Line[], isLabelled = true): string {
+  const hasError = (lines: readonly Line[]): boolean => lines.some(({ text }) => isErrorLine(text));
+  const later = all.filter(({ micros }) => micros >= 0);
+  const hosts = [...groupBy(hasError(later) ? later : all, ({ node }) => node)];
+  if (hosts.length === 0) return '';
+  const lines = hosts.flatMap(([node, own]) =>
+    excerptOf(own.map(({ text }) => text).join('\n'), Math.ceil(MAX_LINES / hosts.length)).map((text) =>
+      isLabelled ? `${node} | ${text}` : text,
+    ),
+  );
+  return [hasError(all) ? ' Output around the first error:' : ' Last output:', ...lines].join('\n  ');
+}
+
+/** Keeps the lines that hosts have written, for error messages. */
+export class LastOutput {
+  lines: OutputLine[] = [];
+
+  add(node: string, text: string, stream: OutputLine['stream'] = 'stdout', micros = 0): void {
+    this.lines.push({ node, text, stream, micros, operation: -1 });
   }
 
-  /** As `formatLastOutput`. Lines of several hosts are labelled. */
+  /** Gives negative times to the lines so far, when the clients start. */
+  endStartUp(elapsedMicros = 0): void {
+    this.lines = this.lines.map((line) => ({ ...line, micros: Math.min(-1, line.micros - elapsedMicros) }));
+  }
+
+  /** As `formatOutput`. Lines of several hosts are labelled. */
   of(...nodes: readonly string[]): string {
-    const label = (node: string, text: string): string => (nodes.length > 1 ? `${node} | ${text}` : text);
-    const share = Math.ceil(MAX_LAST_LINES / nodes.length);
-    return formatLastOutput(
-      nodes.flatMap((node) => (this.#lines.get(node) ?? []).slice(-share).map((text) => label(node, text))),
+    return formatOutput(
+      this.lines.filter(({ node }) => nodes.includes(node)),
+      nodes.length > 1,
     );
   }
 }

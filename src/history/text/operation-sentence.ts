@@ -118,7 +118,7 @@ export function operationResult(
   return isFields(result) ? valueText(result, { units }) : found(result);
 }
 
-/** The steps of a transaction, with their results if it succeeded: `read x → [1 2], append 3 to y`. */
+/** The steps of a transaction, with their results if it succeeded: `read x → [1, 2], append 3 to y`. */
 export function stepsText(steps: readonly Step[], isOk: boolean): string {
   return steps.map((step) => stepText(step, isOk)).join(', ');
 }

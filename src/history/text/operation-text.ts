@@ -6,7 +6,7 @@ import { isFields, phrase, shown, valueText } from './values.ts';
 
 /**
  * A client operation in the short notation of timelines and tables, with its result if it succeeded: `write x = 17`,
- * `r 1 → [5 6], append 2 7`. It shows the recorded values and needs no vocabulary, so it also runs in the browser.
+ * `r 1 → [5, 6], append 2 7`. It shows the recorded values and needs no vocabulary, so it also runs in the browser.
  */
 export function operationText({ invoke, completion, outcome }: Invocation): string {
   const { f, value, key } = invoke;

@@ -24,6 +24,8 @@ export type Part =
   | { readonly kind: 'value'; readonly value: unknown; readonly units?: Units }
   /** A value whose exact form matters. A long list is shortened to the elements around position `focus`, or to its end. */
   | { readonly kind: 'literal'; readonly value: unknown; readonly focus?: number }
+  /** The end of a sentence about a failed comparison. Lines begin with `-` if expected, `+` if actual, or a space. */
+  | { readonly kind: 'diff'; readonly lines: readonly string[] }
   | { readonly kind: 'count'; readonly count: number; readonly noun: string }
   | { readonly kind: 'time'; readonly nanos: number }
   | { readonly kind: 'duration' | 'timestamp'; readonly micros: number };
@@ -78,6 +80,8 @@ export function formatPart(part: Part, isSimulated = false): string {
       return [part.value].flat().some(isFields)
         ? objectText(valueText(part.value, { units: part.units, ...(isSimulated && { timestampText: stampText }) }))
         : clipped(found(part.value), MAX_VALUE_LENGTH);
+    case 'diff':
+      return ['', '- expected, + actual', ...part.lines].join('\n  ');
     case 'count':
       return countOf(part.count, part.noun);
     case 'time':
@@ -100,5 +104,5 @@ function literalText(value: unknown, focus?: number): string {
   const end = Math.max(MAX_ELEMENTS, focus === undefined ? value.length : focus + 1 + ELEMENTS_AFTER_FOCUS);
   const start = value.length <= MAX_ELEMENTS ? 0 : end - MAX_ELEMENTS;
   const elements = value.slice(start, end).map((element) => literalText(element));
-  return `[${[...(start > 0 ? ['…'] : []), ...elements, ...(end < value.length ? ['…'] : [])].join(' ')}]`;
+  return `[${[...(start > 0 ? ['…'] : []), ...elements, ...(end < value.length ? ['…'] : [])].join(', ')}]`;
 }

@@ -41,7 +41,7 @@ const MAX_LISTED = 8;
 export interface Cite {
   /** Any value of the history. */
   value(this: void, value: unknown): Sentence;
-  /** A value in its exact form: `null`, `[1 2]`. A long list is shortened around position `focus`, or to its end. */
+  /** A value in its exact form: `null`, `[1, 2]`. A long list is shortened around position `focus`, or to its end. */
   literal(this: void, value: unknown, focus?: number): Sentence;
   /** A transaction by the index of its completion, or of its invocation if the outcome is unknown: `T15`. */
   transaction(this: void, index: number): Sentence;

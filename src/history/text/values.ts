@@ -87,7 +87,7 @@ export function valueText(value: unknown, notation: Notation = {}): string {
 }
 
 function nestedText(value: unknown, notation: Notation, unit: Units[string] | undefined, depth: number): string {
-  if (value === null || value === undefined) return 'nil';
+  if (value === null || value === undefined) return 'null';
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number' && unit === 'duration') return durationText(value);
   // Zero stands for no time at all, not for a reading of a clock.
@@ -96,7 +96,7 @@ function nestedText(value: unknown, notation: Notation, unit: Units[string] | un
   if (typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean') return String(value);
   if (typeof value !== 'object') return typeof value;
   if (depth >= MAX_DEPTH) return '…';
-  if (Array.isArray(value)) return `[${value.map((item) => nestedText(item, notation, unit, depth + 1)).join(' ')}]`;
+  if (Array.isArray(value)) return `[${value.map((item) => nestedText(item, notation, unit, depth + 1)).join(', ')}]`;
   const fields = Object.entries(value).map(
     ([key, item]) => `${keyText(key)} ${nestedText(item, notation, unitOf(key, notation) ?? unit, depth + 1)}`,
   );

@@ -59,19 +59,6 @@ export function countOfFaults(count: number, kind: string): string {
   return countOf(count, ...nounsOfFault(kind));
 }
 
-/**
- * The result of removing the faults of one run, kind by kind. It says nothing about other runs: with other timing,
- * such as that of the shrunk run, the same anomaly may need fewer faults.
- *
- * @param kinds the kinds that could not be removed
- */
-export function dependencyText(kinds: readonly string[]): string {
-  const faults = listText(kinds.map((kind) => nounsOfFault(kind)[1]));
-  if (kinds.length === 0) return 'this seed also shows it without faults';
-  // Some of several kinds may only shift the timing of the run.
-  return kinds.length === 1 ? `this seed needs ${faults}` : `this seed still shows it with only ${faults}`;
-}
-
 /** Singular and plural, such as `crash` and `crashes`. For kinds of other tools, both are the kind itself. */
 export function nounsOfFault(kind: string): readonly [one: string, several: string] {
   return findFault(kind)?.nouns ?? [words(kind), words(kind)];

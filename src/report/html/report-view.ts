@@ -47,8 +47,6 @@ export interface FailureCase {
   readonly result: RunResult;
   /** Record of shrinking, if the case was shrunk. */
   readonly shrunk?: ShrunkFrom;
-  /** Kinds of faults that the failure needs, if a campaign determined them. */
-  readonly neededKinds?: readonly string[];
   /** Result of `capcheck explain`, if there is one. */
   readonly explanation?: Explanation;
   readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated' | 'unreplayable'>;

@@ -36,6 +36,11 @@ h1 { font-size: 2rem; line-height: 1.25; margin: .25rem 0 1rem; font-weight: 600
 h1.sentence { font-size: 1.9rem; line-height: 1.25; max-width: 46rem; }
 .verdict-line { font-size: 1.2rem; margin: 0 0 .6rem; }
 .witness { font-size: 1.02rem; white-space: pre-line; overflow-wrap: anywhere; }
+.diff { display: block; margin-top: .5rem; padding: .3rem .6rem; background: var(--raised); border-radius: 4px; white-space: pre-wrap; }
+.diff > * { display: block; }
+.diff small { float: right; }
+.diff del { color: var(--good); text-decoration: none; }
+.diff ins { color: var(--bad); text-decoration: none; }
 h1 a { font-weight: 600; }
 h2 { font-size: 1.2rem; margin: 3rem 0 .75rem; padding-top: .6rem; border-top: 1px solid var(--strong-rule); }
 h3 { font-size: 1rem; margin: 1.5rem 0 .4rem; }
@@ -64,6 +69,7 @@ button.link { border: 0; padding: 0; background: none; color: var(--link); text-
 .story-steps { list-style: none; counter-reset: step; padding: 0; max-width: 62rem; }
 .story-steps > li { counter-increment: step; display: grid; grid-template-columns: 1.6rem 4.6rem minmax(0, 1fr); gap: 0 .6rem; padding: .45rem 0; border-bottom: 1px solid var(--rule); }
 .story-steps > li::before { content: counter(step); color: var(--quiet); font-variant-numeric: tabular-nums; text-align: right; }
+.story p .when { margin-right: .6rem; }
 .story-steps .when { color: var(--quiet); font-variant-numeric: tabular-nums; }
 .story-steps .verdict-step { border-bottom: 0; color: var(--bad); font-weight: 600; }
 .story-steps .verdict-step .when, .story-steps q { font-weight: 400; color: var(--ink); }

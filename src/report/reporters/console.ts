@@ -2,6 +2,7 @@ import { dirname, join } from 'node:path';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import { clipped, partOf } from '../../history/text/plain-text.ts';
 import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../../search/campaign/summary.ts';
+import type { PlanSize } from '../../search/shrink/shrunk-from.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { casePageName } from '../html/page-names.ts';
 import { describeGroup } from './text/group-text.ts';
@@ -89,7 +90,8 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
 
 /** For each system, its most frequent kind of failure among those that have a page of their own; or all its causes. */
 function describeExamples({ systems, failures, report }: CampaignSummary): readonly string[] {
-  const hasPage = ({ headline }: KeptGroup): number => Number(headline !== undefined);
+  const hasPage = ({ headline, shrunk }: KeptGroup): number =>
+    Number(headline !== undefined) + Number(shrunk !== undefined) + Number(shrunk?.end === 'minimal');
   const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
   const examples = systems.flatMap((system) =>
     ranked
@@ -118,14 +120,22 @@ function describeRun(groups: readonly KeptGroup[]): readonly string[] {
 }
 
 function runLines(
-  { signature, fastest, headline, reproduce }: KeptGroup,
+  { signature, fastest, headline, reproduce, caseFile, shrunk, shrinkCommand }: KeptGroup,
   witnesses: readonly string[],
 ): readonly string[] {
   return [
     `${signature.cause ?? nameSetting(fastest)}, seed ${fastest.seed}:`,
-    ...[...(headline === undefined ? [] : [headline]), ...witnesses].map((line) => `  ${line}`),
+    ...[...(headline === undefined ? [] : [headline]), ...witnesses].map((line) => line.replaceAll(/^(?=.)/gm, '  ')),
+    ...(shrunk === undefined
+      ? []
+      : [`shrunk to ${sizeText(shrunk.after)}, from ${sizeText(shrunk.before)} in ${caseFile}`]),
+    ...(shrinkCommand === undefined ? [] : [`shrinking stopped early; to continue: ${shrinkCommand}`]),
     `reproduce: ${reproduce}`,
   ];
+}
+
+function sizeText({ faults, operations }: PlanSize): string {
+  return `${count(faults, 'fault')} and ${count(operations, 'operation')}`;
 }
 
 function describeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryReport): string {

@@ -23,7 +23,7 @@ export interface ResultEntry
 
 /** Failing runs with the same signature, with data of the fastest one. */
 export interface GroupEntry
-  extends Signature, Pick<RunResult, 'preset' | 'seed' | 'digest' | 'events'>, Pick<KeptGroup, 'necessary'> {
+  extends Signature, Pick<RunResult, 'preset' | 'seed' | 'digest' | 'events'>, Pick<KeptGroup, 'necessary' | 'shrunk'> {
   readonly runs: number;
   readonly message: string;
   readonly caseFile: string | null;
@@ -81,7 +81,28 @@ function composeDocument(summary: CampaignSummary): RunDocument {
   };
 }
 
-function composeGroup({ signature, necessary, runs, fastest, message, caseFile, reproduce }: KeptGroup): GroupEntry {
+function composeGroup({
+  signature,
+  necessary,
+  runs,
+  fastest,
+  message,
+  caseFile,
+  reproduce,
+  shrunk,
+}: KeptGroup): GroupEntry {
   const { preset, seed, digest, events } = fastest;
-  return { ...signature, necessary, runs, preset, seed, digest, events, message, caseFile, reproduce };
+  return {
+    ...signature,
+    necessary,
+    runs,
+    preset,
+    seed,
+    digest,
+    events,
+    message,
+    caseFile,
+    reproduce,
+    ...(shrunk && { shrunk }),
+  };
 }

@@ -6,12 +6,6 @@ import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { CampaignTally, type CanaryTally, type SettingTally } from '../../search/campaign/campaign-tally.ts';
 import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
-import {
-  type DiagnosedGroup,
-  diagnoseGroups,
-  type FailureGroup,
-  necessaryFaults,
-} from '../../search/campaign/failure-groups.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
 import { RESULTS_FILE, writeResults } from '../../search/campaign/stored-results.ts';
@@ -24,12 +18,11 @@ import {
   whyIncomplete,
 } from '../../search/campaign/summary.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { unpackRun } from '../../search/cases/confirm-failure.ts';
 import { CASE_FILE } from '../../search/cases/saved-run.ts';
+import type { SeedResult } from '../../search/engine/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
-import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { caseCommand } from '../command-line.ts';
@@ -37,7 +30,7 @@ import type { FailureCase } from '../html/report-view.ts';
 import { type ChosenReporter, runReporters } from '../reporters/run-reporters.ts';
 import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
 import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../terminal.ts';
-import { keepCase, keepFailures, type KeepOptions } from './keep-failures.ts';
+import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
 import type { Limits } from './run-with-progress.ts';
 
 /** A finished campaign, with options for its summary. */
@@ -45,7 +38,6 @@ export interface Finished extends KeepOptions, Pick<Limits, 'guarantee'> {
   /** Only those in memory get a report, since a file may have millions; `capcheck report` writes one for it. */
   readonly results: Results;
   readonly ended: StopReason;
-  readonly shrink?: boolean;
   /** Whether a report is written even without failures. */
   readonly isReportWanted?: boolean;
   /** Additional failures for the report, from injected bugs. */
@@ -60,10 +52,10 @@ export async function finish(
 ): Promise<{ readonly summary: CampaignSummary; readonly code: number }> {
   let summary: CampaignSummary;
   try {
-    summary = await summarize({ ...finished, onProgress: (text) => terminal.err(`${text}\n`) }, terminal.signal);
+    summary = await summarize({ ...finished }, terminal);
   } catch (error) {
     // Still reports the results of all runs if writing fails, for example on a full disk.
-    runReporters(await summarize({ ...finished, directory: null }, AbortSignal.abort()), reporters, terminal);
+    runReporters(await summarize({ ...finished, directory: null }, terminal), reporters, terminal);
     throw error;
   }
   runReporters(summary, reporters, terminal);
@@ -73,35 +65,31 @@ export async function finish(
 }
 
 /** Saves the fastest run of each kind of failure, and writes the report if there are failures or one was requested. */
-export async function summarize(finished: Finished, signal: AbortSignal): Promise<CampaignSummary> {
+export async function summarize(finished: Finished, terminal: Terminal): Promise<CampaignSummary> {
   const { systems, directory, injected = [], ended, lastRun } = finished;
   const { head, numbers } = finished.results;
   const planned = numbers.countInShard(head.shard);
   const tally = new CampaignTally(systems, head);
   const results: RunResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
-  /** The cases of all failures that cannot be replayed, by `caseName`. */
-  const unreplayable = new Map<string, string>();
+  /** The failing runs that their plans might not give again. */
+  const originals: SeedResult[] = [];
   for (const whole of finished.results.outcomes()) {
     const outcome = narrowOutcome(whole, finished.guarantee);
     tally.add(outcome);
     if (!('result' in outcome)) continue;
     const { original, ...result } = outcome.result;
     results?.push(result);
-    if (original?.isReplayable !== false || directory === null) continue;
-    const system = systemNamed(systems, result.system);
-    unreplayable.set(caseName(result), await keepCase(system, directory, unpackRun(system, original)));
+    if (original !== undefined) originals.push(outcome.result);
   }
   const groups = tally.groups;
   const { canary } = tally;
   if (directory !== null && (groups.length > 0 || (canary?.groups.length ?? 0) > 0)) prepareDirectory(directory);
-  const kept = await keepFailures(finished, finished.shrink === false ? groups.map(undiagnosed) : await diagnose(finished, groups, signal));
-  const keptCanary = await keepFailures(finished, (canary?.groups ?? []).slice(0, 1).map(undiagnosed));
-  // The run for a page can be the first one that differs.
+  const kept = await keepFailures(finished, groups, terminal);
+  const keptCanary = await keepFailures({ ...finished, shrink: false }, (canary?.groups ?? []).slice(0, 1), terminal);
+  const otherCases = await keepOthers(finished, originals, kept.groups);
   const addNotes = (score: Score, system: string): Score => {
     const notes = kept.shown.flatMap(({ run, result }) =>
-      result.system !== system || run.unreplayable === undefined || unreplayable.has(caseName(result))
-        ? []
-        : [`seed ${result.seed}: ${run.unreplayable}`],
+      result.system !== system || run.unreplayable === undefined ? [] : [`seed ${result.seed}: ${run.unreplayable}`],
     );
     return notes.length === 0 ? score : { ...score, caveats: [...(score.caveats ?? []), ...notes] };
   };
@@ -129,7 +117,7 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
       own,
       addNotes(partialScore(own.score(), incomplete), setting.system),
       kept.groups,
-      unreplayable,
+      otherCases,
     ),
   );
   const scores = tally.systems.map(({ of: { system, variant, outsideFaultModel }, presets, tally: own }) => {
@@ -179,39 +167,13 @@ async function writeRunPage(
   return { directory, page: writeCasePage(caseFile, failure, system) };
 }
 
-/** With slow services, a diagnosis takes minutes. */
-const DIAGNOSIS_PROGRESS_MILLIS = 15_000;
-
-function diagnose(
-  { systems, deadline = Infinity, onProgress }: Finished,
-  groups: readonly FailureGroup[],
-  signal: AbortSignal,
-): Promise<readonly DiagnosedGroup[]> {
-  // Pages matter more, so they get at least half of the remaining time.
-  const end = (Date.now() + deadline) / 2;
-  const isOver = (): boolean => signal.aborted || hasPassed(end);
-  let printedAt = performance.now();
-  const necessaryOf = (group: FailureGroup) =>
-    necessaryFaults(systemNamed(systems, group.signature.system), group, isOver, () => {
-      if (performance.now() - printedAt < DIAGNOSIS_PROGRESS_MILLIS) return;
-      printedAt = performance.now();
-      const position = `failure ${groups.indexOf(group) + 1} of ${groups.length}`;
-      onProgress?.(`finding the faults that seed ${group.fastest.seed} needs (${position}); Ctrl-C skips this`);
-    });
-  return diagnoseGroups(groups, necessaryOf, signal);
-}
-
-function undiagnosed(group: FailureGroup): DiagnosedGroup {
-  return { ...group, necessary: null };
-}
-
 function scoreSetting(
   system: System,
   setting: Setting,
   tally: SettingTally,
   score: Score,
   kept: readonly KeptGroup[],
-  unreplayable: ReadonlyMap<string, string>,
+  otherCases: ReadonlyMap<string, string>,
 ): SettingScore {
   return {
     setting,
@@ -221,7 +183,7 @@ function scoreSetting(
     failures: tally.failures.map(({ seed, guarantees }) => {
       const request = { ...setting, seed };
       const group = kept.find(({ fastest }) => fastest.seed === seed && nameSetting(fastest) === nameSetting(setting));
-      const caseFile = group?.caseFile ?? unreplayable.get(caseName(request)) ?? null;
+      const caseFile = group?.caseFile ?? otherCases.get(caseName(request)) ?? null;
       const reproduce = caseFile === null ? replayCommand(system, request) : caseCommand(system, 'replay', caseFile);
       return { seed, guarantees, caseFile, reproduce };
     }),

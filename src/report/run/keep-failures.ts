@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { requestOf } from '../../definition/plan.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { formatWitness } from '../../history/text/part.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
-import type { DiagnosedGroup } from '../../search/campaign/failure-groups.ts';
+import { absorb, explains, type FailureGroup } from '../../search/campaign/failure-groups.ts';
 import type { KeptGroup } from '../../search/campaign/summary.ts';
 import { caseOf, readCaseFile, writeCase } from '../../search/cases/case-file.ts';
 import { causeFile } from '../../search/cases/cause-file.ts';
@@ -16,14 +17,19 @@ import type { BrokenRun, SeedResult } from '../../search/engine/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';
+import type { RunResult } from '../../search/plans/run-result.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
+import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
 import { hasPassed } from '../../support/deadline.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { caseCommand } from '../command-line.ts';
-import { witnessOf } from '../html/case/case-view.ts';
+import { neededFaults, witnessOf } from '../html/case/case-view.ts';
 import { failureHeadline, violationSentence } from '../html/case/headline.ts';
-import type { FailureCase } from '../html/report-view.ts';
+import { type FailureCase, isViolated } from '../html/report-view.ts';
 import { caseName, replayCommand } from '../reporters/text/reproduce.ts';
+import type { Terminal } from '../terminal.ts';
+import { ShrinkBudget } from './shrink-budget.ts';
 
 /** The saved runs, one for each group. */
 export interface KeptFailures {
@@ -42,45 +48,90 @@ export interface KeepOptions extends Pick<Catalog, 'systems'> {
   readonly deadline?: number;
   /** The last run, if runs were saved. */
   readonly lastRun?: CheckedRun | undefined;
-  /** Called before each run that takes seconds. */
-  readonly onProgress?: (message: string) => void;
+  /** Whether exact runs are shrunk. */
+  readonly shrink?: boolean;
 }
 
-type SavedCase = CheckedRun & { readonly caseFile: string };
+/** The files of a failing run. */
+interface SavedCase {
+  readonly caseFile: string;
+  /** That of the run in `caseFile`. */
+  readonly result: RunResult;
+  /** The same run, or a smaller one. */
+  readonly shown: FailureCase;
+}
 
-/** Writes a case file for the fastest run of each group, if a directory is given. */
-export async function keepFailures(options: KeepOptions, groups: readonly DiagnosedGroup[]): Promise<KeptFailures> {
+/**
+ * Writes a case file for the fastest run of each group, if a directory is given, and shrinks it. Groups that a shrunk case
+ * explains are merged into its own.
+ */
+export async function keepFailures(
+  options: KeepOptions,
+  groups: readonly FailureGroup[],
+  terminal: Terminal,
+): Promise<KeptFailures> {
   const broken: BrokenRun[] = [];
-  const cases = new Map<string, FailureCase>();
-  const kept: KeptGroup[] = [];
-  for (const group of groups) {
-    const { fastest, signature } = group;
-    const system = systemNamed(options.systems, signature.system);
-    const name = caseName(fastest);
-    if (!cases.has(name)) {
-      const saved = await recoverCase(system, fastest, options);
-      if (saved === undefined) {
-        const caseFile = keepPlan(system, options.directory, group);
-        const reproduce =
-          caseFile === null ? replayCommand(system, requestOf(fastest)) : caseCommand(system, 'replay', caseFile);
-        kept.push({ ...group, caseFile, hasPage: false, reproduce });
+  const cases = new Map<string, SavedCase | undefined>();
+  const kept = new Map<FailureGroup, KeptGroup>();
+  for (const [systemName, own] of groupBy(groups, ({ signature }) => signature.system)) {
+    const system = systemNamed(options.systems, systemName);
+    const isShrunk = options.shrink === true && isExact(system) && !capabilitiesOf(system).runsExperiments;
+    const budget = isShrunk ? new ShrinkBudget(system, terminal, options.deadline) : undefined;
+    for (const group of byImportance(system, own)) {
+      const cause = [...kept].find(([, one]) => one.necessary !== null && explains(one, one.necessary, group));
+      if (cause !== undefined) {
+        kept.set(cause[0], absorb(cause[1], group));
         continue;
       }
-      cases.set(name, withDiagnosis(system, { ...saved, codeVersion: codeVersion(system) }, groups));
-      if (saved.result.digest !== fastest.digest) broken.push(describeDivergence(fastest, saved));
+      const { fastest } = group;
+      const name = caseName(fastest);
+      if (!cases.has(name)) {
+        const saved = await recoverCase(system, group, options, budget, terminal);
+        cases.set(name, saved);
+        if (saved && saved.result.digest !== fastest.digest) broken.push(describeDivergence(fastest, saved.result));
+      }
+      const saved = cases.get(name);
+      const one = saved ? describeSaved(system, saved, group) : keepPlan(system, options.directory, group);
+      const smallest = one.shrunk?.caseFile ?? one.caseFile;
+      const isCutShort = one.shrunk === undefined ? budget?.isSpent === true : one.shrunk.end !== 'minimal';
+      kept.set(
+        group,
+        isCutShort && smallest !== null ? { ...one, shrinkCommand: caseCommand(system, 'shrink', smallest) } : one,
+      );
     }
-    const failure = cases.get(name)!;
-    const own = describeCase(system, failure, group);
-    kept.push({ ...group, ...own, reproduce: caseCommand(system, 'replay', own.caseFile) });
   }
-  return { groups: kept, shown: [...cases.values()], broken };
+  const shown = [...cases.values()].flatMap((saved) => saved?.shown ?? []);
+  return { groups: groups.flatMap((group) => kept.get(group) ?? []), shown, broken };
+}
+
+/** The main violations of their runs come first, and among them the most frequent. */
+function byImportance(system: System, groups: readonly FailureGroup[]): readonly FailureGroup[] {
+  const isMain = ({ fastest, signature }: FailureGroup): number =>
+    Number(witnessOf({ result: fastest }, system)?.guarantee === signature.guarantee);
+  return groups.toSorted((a, b) => isMain(b) - isMain(a) || b.runs - a.runs);
+}
+
+function describeSaved(system: System, { caseFile, shown }: SavedCase, group: FailureGroup): KeptGroup {
+  const own = describeCase(system, { ...shown, caseFile }, group);
+  if (shown.shrunk === undefined || own.headline === undefined)
+    return { ...group, ...own, necessary: null, reproduce: caseCommand(system, 'replay', own.caseFile) };
+  const { before, after, runs, end } = shown.shrunk;
+  const kinds = [...new Set(shown.run.plan.faults.map(({ kind }) => kind))].sort();
+  return {
+    ...group,
+    ...own,
+    necessary: neededFaults(shown) === undefined ? null : kinds,
+    message: formatWitness(witnessOf(shown, system)!.anomaly),
+    shrunk: { caseFile: shown.caseFile, before, after, runs, end },
+    reproduce: caseCommand(system, 'replay', shown.caseFile),
+  };
 }
 
 /** A page shows one violation of its run, or all causes of an atomicity test. */
 function describeCase(
   system: System,
   failure: FailureCase,
-  { signature }: DiagnosedGroup,
+  { signature }: FailureGroup,
 ): { caseFile: string; headline?: string } {
   const { caseFile, run } = failure;
   const witness = witnessOf(failure, system);
@@ -93,45 +144,84 @@ function describeCase(
 }
 
 /**
- * Engines return no traces. So an exact run is repeated, which also confirms its digest. Any other has its case already,
- * unless it could not be saved.
+ * Engines return no traces, so the exact run of a page is repeated, which also confirms its digest. Any other run has its
+ * case already, unless it could not be saved.
  */
 async function recoverCase(
   system: System,
-  result: SeedResult,
-  { directory, lastRun, deadline, onProgress }: KeepOptions,
+  { fastest: result, signature }: FailureGroup,
+  { directory, lastRun, deadline }: KeepOptions,
+  budget: ShrinkBudget | undefined,
+  terminal: Terminal,
 ): Promise<SavedCase | undefined> {
   if (directory === null) return undefined;
-  const { original, seed } = result;
-  const { runsExperiments } = capabilitiesOf(system);
-  const needsCase = isExact(system) && !(runsExperiments && result.directory !== undefined);
-  if (needsCase && (runsExperiments || hasPassed(deadline))) {
-    if (original === undefined) return undefined;
-    const checked = withSkippedFaults(system, unpackRun(system, original));
-    return { ...checked, caseFile: await keepCase(system, directory, checked) };
+  const savedAs = (caseFile: string, checked: CheckedRun): SavedCase => {
+    return { caseFile, result: checked.result, shown: { ...checked, caseFile, codeVersion: codeVersion(system) } };
+  };
+  const keep = async (checked: CheckedRun): Promise<SavedCase> => {
+    const counted = withSkippedFaults(system, checked);
+    return savedAs(await keepCase(system, directory, counted), counted);
+  };
+  const { runsExperiments, isSlow } = capabilitiesOf(system);
+  if (!isExact(system) || (runsExperiments && result.directory !== undefined)) {
+    if (result.directory === undefined) return undefined;
+    const caseFile = join(result.directory, CASE_FILE);
+    if (lastRun?.result.directory === result.directory) return savedAs(caseFile, lastRun);
+    return savedAs(
+      caseFile,
+      withSkippedFaults(system, await readSavedRun(system, caseFile, readCaseFile(caseFile).plan)),
+    );
   }
-  if (needsCase) {
-    if (original?.isReplayable === true) onProgress?.(`tracing seed ${seed} for its page`);
-    const traced = await (original === undefined
-      ? runPlan(system, drawPlan(system, requestOf(result)), { trace: true })
-      : confirmFailure(system, unpackRun(system, original), { trace: true }));
-    const checked = withSkippedFaults(system, traced);
-    return { ...checked, caseFile: await keepCase(system, directory, checked) };
+  const original = result.original && unpackRun(system, result.original);
+  if (runsExperiments || hasPassed(deadline)) return original && keep(original);
+  const first = original ?? (await runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
+  if (budget?.isSpent === false && first.run.digest === result.digest) {
+    // The case must survive if the command is killed while it shrinks.
+    const saved = await keep(first);
+    const smallest = await budget.shrink(first.run, { guarantee: signature.guarantee, kind: signature.anomaly });
+    if (smallest !== undefined) {
+      const { shown } = savedAs(shrunkFile(saved.caseFile), smallest);
+      await saveRun(system, shown.caseFile, smallest, smallest.shrunk);
+      return { ...saved, shown };
+    }
   }
-  if (result.directory === undefined) return undefined;
-  const caseFile = join(result.directory, CASE_FILE);
-  if (lastRun?.result.directory === result.directory) return { ...lastRun, caseFile };
-  return { ...withSkippedFaults(system, await readSavedRun(system, caseFile, readCaseFile(caseFile).plan)), caseFile };
+  if (isSlow) terminal.err(`tracing seed ${result.seed} for its page\n`);
+  return keep(await confirmFailure(system, first, { trace: true }));
 }
 
-/** Writes the case of an exact run that there was no time to repeat, and returns its path. */
-function keepPlan(system: System, directory: string | null, { fastest, signature }: DiagnosedGroup): string | null {
-  if (directory === null || !isExact(system)) return null;
+/** Writes the case of an exact run that there was no time to repeat. */
+function keepPlan(system: System, directory: string | null, group: FailureGroup): KeptGroup {
+  const { fastest, signature } = group;
+  const kept = { ...group, necessary: null, hasPage: false } as const;
+  if (directory === null || !isExact(system))
+    return { ...kept, caseFile: null, reproduce: replayCommand(system, requestOf(fastest)) };
   const caseFile = join(directory, 'cases', caseName(fastest));
   const expected = { guarantee: signature.guarantee, kind: signature.anomaly };
   makeFolderFor(caseFile);
   writeCase(caseFile, { format: 'capcheck-case/1', plan: drawPlan(system, requestOf(fastest)), expected });
-  return caseFile;
+  return { ...kept, caseFile, reproduce: caseCommand(system, 'replay', caseFile) };
+}
+
+/**
+ * Saves the failures of supervised processes that have no page, since no second run has shown that they repeat. Returns
+ * their cases by `caseName`.
+ */
+export async function keepOthers(
+  { systems, directory }: KeepOptions,
+  results: readonly SeedResult[],
+  groups: readonly KeptGroup[],
+): Promise<ReadonlyMap<string, string>> {
+  const kept = new Set(groups.map(({ fastest }) => caseName(fastest)));
+  const cases = new Map<string, string>();
+  for (const result of results.filter(isViolated)) {
+    const [system, name] = [systemNamed(systems, result.system), caseName(result)];
+    if (directory === null || kept.has(name) || capabilitiesOf(system).runsExperiments) continue;
+    const caseFile = join(directory, 'cases', 'others', name.replace(/\.json$/, `-${result.digest}.json`));
+    makeFolderFor(caseFile);
+    await saveRun(system, caseFile, unpackRun(system, result.original!));
+    cases.set(name, caseFile);
+  }
+  return cases;
 }
 
 /** Writes the case of a run into a directory of results, and returns its path. */
@@ -146,20 +236,9 @@ export async function keepCase(system: System, directory: string, checked: Check
   return caseFile;
 }
 
-/**
- * Adds the fault kinds required by the violation on the page. Other violations in the run may require different ones.
- */
-function withDiagnosis(system: System, failure: FailureCase, groups: readonly DiagnosedGroup[]): FailureCase {
-  const { result } = failure;
-  const reported = witnessOf(failure, system)?.guarantee;
-  const { necessary = null } =
-    groups.find(({ fastest, signature }) => fastest.digest === result.digest && signature.guarantee === reported) ?? {};
-  return necessary === null ? failure : { ...failure, neededKinds: necessary };
-}
-
-function describeDivergence(result: SeedResult, again: CheckedRun): BrokenRun {
-  const { firstEvent, lastEvent } = findDivergence(result, again.result) ?? { firstEvent: 0, lastEvent: 0 };
-  const digests = `digest ${again.result.digest}, not ${result.digest}`;
+function describeDivergence(result: SeedResult, again: RunResult): BrokenRun {
+  const { firstEvent, lastEvent } = findDivergence(result, again) ?? { firstEvent: 0, lastEvent: 0 };
+  const digests = `digest ${again.digest}, not ${result.digest}`;
   const message = `the run diverged when repeated (${digests}): the first difference is among events ${firstEvent} to ${lastEvent}.`;
   return { request: requestOf(result), message };
 }

@@ -5,7 +5,13 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import type { Results } from '../../search/campaign/memory-results.ts';
 import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
-import { chooseQueue, chooseWorkers, type EngineOptions, localEngine } from '../../search/engine/choose-engine.ts';
+import {
+  chooseQueue,
+  chooseWorkers,
+  engineAfterTrial,
+  type EngineOptions,
+  localEngine,
+} from '../../search/engine/choose-engine.ts';
 import { inPlaceEngine, tuneV8, tuneV8ForFewRuns } from '../../search/engine/engine.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
@@ -24,6 +30,8 @@ export const DEFAULT_SLOW_SEEDS = 10;
 export interface PerformOptions extends EngineOptions, Omit<Limits, 'stopsIfBroken'> {
   /** Whether each run is saved when it happens. Runs in real time always are. */
   readonly save?: boolean;
+  /** Whether failures are shrunk. Default: true. */
+  readonly shrink?: boolean;
   /** The directory of results. */
   readonly out?: string;
 }
@@ -54,6 +62,7 @@ export async function performRuns(
     results,
     directory,
     isReportWanted,
+    shrink: options.shrink !== false,
     deadline,
     ...(guarantee && { guarantee }),
   };
@@ -65,7 +74,12 @@ export async function performRuns(
     const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
     const engine =
       url === undefined
-        ? localEngine(catalog, chooseWorkers(options), runs, deadline)
+        ? (capabilitiesOf(systems[0]!).triesFirstPlan ? engineAfterTrial : localEngine)(
+            catalog,
+            chooseWorkers(options),
+            runs,
+            deadline,
+          )
         : await bullmqEngine(url, head.codeVersion, note);
     return { ...finished, ended: await runWithProgress(results, engine, limits, terminal) };
   }

@@ -24,6 +24,8 @@ export interface TestOptions {
   readonly scenario?: string;
   /** Duration of the operations and faults in each run. Default: the test's. */
   readonly timeLimitMillis?: number;
+  /** Whether a failure is shrunk. Default: true, unless the test expects a violation. */
+  readonly shrink?: boolean;
   /** Directory for cases and pages. Default: `reports`, written only if a run fails or is live. */
   readonly out?: string;
   /** Stops the runs. Those that have finished are still reported. */
@@ -51,6 +53,7 @@ const OPTIONS = {
   faults: undefined,
   scenario: undefined,
   timeLimitMillis: undefined,
+  shrink: undefined,
   out: undefined,
   signal: undefined,
 };

@@ -12,7 +12,7 @@ import { hasPassed } from '../../support/deadline.ts';
 import { startProgress } from '../progress.ts';
 import type { Terminal } from '../terminal.ts';
 
-/** Failures end a search before its deadline, to leave time for their diagnoses and pages: that of this many runs each. */
+/** Failures end a search before its deadline, to leave time for shrinking and pages: that of this many runs each. */
 const RESERVED_RUNS = 20;
 const MAX_RESERVED_SHARE = 0.25;
 

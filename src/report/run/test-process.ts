@@ -6,9 +6,11 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
+import { savingLogs } from '../../search/cases/logs.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
+import { DEFAULT_DIRECTORY } from '../folders.ts';
 import { guardExitCode } from '../guard-exit-code.ts';
 import type { ChosenReporter } from '../reporters/run-reporters.ts';
 import { EXIT_USAGE, processTerminal, type Terminal } from '../terminal.ts';
@@ -35,7 +37,9 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
   const needsOneSeed = live || capabilities.every(({ runsExperiments }) => runsExperiments);
   const last = seeds?.[1] ?? (needsOneSeed ? first : isSlow ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS);
   const results = new MemoryResults(composeHead(catalog, settings, { first, last }));
-  const finished = await performRuns(catalog, results, { ...options, bail: 1 }, terminal);
+  const { shrink = systemsOf(catalog, settings).some(({ expectedVerdict }) => expectedVerdict !== 'violated') } =
+    options;
+  const finished = await performRuns(catalog, results, { ...options, shrink, bail: 1 }, terminal);
   const reporters: readonly ChosenReporter[] = [
     { name: 'console', file: undefined, isVerbose: false },
     { name: 'json', file: resultFile, isVerbose: false },
@@ -47,7 +51,8 @@ process.setSourceMapsEnabled(true);
 const terminal = processTerminal();
 await guardExitCode(terminal, [], async () => {
   try {
-    return await runJob((await json(process.stdin)) as TestJob, terminal);
+    const job = (await json(process.stdin)) as TestJob;
+    return await savingLogs(job.out ?? DEFAULT_DIRECTORY, () => runJob(job, terminal));
   } catch (error) {
     terminal.err(`capcheck: ${error instanceof Error ? error.message : String(error)}${placeInUserCode(error)}\n`);
     return EXIT_USAGE;

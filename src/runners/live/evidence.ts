@@ -4,7 +4,7 @@ import type { Ending, RunOutput } from '../../definition/run.ts';
 import { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { formatLastOutput } from '../../history/text/last-output.ts';
+import { formatOutput } from '../../history/text/last-output.ts';
 import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
@@ -43,7 +43,10 @@ export class Evidence {
   }
 
   lastOutputOf(node: string): string {
-    return formatLastOutput(this.#lines.flatMap((line) => (line.node === node ? [line.text] : [])));
+    return formatOutput(
+      this.#lines.flatMap((line) => (line.node === node ? [{ ...line, micros: 0 }] : [])),
+      false,
+    );
   }
 
   run(ending: Ending | undefined): RunOutput {

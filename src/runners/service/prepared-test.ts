@@ -21,7 +21,6 @@ import {
 } from '../../definition/tests/test.ts';
 import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
-import type { OutputLine } from '../../history/text/output-lines.ts';
 import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import type { Host } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/simulation.ts';
@@ -49,8 +48,6 @@ import { checkColdStart, coldSetupMicros, servicePhases, type Survey, turnsOf } 
 const MIN_MIGRATION_MICROS = 100_000;
 /** Runs begin this long after the migration, so that its timestamps lie in the past and its leases have expired. */
 const MIGRATED_AGE_MICROS = 3_600_000_000;
-
-type LineListener = (line: Pick<OutputLine, 'node' | 'stream' | 'text'>) => void;
 
 interface WatchedOptions extends SimulateOptions, Pick<RunOptions, 'onProgress'> {
   readonly onEvent: () => void;
@@ -91,6 +88,8 @@ function mayHang({ faults }: Plan, { recorder: { operations } }: Simulation): bo
 }
 
 class PreparedTest {
+  /** That of the latest simulation. */
+  output: LastOutput = new LastOutput();
   readonly #test: ServiceTest;
   readonly #system: System;
   /** By role. */
@@ -148,20 +147,17 @@ class PreparedTest {
   #runExperiments(plan: Plan, options: WatchedOptions): RunOutput {
     const test = this.#test;
     const { onProgress } = options;
-    const output: OutputLine[] = [];
     onProgress?.(`starting ${Object.keys(test.nodes).join(', ')}`);
     const run = runPhases(plan, { ...options, system: this.#system }, (simulation) => {
       const calls = new CallLayer(test);
-      const onLine: LineListener = (line) =>
-        output.push({ ...line, micros: simulation.kernel.nowMicros, operation: -1 });
-      const { cluster, operator } = this.#assemble(simulation, plan, false, { ...options, calls, onLine });
+      const { cluster, operator } = this.#assemble(simulation, plan, false, { ...options, calls });
       cluster.run(() => {
         operator?.start();
         simulateExperiments(simulation, cluster, { test, plan, calls, onProgress, sharedModules: this.#sharedModules });
       });
       this.#noteWiring(simulation, cluster);
     });
-    return { ...run, output };
+    return { ...run, output: this.output.lines };
   }
 
   #runClients(plan: Plan, options: WatchedOptions): RunOutput {
@@ -188,6 +184,7 @@ class PreparedTest {
         operator?.start(survey?.first.listeners);
         if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
         else setup.run();
+        this.output.endStartUp(simulation.kernel.setupMicros);
         for (const node of this.#nodes.values()) node.syncDisks?.();
         const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
         const inputs = test.workload.inputs?.();
@@ -212,7 +209,12 @@ class PreparedTest {
       this.#noteWiring(simulation, cluster);
     });
     const counted = plan.faults.some(({ kind }) => kind === 'lost-call') && { calls: watch!.counts() };
-    return { ...run, ...counted, ...(waits.length > 0 && { waits }) };
+    return {
+      ...run,
+      ...counted,
+      ...(waits.length > 0 && { waits }),
+      ...(options.keepsOutput && { output: this.output.lines }),
+    };
   }
 
   /** A service that misses its store, for example because it reads another variable, may still answer. */
@@ -241,7 +243,9 @@ class PreparedTest {
     // Behind a front, each request would appear a second time.
     const hasFront = (host: string): boolean => test.nodes[roles.get(host) ?? '']?.supervised?.front !== undefined;
     const shown = messages.filter(({ from, to }) => ![from, to].includes(HOOK_HOST) && !(from === to && hasFront(to)));
-    const described = describeTraffic(shown, protocolOf, dirname(test.file));
+    const commands = supervisedRolesOf(test).filter((role) => test.nodes[role]!.isStore !== true);
+    const isCommand = (host: string): boolean => commands.includes(roles.get(host) ?? '');
+    const described = describeTraffic(shown, protocolOf, dirname(test.file), isCommand);
     return {
       messages: described.filter(({ sentMicros, from, to }) => sentMicros >= 0 && ![from, to].includes(SETUP_HOST)),
       annotations,
@@ -270,32 +274,23 @@ class PreparedTest {
     simulation: Simulation,
     plan: Plan | undefined,
     isMigrated: boolean,
-    {
-      onEvent,
-      interrupt = false,
-      calls,
-      onLine,
-    }: WatchedOptions & Pick<ClusterOptions, 'calls'> & { readonly onLine?: LineListener },
+    { onEvent, interrupt = false, calls }: WatchedOptions & Pick<ClusterOptions, 'calls'>,
   ): { cluster: Cluster; operator?: RoleOperator } {
     const test = this.#test;
-    const output = supervisedRolesOf(test).length > 0 ? new LastOutput() : undefined;
+    const output = (this.output = new LastOutput());
+    const hasOperator = supervisedRolesOf(test).length > 0;
     const cluster = new Cluster(simulation, {
       // The operator has seen its hosts ready, however soon a fault follows.
-      mayNeverStart: plan !== undefined && (plan.isColdStart === true || output !== undefined),
+      mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
       isInterrupted: interrupt,
       aliases: aliasesOf(test),
       ...(calls && { calls, recordsCalls: isAtomic(test) }),
-      onOutput:
-        (output ?? onLine) &&
-        ((node, stream, lines) => {
-          for (const text of lines.match(/.+/g) ?? []) {
-            output?.add(node, text);
-            onLine?.({ node, stream, text });
-          }
-        }),
+      onOutput(node, stream, lines) {
+        for (const text of lines.match(/.+/g) ?? []) output.add(node, text, stream, simulation.kernel.nowMicros);
+      },
     });
     this.#addServers(simulation, cluster, plan?.seed ?? 0, isMigrated, onEvent);
-    if (output === undefined) return { cluster };
+    if (!hasOperator) return { cluster };
     return {
       cluster,
       operator: new RoleOperator(simulation, cluster, { test, sharedModules: this.#sharedModules, output }),

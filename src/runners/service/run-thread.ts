@@ -1,10 +1,10 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOptions, RunOutput } from '../../definition/run.ts';
+import { ErrorWithLogs } from '../../definition/tests/error-with-logs.ts';
 import type { TestOrigin } from '../../definition/tests/test.ts';
 import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
-import { InvalidTestError } from '../../support/module-error.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import {
   type PlainRun,
@@ -47,9 +47,13 @@ export class RunThread {
   }
 
   /** @throws InvalidTestError for an invalid test; Error if the run failed or made no progress */
-  simulate(plan: Plan, { log, trace, deviable, breakpoint, interrupt, onProgress }: RunOptions): RunOutput {
+  simulate(
+    plan: Plan,
+    { log, trace, keepsOutput, deviable, breakpoint, interrupt, onProgress }: RunOptions,
+  ): RunOutput {
     const options = {
       ...(trace && { trace }),
+      ...(keepsOutput && { keepsOutput }),
       ...(deviable && { deviable }),
       ...(breakpoint && { breakpoint }),
       ...(interrupt && { interrupt }),
@@ -70,7 +74,8 @@ export class RunThread {
   #ask(request: RunRequest, log?: EventLog, onProgress?: RunOptions['onProgress']): PlainRun | Survey {
     const reply = this.#exchange(request, onProgress);
     for (const entry of reply.log) log?.entries.push(entry);
-    if ('error' in reply) throw reply.isInvalidTest ? new InvalidTestError(reply.error) : new Error(reply.error);
+    if ('error' in reply)
+      throw reply.isInvalidTest ? new ErrorWithLogs(reply.error, reply.output) : new Error(reply.error);
     return reply.result;
   }
 

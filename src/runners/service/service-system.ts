@@ -32,7 +32,13 @@ export function serviceSystem(test: ServiceTest): System {
   const runner = {
     name: 'service',
     replay: 'exact',
-    capabilities: { usesKernelNetwork: true, canInspect: true, isSlow: hasCommands, mayDiverge: hasCommands },
+    capabilities: {
+      usesKernelNetwork: true,
+      canInspect:
+        !hasCommands || Object.values(test.nodes).some((node) => !isSupervised(node) && node.isStore !== true),
+      isSlow: hasCommands,
+      mayDiverge: hasCommands,
+    },
     advice: {
       // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
       divergence: 'A service, a package or Node has probably changed since.',
@@ -52,9 +58,10 @@ export function serviceSystem(test: ServiceTest): System {
     measure: (isColdStart) => fitTiming(test, () => (survey ??= thread().survey()), isColdStart),
     runner: {
       ...runner,
+      capabilities: { ...runner.capabilities, triesFirstPlan: true },
       supports: (kind) => supportsFault(test, kind),
       run: (plan, options) => trial.run(plan, options),
-      tryOut: (plan, { deadline }, drawFirst) => trial.check(plan, drawFirst?.(), deadline),
+      tryOut: (plan, { deadline, trace }, drawFirst) => trial.check(plan, drawFirst?.(), deadline, trace),
     },
   });
 }

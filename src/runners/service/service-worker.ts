@@ -49,7 +49,8 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
     const cause = thrown instanceof Error ? thrown.cause : undefined;
     const error = isOfTest(cause) ? cause : thrown;
     const isInvalidTest = isOfTest(error) || (prepared.status === 'rejected' && !(error instanceof InternalError));
-    return { error: error instanceof Error ? error.message : String(error), isInvalidTest, log: log.entries };
+    const output = prepared.status === 'fulfilled' ? prepared.value.output.lines : [];
+    return { error: error instanceof Error ? error.message : String(error), isInvalidTest, output, log: log.entries };
   }
 }
 

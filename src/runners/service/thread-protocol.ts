@@ -3,6 +3,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
 import type { TestOrigin } from '../../definition/tests/test.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import type { OutputLine } from '../../history/text/output-lines.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { Survey } from './timing.ts';
 
@@ -42,6 +43,7 @@ export type RunReply = { readonly log: readonly LoggedEvent[] } & (
   | { readonly result: PlainRun | Survey }
   | {
       readonly error: string;
+      readonly output: readonly OutputLine[];
       /** Whether the test file or a service is at fault, as opposed to this package. */
       readonly isInvalidTest: boolean;
     }

@@ -4,15 +4,14 @@ import { describeCommonError, describeKindsWithout } from '../../checkers/core/u
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
 import { functionNameOf } from '../../definition/tests/call-types.ts';
+import { ErrorWithLogs } from '../../definition/tests/error-with-logs.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import { outputOf } from '../../history/text/output-lines.ts';
+import { formatOutput } from '../../history/text/last-output.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError, ModuleError } from '../../support/module-error.ts';
-
-const LOG_LINES_SHOWN = 20;
 
 /** A plan whose operations before the final ones are spread over a number of clients, so that it overloads nothing. */
 function withClients(plan: Plan, count: number): Plan {
@@ -35,15 +34,15 @@ export class Trial {
   }
 
   /** @throws as `checkTrialRun` */
-  check(faultless: Plan, first: Plan | undefined, deadline?: number): void {
-    if (first !== undefined && (this.#works(first, faultless) || hasPassed(deadline))) return;
-    checkTrialRun(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options), deadline);
+  check(faultless: Plan, first: Plan | undefined, deadline?: number, trace = false): void {
+    if (first !== undefined && (this.#works(first, faultless, trace) || hasPassed(deadline))) return;
+    checkTrialRun(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options));
   }
 
   /** Runs the first plan, and keeps its output or its error for `run`. A second attempt might hide that error. */
-  #works(plan: Plan, faultless: Plan): boolean {
+  #works(plan: Plan, faultless: Plan, trace: boolean): boolean {
     try {
-      const output = this.#run(plan, {});
+      const output = this.#run(plan, { trace });
       this.#first = { plan, output };
       if (!performsAll(output.history, faultless) || problemsOf(output.history).length > 0) return false;
       // The workload defines the shape of results. The test's own guarantees check this history with its seed.
@@ -61,7 +60,8 @@ export class Trial {
     const first = this.#first;
     this.#first = undefined;
     const isKnown =
-      ![trace, log, deviable, breakpoint, interrupt].some(Boolean) && isDeepStrictEqual(first?.plan, plan);
+      ![trace === true && first?.output?.trace === undefined, log, deviable, breakpoint, interrupt].some(Boolean) &&
+      isDeepStrictEqual(first?.plan, plan);
     if (!isKnown) return this.#run(plan, options);
     if (first!.output === undefined) throw first!.error;
     return first!.output;
@@ -82,27 +82,19 @@ function problemsOf(history: History): readonly string[] {
 /**
  * Checks that the test works without faults.
  *
- * @throws ModuleError if most operations, or all of some kind, ended in an error or a timeout, with the nodes' last
+ * @throws ModuleError if most operations, or all of some kind, ended in an error or a timeout, with the nodes'
  *   output; or if a client function returned a value that the guarantees cannot read
  */
-export function checkTrialRun(
-  test: ServiceTest,
-  run: (options: SimulateOptions) => RunOutput,
-  deadline?: number,
-): void {
-  const { history, waits = [] } = run({});
+export function checkTrialRun(test: ServiceTest, run: (options: SimulateOptions) => RunOutput): void {
+  const { history, waits = [], output = [] } = run({ keepsOutput: true });
   const problems = problemsOf(history);
   if (problems.length === 0) return checkResults(test, history);
-  // A trace doubles the time of a run, so only a broken test pays for it.
-  const trace = hasPassed(deadline) ? undefined : run({ trace: true }).trace;
-  const output = (trace === undefined ? [] : outputOf(trace)).map(({ node, text }) => `  ${node} | ${text}`);
-  const distinct = [...new Set(output)].slice(0, LOG_LINES_SHOWN);
   const lines = [
     ...problems.map((problem) => `  ${problem}`),
     ...[...caveatsOf(history), ...waits].map((note) => `  note: ${note}`),
-    ...(distinct.length > 0 ? ['Output:', ...distinct] : []),
+    ...(output.length > 0 ? [formatOutput(output).trimStart()] : []),
   ];
-  throw new ModuleError([`test ${test.name} does not work even without faults:`, ...lines].join('\n'));
+  throw new ErrorWithLogs([`test ${test.name} does not work even without faults:`, ...lines].join('\n'), output);
 }
 
 function isAnswered({ outcome, completion }: Invocation): boolean {

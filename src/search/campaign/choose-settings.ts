@@ -42,7 +42,7 @@ export interface PlanOptions {
 export function chooseSettings(
   catalog: Catalog,
   given: readonly string[],
-  flags: PlanOptions,
+  flags: PlanOptions & { readonly save?: boolean },
   firstSeed?: number,
   deadline: number = Infinity,
 ): readonly Setting[] {
@@ -58,7 +58,7 @@ export function chooseSettings(
     const { operations } = system.defaults ?? setting!;
     const drawFirst = firstSeed === undefined ? undefined : () => drawPlan(system, { ...setting!, seed: firstSeed });
     const trial = drawPlan(system, { seed: 0, preset: 'none', operations });
-    const returned: unknown = runner.tryOut?.(trial, { system, deadline }, drawFirst);
+    const returned: unknown = runner.tryOut?.(trial, { system, deadline, trace: flags.save === true }, drawFirst);
     if (returned instanceof Promise) {
       returned.catch(() => undefined);
       throw new ModuleError(`the runner of ${name} has an asynchronous tryOut(); it must be synchronous.`);

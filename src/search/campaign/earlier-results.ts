@@ -53,11 +53,16 @@ export async function confirmResults({ systems }: Catalog, file: ResultsFile): P
   const unconfirmed = new Set(systems.filter((one) => names.has(one.name) && one.runner?.replay === 'exact'));
   for (const outcome of file.outcomes()) {
     if (unconfirmed.size === 0) return;
-    if (!('result' in outcome) || outcome.result.original?.isReplayable === false) continue;
+    if (!('result' in outcome)) continue;
     const { result } = outcome;
     const system = systemNamed(systems, result.system);
     if (!unconfirmed.delete(system)) continue;
-    if ((await execute(system, drawPlan(system, requestOf(result)))).digest !== result.digest)
+    const repeat = async (): Promise<string> => (await execute(system, drawPlan(system, requestOf(result)))).digest;
+    const digest = await repeat();
+    // A failure that differs each time says nothing about the code.
+    if (digest !== result.digest && result.original !== undefined && digest !== (await repeat()))
+      unconfirmed.add(system);
+    else if (digest !== result.digest)
       throw new UsageError(
         `${file.path} is out of date: seed ${result.seed} of ${system.name} now gives another run. Start again with a different --out.`,
       );

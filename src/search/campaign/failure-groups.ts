@@ -1,21 +1,14 @@
-import { setImmediate } from 'node:timers/promises';
-import { type Plan, requestOf } from '../../definition/plan.ts';
-import { isExact } from '../../definition/systems/look-up.ts';
-import type { System } from '../../definition/systems/system.ts';
+import { isDeepStrictEqual } from 'node:util';
 import { formatWitness } from '../../history/text/part.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { SeedResult } from '../engine/run-batch.ts';
-import { drawPlan } from '../plans/draw-plan.ts';
 import { type RunResult, type Violation, violationsOf } from '../plans/run-result.ts';
-import { probe } from '../shrink/probe.ts';
 
 /** Failing runs with the same signature. */
 export interface FailureGroup {
   readonly signature: Signature;
   readonly runs: number;
-  /** The failing run with the fewest events, if possible among those that can be replayed. */
+  /** The failing run with the fewest events. */
   readonly fastest: SeedResult;
   readonly message: string;
 }
@@ -70,8 +63,7 @@ function addTo(alike: Map<string, Cluster>, violation: Violation, result: SeedRe
 }
 
 function isBetter(one: SeedResult, other: SeedResult): boolean {
-  const rank = ({ original }: SeedResult): number => Number(original?.isReplayable === false);
-  return (rank(one) - rank(other) || one.events - other.events) < 0;
+  return one.events < other.events;
 }
 
 /** A mutable group. */
@@ -127,81 +119,14 @@ export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'outsi
   readonly faults: readonly FaultKind[];
 }
 
-/** A group whose necessary faults were determined. */
-export interface DiagnosedGroup extends FailureGroup {
-  /** Kinds of faults that its fastest run needs to fail, sorted; null if they were not determined. */
-  readonly necessary: readonly FaultKind[] | null;
+/** Whether the runs of another group have the same violation, and all faults that this group is known to need. */
+export function explains({ signature }: FailureGroup, necessary: readonly FaultKind[], other: FailureGroup): boolean {
+  const isAlike = isDeepStrictEqual({ ...signature, faults: [] }, { ...other.signature, faults: [] });
+  return isAlike && necessary.every((kind) => other.signature.faults.includes(kind));
 }
 
-/** Maximum number of diagnosed groups. Each takes several runs per fault kind. */
-const MAX_GROUPS = 20;
-
-/**
- * Determines the necessary faults of the first groups, and merges groups that need the same ones, since their other
- * faults are irrelevant. An abort stops the diagnosis; the remaining groups stay as they are.
- */
-export async function diagnoseGroups(
-  groups: readonly FailureGroup[],
-  necessaryOf: (group: FailureGroup) => Promise<readonly FaultKind[] | null>,
-  signal: AbortSignal,
-): Promise<readonly DiagnosedGroup[]> {
-  const diagnosed: DiagnosedGroup[] = [];
-  for (const [i, group] of groups.entries()) {
-    // Gives signal handlers a chance to run.
-    await setImmediate();
-    const isDiagnosed = i < MAX_GROUPS && !signal.aborted;
-    diagnosed.push({ ...group, necessary: isDiagnosed ? await necessaryOf(group) : null });
-  }
-  return [...groupBy(diagnosed, keyOf).values()].map((alike) => alike.reduce(merge));
-}
-
-/** Groups without a diagnosis keep their own keys, since their signatures differ. */
-function keyOf({ signature, necessary }: DiagnosedGroup): string {
-  const { faults, system, variant, outsideFaultModel, guarantee, anomaly, cause } = signature;
-  return JSON.stringify([system, variant, outsideFaultModel, guarantee, anomaly, cause, necessary ?? { faults }]);
-}
-
-function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {
-  const faults = one.signature.faults.filter((kind) => other.signature.faults.includes(kind));
-  const { fastest, message, necessary } = isBetter(other.fastest, one.fastest) ? other : one;
-  return { signature: { ...one.signature, faults }, runs: one.runs + other.runs, fastest, message, necessary };
-}
-
-/**
- * The kinds of faults that the fastest run of a group needs for this failure, sorted. Removes kinds from its plan one
- * at a time until none can be removed. Each removal can enable others, since faults can hide each other's effects.
- * Null once `isOver`, and if runs cannot be repeated or take so long that this is left to `shrink`.
- *
- * @param onRun called before each run
- */
-export async function necessaryFaults(
-  system: System,
-  { signature, fastest }: FailureGroup,
-  isOver?: () => boolean,
-  onRun?: () => void,
-): Promise<readonly FaultKind[] | null> {
-  if (!isExact(system) || capabilitiesOf(system).isSlow) return null;
-  const { guarantee, anomaly: kind } = signature;
-  let enough = drawPlan(system, requestOf(fastest));
-  for (let before: Plan | undefined; before !== enough;) {
-    before = enough;
-    for (const spared of kindsOf(before)) {
-      onRun?.();
-      // Gives signal handlers a chance to run.
-      await setImmediate();
-      if (isOver?.() === true) return null;
-      const plan = withoutKind(enough, spared);
-      const { evidence } = await probe(system, { plan, signature: { guarantee, kind }, isControlled: false });
-      if (evidence !== undefined) enough = plan;
-    }
-  }
-  return kindsOf(enough);
-}
-
-function kindsOf({ faults }: Plan): readonly FaultKind[] {
-  return [...new Set(faults.map(({ kind }) => kind))].sort();
-}
-
-function withoutKind(plan: Plan, kind: FaultKind): Plan {
-  return { ...plan, faults: plan.faults.filter((fault) => fault.kind !== kind) };
+/** A group that also counts the runs of another. */
+export function absorb<Group extends FailureGroup>(group: Group, other: FailureGroup): Group {
+  const faults = group.signature.faults.filter((kind) => other.signature.faults.includes(kind));
+  return { ...group, signature: { ...group.signature, faults }, runs: group.runs + other.runs };
 }

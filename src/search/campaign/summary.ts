@@ -3,10 +3,12 @@ import type { Score } from '../../checkers/core/claims/scorecard.ts';
 import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { partOf } from '../../history/text/plain-text.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { BrokenRun } from '../engine/run-batch.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import type { SeedRange, Setting } from '../plans/setting.ts';
-import type { DiagnosedGroup } from './failure-groups.ts';
+import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
+import type { FailureGroup } from './failure-groups.ts';
 import type { MarkCount } from './mark-counts.ts';
 
 /**
@@ -68,7 +70,13 @@ export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'out
 }
 
 /** A group of failures with the saved case of its fastest run. */
-export interface KeptGroup extends DiagnosedGroup {
+export interface KeptGroup extends FailureGroup {
+  /** The kinds of faults that the shrunk case needs, sorted; null if they are not known. */
+  readonly necessary: readonly FaultKind[] | null;
+  /** Set if the run was shrunk. The message, the page and `reproduce` are then those of the smaller case. */
+  readonly shrunk?: Pick<ShrunkFrom, 'before' | 'after' | 'runs' | 'end'> & { readonly caseFile: string };
+  /** The command that continues shrinking, if the budget did not suffice. */
+  readonly shrinkCommand?: string;
   /** False if its run was not repeated for a page, for example after `--max-time`. */
   readonly hasPage?: false;
   /** Null if the file could not be written. */

@@ -61,7 +61,8 @@ function describeDifference(first: History, second: History): string {
   return `entry ${at} is ${clipped(ones[at]!, MAX_ENTRY_LENGTH)} here, and ${clipped(others[at]!, MAX_ENTRY_LENGTH)} there`;
 }
 
-function markUnreplayable({ run, result }: CheckedRun, difference: string): CheckedRun {
+/** @param difference completes "Another run of its plan …" */
+export function markUnreplayable({ run, result }: CheckedRun, difference: string): CheckedRun {
   const unreplayable = `The history is real, but cannot be replayed. Another run of its plan ${difference}`;
   const claimResult = { ...result.claimResult, caveats: [...(result.claimResult.caveats ?? []), unreplayable] };
   return { run: { ...run, unreplayable }, result: { ...result, claimResult } };
@@ -69,21 +70,26 @@ function markUnreplayable({ run, result }: CheckedRun, difference: string): Chec
 
 /** A run without its trace, in a form that can pass through threads, queues and results files. */
 export interface PackedRun {
-  readonly isReplayable: boolean;
   readonly json: string;
 }
 
-export function packRun({ history, trace: _, invokedAt: __, stacks = new Map(), ...rest }: Run): PackedRun {
-  const json = stringifyJson({ ...rest, stacks: [...stacks], operations: history.operations });
-  return { isReplayable: rest.unreplayable === undefined, json };
+export function packRun({ history, trace: _, invokedAt, stacks = new Map(), ...rest }: Run): PackedRun {
+  const json = stringifyJson({
+    ...rest,
+    stacks: [...stacks],
+    invokedAt: [...invokedAt],
+    operations: history.operations,
+  });
+  return { json };
 }
 
 /** Restores a run of `packRun`, and checks it again. */
 export function unpackRun(system: System, { json }: PackedRun): CheckedRun {
-  const { operations, stacks, plan, ...rest } = parseJson(json) as Pick<Run, 'plan'> & {
+  const { operations, stacks, invokedAt, plan, ...rest } = parseJson(json) as Pick<Run, 'plan'> & {
     readonly operations: readonly Operation[];
+    readonly invokedAt: readonly [number, number][];
     readonly stacks: readonly [number, string][];
   };
-  const output = { ...rest, stacks: new Map(stacks), history: new History(operations) };
+  const output = { ...rest, stacks: new Map(stacks), invokedAt: new Map(invokedAt), history: new History(operations) };
   return checkRun(system, completeRun(system, plan, output));
 }

@@ -103,19 +103,23 @@ async function blame(system: System, plan: Plan): Promise<string> {
 
 /**
  * Selects a failure of a case: that of `--guarantee`; by default, the one for which the case was shrunk, or else the one
- * that its variant causes. An exact case is run for this; any other has only its recorded verdicts.
+ * that its variant causes. Without a new run of the case, it uses the recorded verdicts.
  *
- * @throws UsageError for a case without this failure; and as `runCase`
+ * @throws UsageError for a case without this failure
  */
-export async function chooseFailure(opened: OpenedCase, [name, another]: readonly string[] = []): Promise<Signature> {
+export function chooseFailure(
+  opened: OpenedCase,
+  checked: CheckedRun | undefined,
+  [name, another]: readonly string[] = [],
+): Signature {
   const { path, system, recorded } = opened;
   const { plan, shrunk, expected = shrunk?.signature } = recorded;
   if (another !== undefined) throw new UsageError('this command takes only one --guarantee.');
   const known = [...system.claim.guarantees, INVARIANTS].map((guarantee) => guarantee.name);
   const requested = name === undefined ? undefined : parseName(`${plan.system} guarantee`, name, known);
   const wanted = requested ?? expected?.guarantee;
-  const signature = isExact(system)
-    ? signatureOf((await runCase(opened)).result.claimResult, system, plan.variant, wanted)
+  const signature = checked
+    ? signatureOf(checked.result.claimResult, system, plan.variant, wanted)
     : recordedSignatures(recorded).find(({ guarantee }) => guarantee === (wanted ?? guarantee));
   if (signature !== undefined) return signature;
   throw new UsageError(

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Interruption, type Race, type Trial, TRIAL } from '../../checkers/atomicity/experiment.ts';
+import { type Interruption, type Race, TRIAL, type Trial } from '../../checkers/atomicity/experiment.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
 import type { Plan } from '../../definition/plan.ts';
@@ -11,11 +11,10 @@ import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { readHistory } from '../../history/read.ts';
-import { formatLogLine, outputOf } from '../../history/text/output-lines.ts';
+import { outputOf } from '../../history/text/output-lines.ts';
 import { countOf, fileNameOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
@@ -25,7 +24,8 @@ import { withSkippedFaults } from '../plans/skipped-faults.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { caseOf, readJson, writeCase } from './case-file.ts';
 import { causeFile } from './cause-file.ts';
-import { confirmFailure, keepsOriginal } from './confirm-failure.ts';
+import { keepsOriginal } from './confirm-failure.ts';
+import { savingLogs, withFirstError, writeLogs } from './logs.ts';
 
 /** Options of `runAndSave`. */
 export interface SaveOptions extends Pick<RunOptions, 'signal' | 'onOperation' | 'onProgress'> {
@@ -67,29 +67,32 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
     checks.set(output, options.isDrawn === true ? withSkippedFaults(system, checked) : checked);
     return checks.get(output)!;
   };
-  const first = check(
-    await runnerOf(system).run(plan, {
-      system,
-      trace: !capabilitiesOf(system).runsExperiments,
-      directory: reserved.directory,
-      signal: AbortSignal.any([violation.signal, ...(signal ? [signal] : [])]),
-      ...(onProgress && { onProgress }),
-      onOperation(entry) {
-        onOperation?.(entry);
-        const violated = violation.signal.aborted ? undefined : findViolation(entry);
-        if (violated === undefined) return;
-        onProgress?.(`${violated} is violated; stopping`, entry.time);
-        violation.abort();
-      },
-      isViolated: (output) => check(output).result.claimResult.verdict === 'violated',
-    }),
+  const { run, result } = check(
+    await savingLogs(reserved.directory, () =>
+      runnerOf(system).run(plan, {
+        system,
+        trace: !capabilitiesOf(system).runsExperiments,
+        directory: reserved.directory,
+        signal: AbortSignal.any([violation.signal, ...(signal ? [signal] : [])]),
+        ...(onProgress && { onProgress }),
+        onOperation(entry) {
+          onOperation?.(entry);
+          const violated = violation.signal.aborted ? undefined : findViolation(entry);
+          if (violated === undefined) return;
+          onProgress?.(`${violated} is violated; stopping`, entry.time);
+          violation.abort();
+        },
+        isViolated: (output) => check(output).result.claimResult.verdict === 'violated',
+      }),
+    ),
   );
-  const { run, result } = await confirmFailure(system, first);
   const directory = await saveAnywhere(system, reserved, { run, result }, onProgress);
   const saved = { run, result: { ...result, ...(directory !== undefined && { directory }) } };
   options.onSaved?.(saved);
   if (run.ending?.type === 'failed' && result.claimResult.verdict !== 'violated')
-    throw new InvalidTestError(`${run.ending.message}${directory === undefined ? '' : `\nlogs: ${directory}`}`);
+    throw new InvalidTestError(
+      `${withFirstError(run.ending.message, run.output ?? [])}${directory === undefined ? '' : `\nlogs: ${directory}`}`,
+    );
   return saved;
 }
 
@@ -151,7 +154,8 @@ async function saveAnywhere(
     try {
       const folder = chooseFolder();
       await saveRun(system, join(folder, CASE_FILE), checked);
-      writeLogs(join(folder, 'logs'), checked.run);
+      const { output, trace } = checked.run;
+      writeLogs(folder, output ?? (trace ? outputOf(trace) : []));
       if (folder !== directory || checked.result.claimResult.verdict !== 'holds') return folder;
       // Another process may have removed one of them, and given its name to a new run.
       for (const earlier of earlierPasses) if (hasPassed(earlier)) rmSync(earlier, { recursive: true, force: true });
@@ -161,13 +165,6 @@ async function saveAnywhere(
       warn?.(`could not save the run: ${error instanceof Error ? error.message : String(error)}`);
     }
   return undefined;
-}
-
-function writeLogs(folder: string, { output, trace }: Run): void {
-  for (const [node, lines] of groupBy(output ?? (trace ? outputOf(trace) : []), (line) => line.node)) {
-    mkdirSync(folder, { recursive: true });
-    writeAtomically(join(folder, `${node}.log`), lines.map((line) => `${formatLogLine(line)}\n`).join(''));
-  }
 }
 
 /** A file that belongs to a case: `NAME.history.jsonl` for `NAME.json`, and `history.jsonl` for `case.json`. */

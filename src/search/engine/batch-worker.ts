@@ -11,7 +11,7 @@ const { systems } = await loadCatalog(modules);
 
 /** Entry point of a worker thread. */
 export default function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
-  return runBatch(systems, hasPassed(deadline) ? [] : requests, undefined, deadline);
+  return runBatch(systems, hasPassed(deadline) ? [] : requests);
 }
 
 /** The entry point for a task of `recall`. */

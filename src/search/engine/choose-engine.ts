@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
+import { setImmediate } from 'node:timers/promises';
 import type { System } from '../../definition/systems/system.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';
-import type { LocalEngine } from './engine.ts';
-import { inPlaceEngine, threadEngine } from './engine.ts';
+import { BATCHES_A_THREAD, type Engine, inPlaceEngine, type LocalEngine, threadEngine } from './engine.ts';
 
 /** Where runs are executed. */
 export interface EngineOptions {
@@ -38,9 +38,31 @@ export function localEngine(
 ): LocalEngine {
   const threads = Math.min(workers, runs);
   // After the deadline, only the first run is left, which this thread may have performed as a trial.
-  return threads > 1 && !hasPassed(deadline)
-    ? threadEngine(modules, threads, deadline)
-    : inPlaceEngine(systems, undefined, deadline);
+  return threads > 1 && !hasPassed(deadline) ? threadEngine(modules, threads, deadline) : inPlaceEngine(systems);
+}
+
+/**
+ * Like `localEngine`, for a test whose trial has performed the first run in this thread. Threads start only after its
+ * result, which may end the search.
+ */
+export function engineAfterTrial(catalog: Catalog, workers: number, runs: number, deadline?: number): Engine {
+  const here = inPlaceEngine(catalog.systems);
+  const threads = Math.min(workers, runs - 1);
+  if (threads <= 1) return here;
+  let first: ReturnType<Engine['perform']> | undefined;
+  let others: Engine | undefined;
+  return {
+    width: threads * BATCHES_A_THREAD,
+    batchRuns: 1,
+    async perform(batch, signal) {
+      if (first === undefined) return (first = here.perform(batch, signal));
+      await first;
+      // Lets the caller handle that result.
+      await setImmediate();
+      return signal.aborted ? [] : (others ??= threadEngine(catalog.modules, threads, deadline)).perform(batch, signal);
+    },
+    close: async () => others?.close(),
+  };
 }
 
 /** A prober for exact runs: on threads or, for one thread, in the calling thread. */

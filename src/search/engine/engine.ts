@@ -54,14 +54,14 @@ export function tuneV8ForFewRuns(): void {
 }
 
 /** An engine that runs all plans in the calling thread. With `saving`, it saves each run. */
-export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions, deadline?: number): LocalEngine {
+export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions): LocalEngine {
   return {
     width: 1,
     batchRuns: 1,
     perform: async (batch) => {
       // Gives timers and signal handlers a chance to run.
       await setImmediate();
-      return runBatch(systems, batch, saving, deadline);
+      return runBatch(systems, batch, saving);
     },
     recall: (task) => performRecallTask(systems, task),
     close: () => Promise.resolve(),
@@ -69,7 +69,7 @@ export function inPlaceEngine(systems: readonly System[], saving?: SaveOptions, 
 }
 
 /** One running and one waiting batch, so that no thread is idle between batches. */
-const BATCHES_A_THREAD = 2;
+export const BATCHES_A_THREAD = 2;
 
 /** Hardly any object outlives its run. With memory for several runs, a garbage collection finds few live objects. */
 const YOUNG_GENERATION_MB = 64;

@@ -3,11 +3,10 @@ import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { type PlanRequest, requestOf } from '../../definition/plan.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import { confirmFailure, keepsOriginal, type PackedRun, packRun } from '../cases/confirm-failure.ts';
+import { keepsOriginal, type PackedRun, packRun } from '../cases/confirm-failure.ts';
 import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
@@ -48,19 +47,17 @@ const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
  * Draws, runs and checks several plans sequentially. The outcomes are plain data, so they can be sent between threads.
  *
  * @param saving if given, each run is saved
- * @param deadline after it, a failure is not repeated to confirm it
  */
 export async function runBatch(
   systems: readonly System[],
   requests: readonly PlanRequest[],
   saving?: SaveOptions,
-  deadline?: number,
 ): Promise<readonly RunOutcome[]> {
   const outcomes: RunOutcome[] = [];
   for (const request of requests)
     try {
       const system = systemNamed(systems, request.system);
-      const { run, result } = await runRequest(system, request, saving, deadline);
+      const { run, result } = await runRequest(system, request, saving);
       const isKept = isExact(system) && keepsOriginal(system) && result.claimResult.verdict === 'violated';
       outcomes.push({
         result: {
@@ -79,17 +76,9 @@ export async function runBatch(
   return outcomes;
 }
 
-async function runRequest(
-  system: System,
-  request: PlanRequest,
-  saving: SaveOptions | undefined,
-  deadline: number | undefined,
-): Promise<CheckedRun> {
+async function runRequest(system: System, request: PlanRequest, saving: SaveOptions | undefined): Promise<CheckedRun> {
   const plan = drawPlan(system, request);
-  if (saving === undefined) {
-    const checked = withSkippedFaults(system, await runPlan(system, plan));
-    return hasPassed(deadline) ? checked : confirmFailure(system, checked);
-  }
+  if (saving === undefined) return withSkippedFaults(system, await runPlan(system, plan));
   const isLong = (plan.durationMicros ?? 0) > LONG_RUN_MICROS;
   const monitored = isLong ? system.claim.guarantees.map(({ name }) => name) : [];
   return runAndSave(system, plan, { ...saving, monitored, isDrawn: true });

@@ -1,4 +1,5 @@
 // A drawn fault at calls strikes dozens of messages. These passes reduce it to the ones that the failure needs.
+import type { Plan } from '../../definition/plan.ts';
 import { type Fault, type FaultOf, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
@@ -15,27 +16,26 @@ const byTime = (a: Fault, b: Fault): number => a.atMicros - b.atMicros;
  * Gives each strike a fault that names its message. The run stays the same. Each waits as long as the drawn fault did, so
  * it hits a later occurrence if its own disappears.
  */
-const nameMessages: Pass = {
-  name: 'calls',
-  begin: tryEach(({ plan, observedFaults }) => {
-    if (plan.faults.filter(isAtCalls).every(namesMessage)) return [];
-    let id = Math.max(...plan.faults.map((fault) => fault.id));
-    const faults = plan.faults.flatMap((fault): readonly Fault[] => {
-      if (!isAtCalls(fault) || namesMessage(fault)) return [fault];
-      return observedFaults
-        .filter((strike) => strike.fault === fault.id)
-        .map(({ atMicros, durationMicros, resolved }) => ({
-          ...fault,
-          id: ++id,
-          atMicros,
-          durationMicros: fault.atMicros + fault.durationMicros - atMicros,
-          message: resolved['message'] as string,
-          ...(fault.kind === 'stalled-call' && { micros: durationMicros }),
-        }));
-    });
-    return [{ ...plan, faults: faults.sort(byTime) }];
-  }),
-};
+export function withNamedMessages({ plan, observedFaults }: Best): Plan {
+  if (plan.faults.filter(isAtCalls).every(namesMessage)) return plan;
+  let id = Math.max(...plan.faults.map((fault) => fault.id));
+  const faults = plan.faults.flatMap((fault): readonly Fault[] => {
+    if (!isAtCalls(fault) || namesMessage(fault)) return [fault];
+    return observedFaults
+      .filter((strike) => strike.fault === fault.id)
+      .map(({ atMicros, durationMicros, resolved }) => ({
+        ...fault,
+        id: ++id,
+        atMicros,
+        durationMicros: fault.atMicros + fault.durationMicros - atMicros,
+        message: resolved['message'] as string,
+        ...(fault.kind === 'stalled-call' && { micros: durationMicros }),
+      }));
+  });
+  return { ...plan, faults: faults.sort(byTime) };
+}
+
+const nameMessages: Pass = { name: 'calls', begin: tryEach((best) => [withNamedMessages(best)]) };
 
 const dropMessages: Pass = {
   name: 'calls',

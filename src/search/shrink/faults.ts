@@ -38,6 +38,17 @@ function closeGaps(plan: Plan, kept: readonly Fault[]): Plan {
   return { ...plan, faults, durationMicros: Math.min(plan.durationMicros, busyUntil + pauseMicros) - removed };
 }
 
+/** Drops all faults at once. */
+export const dropAllFaults: Pass = { name: 'faults', begin: tryEach(({ plan }) => [{ ...plan, faults: [] }]) };
+
+/** Drops one fault at a time, which shows whether each is needed. */
+export const dropEachFault: Pass = { name: 'faults', begin: tryEach(({ plan }) => withoutEachFault(plan)) };
+
+/** For each fault, the plan without it. */
+export function withoutEachFault(plan: Plan): readonly Plan[] {
+  return plan.faults.map((_, i) => ({ ...plan, faults: plan.faults.toSpliced(i, 1) }));
+}
+
 /** Drops pairs of faults, for pairs in which one fault undoes the other. */
 export const dropFaultPairs: Pass = {
   name: 'pairs of faults',

@@ -1,25 +1,36 @@
 import type { Plan } from '../../definition/plan.ts';
+import { scalarsOf } from '../../history/mentions.ts';
 import type { Topology } from '../../simulation/topology.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { withoutServer } from './faults.ts';
-import { dropInChunks, type Pass, tryEach } from './pass.ts';
+import { dropInChunks, type Droppable, type Pass, tryEach } from './pass.ts';
 
 /** Minimum number of voters in a shrunk cluster. With fewer, a majority is trivial. */
 const MIN_VOTERS = 3;
 
+const IDLE_CLIENTS: Droppable<string> = {
+  itemsOf: ({ plan }) => {
+    const busy = new Set(plan.operations.map(({ client }) => client));
+    const idle = plan.topology.clients.map(({ name }) => name).filter((name) => !busy.has(name));
+    return idle.length < plan.topology.clients.length ? idle : idle.slice(1);
+  },
+  without: ({ plan }, dropped) => {
+    const clients = plan.topology.clients.filter(({ name }) => !dropped.has(name));
+    return { ...plan, topology: { ...plan.topology, clients }, ...prioritiesWithout(plan, dropped) };
+  },
+};
+
 /** Drops clients without operations, but keeps at least one client. */
-export const dropIdleClients: Pass = {
+export const dropIdleClients: Pass = { name: 'idle clients', begin: dropInChunks(IDLE_CLIENTS) };
+
+/** The same in a single attempt. */
+export const dropAllIdleClients: Pass = {
   name: 'idle clients',
-  begin: dropInChunks<string>({
-    itemsOf: ({ plan }) => {
-      const busy = new Set(plan.operations.map(({ client }) => client));
-      const idle = plan.topology.clients.map(({ name }) => name).filter((name) => !busy.has(name));
-      return idle.length < plan.topology.clients.length ? idle : idle.slice(1);
-    },
-    without: ({ plan }, dropped) => {
-      const clients = plan.topology.clients.filter(({ name }) => !dropped.has(name));
-      return { ...plan, topology: { ...plan.topology, clients }, ...prioritiesWithout(plan, dropped) };
-    },
+  begin: tryEach((best) => {
+    const idle = IDLE_CLIENTS.itemsOf(best);
+    // A case is invalid if one of its faults names a missing node.
+    const named = new Set(scalarsOf(best.plan.faults).map(({ text }) => text));
+    return [IDLE_CLIENTS.without(best, new Set(idle.filter((name) => !named.has(name))))];
   }),
 };
 

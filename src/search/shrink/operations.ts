@@ -66,6 +66,8 @@ export function keepOperations({ plan, timing }: Best, isKept: (operation: Plann
         const thinkMicros = isTimed ? Math.max(0, start - end) : operation.thinkMicros + droppedMicros;
         previous = operation;
         droppedMicros = 0;
+        // A race between requests is lost if one of them moves with the latency of its client's previous request.
+        if (isTimed && plan.runner === 'service') return [{ ...operation, thinkMicros: 0, earliestMicros: start }];
         return [isTimed ? afterDelay(operation, thinkMicros) : { ...operation, thinkMicros }];
       });
     },

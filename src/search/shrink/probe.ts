@@ -5,6 +5,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
+import { indexWrites, scalarsOf } from '../../history/mentions.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { claimFor } from '../plans/check-run.ts';
@@ -31,9 +32,13 @@ export interface Probe {
  * Runs a plan and checks whether it still fails in the same way. A plan that crashes the code under test doesn't count.
  * If `isControlled`, a plan on which the correct system also fails doesn't count either, since it has another cause.
  */
-export async function probe(system: System, { plan, signature, isControlled }: ProbeTask): Promise<Probe> {
-  const run = await execute(system, plan).catch(() => undefined);
-  if (run === undefined) return NOTHING;
+export async function probe(system: System, task: ProbeTask): Promise<Probe> {
+  const run = await execute(system, task.plan).catch(() => undefined);
+  return run === undefined ? NOTHING : examine(system, run, task);
+}
+
+/** Like `probe`, for a run that has happened already. */
+export async function examine(system: System, run: Run, { plan, signature, isControlled }: ProbeTask): Promise<Probe> {
   let anomaly: Anomaly | undefined;
   try {
     anomaly = findAnomaly(checkOne(system, run, signature.guarantee), signature);
@@ -76,10 +81,14 @@ export interface ObservedFault {
 }
 
 /** Data of a failing run that edits of its plan need. */
-export interface Evidence extends Pick<Run, 'isSimulated'> {
+export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   readonly timing: Timing;
   /** Indices of the first witness's operations in the history. */
   readonly witness: readonly number[];
+  /** Indices of the earlier operations from which those seem to have their inputs. */
+  readonly prerequisites: readonly number[];
+  /** The intervals of the witness's entries before the final phase, in microseconds. */
+  readonly citedSpans: readonly (readonly [start: number, end: number])[];
   readonly observedFaults: readonly ObservedFault[];
 }
 
@@ -88,9 +97,40 @@ export function evidenceOf(run: Run, { operations }: Anomaly): Evidence {
   return {
     isSimulated: run.isSimulated,
     timing: timingOf(run),
+    digest: run.digest,
     witness: operations,
+    prerequisites: run.plan.durationMicros === undefined ? [] : prerequisitesOf(run, operations),
+    citedSpans: spansOf(run, operations),
     observedFaults: observedFaultsIn(run),
   };
+}
+
+function prerequisitesOf({ history }: Run, witness: readonly number[]): readonly number[] {
+  const writes = indexWrites(history);
+  const cited = new Set(witness);
+  const found = new Set(
+    history.invocations.filter(
+      ({ invoke, completion = invoke }) => cited.has(invoke.index) || cited.has(completion.index),
+    ),
+  );
+  for (const { invoke } of found)
+    for (const scalar of scalarsOf(invoke.value)) {
+      const first = writes.of(scalar).find(({ outcome }) => outcome === 'ok');
+      if (first !== undefined && first.invoke.f !== invoke.f && first.completion!.index < invoke.index)
+        found.add(first);
+    }
+  return [...found].map(({ invoke }) => invoke.index);
+}
+
+function spansOf({ history }: Run, witness: readonly number[]): Evidence['citedSpans'] {
+  const { operations, pairs } = history;
+  const final = history.nemesis().find(({ f }) => f === 'final')?.index ?? operations.length;
+  return witness
+    .filter((index) => index < final)
+    .map((index) => {
+      const times = [index, pairs[index]!].flatMap((at) => operations[at]?.time ?? []);
+      return [Math.min(...times) / NANOS_PER_MICRO, Math.max(...times) / NANOS_PER_MICRO];
+    });
 }
 
 function observedFaultsIn({ history }: Run): readonly ObservedFault[] {

@@ -1,6 +1,5 @@
 import type { Plan } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
-import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
 import { writeCase } from '../cases/case-file.ts';
 import { codeVersion } from '../cases/code-version.ts';
@@ -8,20 +7,20 @@ import type { OpenedCase } from '../cases/recorded-case.ts';
 import { saveRun } from '../cases/saved-run.ts';
 import { chooseProber, type EngineOptions } from '../engine/choose-engine.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
-import { runPlan } from '../plans/run-plan.ts';
 import { Journal } from './journal.ts';
 import { repeatingProber } from './prober.ts';
-import { shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
-import { type Shrunk, type ShrunkFrom, shrunkFrom } from './shrunk-from.ts';
-import { findAnomaly, type Signature, signatureOf } from './signature.ts';
+import { type ShrinkOptions, shrinkPlan, type ShrinkProgress } from './shrink-plan.ts';
+import { type Shrunk, shrunkFrom } from './shrunk-from.ts';
+import { type ShrunkRun, traceShrunk } from './shrunk-run.ts';
+import { type Signature, signatureOf } from './signature.ts';
 
 /** The default of `maxTime` for runs that take real time. */
 const REAL_TIME_MILLIS = 600_000;
-/** The search ends this many runs before `maxTime`, since its result is run again for the case and for the page. */
-const RESERVED_RUNS = 4;
+/** The search ends this many runs before `maxTime`, since its result is run again with a trace. */
+const RESERVED_RUNS = 3;
 
 /** Options of `shrinkCase`. */
-export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'> {
+export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'>, Pick<ShrinkOptions, 'firstRun'> {
   readonly signature: Signature;
   /** Path of the smaller case. */
   readonly caseFile: string;
@@ -44,8 +43,8 @@ export interface ShrinkCaseOptions extends Pick<EngineOptions, 'workers'> {
 export async function shrinkCase(
   { system, catalog, recorded: { plan } }: OpenedCase,
   options: ShrinkCaseOptions,
-): Promise<ShrunkFrom | undefined> {
-  const { signature, caseFile, directory, onStart } = options;
+): Promise<ShrunkRun | undefined> {
+  const { signature, caseFile, directory, onStart, firstRun } = options;
   const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = options;
   // `AbortSignal.any` does not keep a timeout from being collected, so it must stay referenced until the end.
   const timeout = maxTime === undefined ? undefined : AbortSignal.timeout(maxTime);
@@ -54,13 +53,13 @@ export async function shrinkCase(
   const signal = AbortSignal.any([options.signal, early.signal, ...(timeout ? [timeout] : [])]);
   /** For runs that cannot be repeated: that of the smallest plan so far. */
   let failing: CheckedRun | undefined;
-  const save = async (shrunk: Shrunk): Promise<ShrunkFrom | undefined> => {
-    const checked = failing ?? (await runPlan(system, shrunk.plan));
-    const found = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);
-    if (findAnomaly(checked.result.claimResult, found ?? signature) === undefined) return undefined;
-    const how = shrunkFrom(plan, shrunk, found ?? signature);
-    await saveRun(system, caseFile, checked, how);
-    return how;
+  const save = async (found: Shrunk): Promise<ShrunkRun | undefined> => {
+    const seen = failing && signatureOf(failing.result.claimResult, system, null, signature.guarantee);
+    const smallest = failing
+      ? { ...failing, shrunk: shrunkFrom(plan, found, seen ?? signature) }
+      : await traceShrunk(system, plan, found, signature);
+    if (smallest !== undefined) await saveRun(system, caseFile, smallest, smallest.shrunk);
+    return smallest;
   };
   const journal = isExact(system)
     ? new Journal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature, codeVersion(system))
@@ -79,17 +78,18 @@ export async function shrinkCase(
       });
   try {
     const shrunk = await shrinkPlan(system, plan, {
-      ...{ signature, budget, prober, signal },
+      ...{ signature, budget, prober, signal, firstRun },
       ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
       async onDecision(progress, isSmaller) {
         options.onProgress(progress);
         const runMillis = ((Date.now() - startedAt) * prober.workers) / (progress.runs + 1);
         if (isExact(system) && hasPassed(deadline - RESERVED_RUNS * runMillis)) early.abort();
         if (!isSmaller) return;
-        // A recording would take another slow run.
-        if (journal && capabilitiesOf(system).isSlow)
-          writeCase(caseFile, { format: 'capcheck-case/1', plan: progress.plan, expected: signature });
-        else await save({ ...progress, end: 'interrupted' });
+        const soFar = { ...progress, end: 'interrupted' } as const;
+        if (!isExact(system)) return void (await save(soFar));
+        // A recording would take another run.
+        const how = shrunkFrom(plan, soFar, signature);
+        writeCase(caseFile, { format: 'capcheck-case/1', plan: progress.plan, expected: signature, shrunk: how });
       },
     });
     if (shrunk === undefined || shrunk.end === 'minimal') journal?.remove();

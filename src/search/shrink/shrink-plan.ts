@@ -1,25 +1,21 @@
 import { createHash } from 'node:crypto';
 import type { Plan } from '../../definition/plan.ts';
+import type { Run } from '../../definition/run.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { Random } from '../../workloads/random.ts';
 import { CALL_PASSES } from './calls.ts';
-import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
-import { dropIdleClients, dropServers } from './nodes.ts';
-import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
+import { dropEachFault, withoutEachFault } from './faults.ts';
+import { guessCause } from './guesses.ts';
+import { dropAllIdleClients } from './nodes.ts';
 import type { Best, Pass, Trial } from './pass.ts';
-import type { Probe } from './probe.ts';
+import { allPasses, detourPasses, isLarge, MAX_SMALL_FAULTS, quickPasses, REMOVING_PASSES } from './pass-order.ts';
+import { examine, type Probe } from './probe.ts';
 import { inPlaceProber, type Prober } from './prober.ts';
 import type { Shrunk } from './shrunk-from.ts';
 import type { Signature } from './signature.ts';
-import { dropBeginning, dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
-import { dropEarliest, dropLatest } from './window.ts';
-
-/** Maximum size of a small case. */
-export const MAX_SMALL_FAULTS = 3;
-export const MAX_SMALL_OPERATIONS = 12;
 
 /** Default for the maximum number of runs. */
 export const DEFAULT_BUDGET = 2000;
@@ -30,6 +26,10 @@ export interface ShrinkOptions {
   readonly signature: Signature;
   /** Maximum number of runs. Default: 2,000. */
   readonly budget?: number;
+  /** The run of the given plan, which is then not repeated. */
+  readonly firstRun?: Run | undefined;
+  /** Only removes faults, operations and clients. Simplifying the rest takes most of the runs. */
+  readonly onlyRemoves?: boolean;
   /** Runs the plans. Default: once each, in the calling thread. */
   readonly prober?: Prober;
   /** Plans that are known not to show the anomaly, by `keyOf`. */
@@ -76,7 +76,9 @@ class Search {
   readonly #decided = new Set<string>();
   readonly #detours = new Set<string>();
   readonly #ahead = new Map<string, Promise<Probe>>();
+  readonly #passing = new Set<string>();
   #runs = 0;
+  #isCutShort = false;
 
   constructor(system: System, plan: Plan, options: SearchOptions) {
     this.#system = system;
@@ -88,20 +90,36 @@ class Search {
   }
 
   async run(): Promise<Shrunk | undefined> {
-    let best = bestOf(this.#original, await this.#probe(this.#original));
-    if (best === undefined) return undefined;
-    this.#decided.add(keyOf(best.plan));
-    const isCheap = isExact(this.#system);
+    const { firstRun, signature, onlyRemoves = false } = this.#options;
+    const task = { plan: this.#original, signature, isControlled: true };
+    if (firstRun !== undefined) this.#ahead.set(keyOf(task.plan), examine(this.#system, firstRun, task));
+    const first = bestOf(task.plan, await this.#probe(task.plan));
+    if (first === undefined) return undefined;
+    this.#decided.add(keyOf(first.plan));
+    let best = await this.#minimize(first);
+    const end = this.#isInterrupted ? 'interrupted' : this.#isCutShort ? 'budget' : 'minimal';
+    if (onlyRemoves && end === 'budget') best = await this.#walk(dropEachFault, best);
+    else if (onlyRemoves && !capabilitiesOf(this.#system).isSlow) best = await this.#walk(dropAllIdleClients, best);
+    await Promise.allSettled(this.#ahead.values());
+    const { plan, digest } = best;
+    const needed = withoutEachFault(plan).flatMap((other, i) =>
+      this.#passing.has(keyOf(other)) ? [plan.faults[i]!.id] : [],
+    );
+    return { plan, digest, runs: this.#runs, end, ...(end !== 'minimal' && { needed }) };
+  }
+
+  async #minimize(first: Best): Promise<Best> {
+    const { onlyRemoves = false } = this.#options;
+    const isRepeatable = isExact(this.#system);
+    const exactPasses = onlyRemoves ? quickPasses(first.plan, this.#system) : allPasses(first.plan, this.#system);
+    let best = isRepeatable && first.plan.durationMicros !== undefined ? await this.#walk(guessCause, first) : first;
+    if (onlyRemoves) for (const pass of CALL_PASSES) best = await this.#walk(pass, best);
     for (;;) {
       const before: Best = best;
-      for (const pass of isCheap ? allPasses(this.#original, this.#system) : REMOVING_PASSES)
-        best = await this.#walk(pass, best);
-      if (best === before && isCheap && isLarge(best.plan)) best = await this.#takeDetour(best);
-      if (this.#isOver || best === before) break;
+      for (const pass of isRepeatable ? exactPasses : REMOVING_PASSES) best = await this.#walk(pass, best);
+      if (best === before && isRepeatable && !onlyRemoves && isLarge(best.plan)) best = await this.#takeDetour(best);
+      if (this.#isCutShort || best === before) return best;
     }
-    await Promise.allSettled(this.#ahead.values());
-    const end = this.#isInterrupted ? 'interrupted' : this.#isOver ? 'budget' : 'minimal';
-    return { plan: best.plan, runs: this.#runs, end };
   }
 
   /**
@@ -110,7 +128,7 @@ class Search {
    */
   async #takeDetour(best: Best): Promise<Best> {
     for (const start of detoursOf(this.#system, best.plan, this.#original)) {
-      if (this.#isOver) break;
+      if (!this.#mayRun()) break;
       if (this.#detours.has(keyOf(start)) || !this.#isWithinFaultModel(start)) continue;
       this.#detours.add(keyOf(start));
       let found = bestOf(start, await this.#probe(start));
@@ -131,14 +149,15 @@ class Search {
   async #walk(pass: Pass, from: Best, rival?: Best): Promise<Best> {
     let best = from;
     let trial = this.#nextOpen(pass.begin(best));
-    while (trial !== undefined && !this.#isOver) {
+    while (trial !== undefined && this.#mayRun(this.#reservedRuns(pass, best))) {
       const { candidate } = trial;
       this.#lookAhead(trial);
       const tried = bestOf(candidate, await this.#probe(candidate));
       const found = tried !== undefined && (await this.#lacksServers(candidate, from)) ? undefined : tried;
       this.#runs++;
       this.#decided.add(keyOf(candidate));
-      if (found !== undefined) best = found;
+      if (found === undefined) this.#passing.add(keyOf(candidate));
+      else best = found;
       const progress = { plan: (rival ?? best).plan, runs: this.#runs, pass: pass.name };
       await this.#options.onDecision?.(progress, found !== undefined && rival === undefined);
       trial = this.#nextOpen(found === undefined ? trial.onFailure() : trial.onSuccess(found));
@@ -156,8 +175,7 @@ class Search {
   }
 
   async #failsWithoutFaults(plan: Plan): Promise<boolean> {
-    const { prober, signature } = this.#options;
-    const { evidence } = await prober.probe({ plan: { ...plan, faults: [] }, signature, isControlled: false });
+    const { evidence } = await this.#probe({ ...plan, faults: [] }, false);
     return evidence !== undefined;
   }
 
@@ -181,19 +199,20 @@ class Search {
     }
   }
 
-  #probe(plan: Plan): Promise<Probe> {
-    const key = keyOf(plan);
+  /** Every run of the search starts here, so none happens twice. Only a variant has a control run. */
+  #probe(plan: Plan, isControlled = true): Promise<Probe> {
+    const key = isControlled || plan.variant === null ? keyOf(plan) : `${keyOf(plan)} uncontrolled`;
     if (this.#options.failures?.has(key) === true) return Promise.resolve({ evidence: undefined });
     const under = this.#ahead.get(key);
     if (under !== undefined) return under;
-    const probe = this.#ask(plan, key);
+    const probe = this.#ask(plan, key, isControlled);
     this.#ahead.set(key, probe);
     return probe;
   }
 
-  async #ask(plan: Plan, key: string): Promise<Probe> {
+  async #ask(plan: Plan, key: string, isControlled: boolean): Promise<Probe> {
     const { prober, signature, onFailure } = this.#options;
-    const found = await prober.probe({ plan, signature, isControlled: true });
+    const found = await prober.probe({ plan, signature, isControlled });
     if (found.evidence === undefined) onFailure?.(key);
     return found;
   }
@@ -202,8 +221,17 @@ class Search {
     return this.#options.signal?.aborted === true;
   }
 
-  get #isOver(): boolean {
-    return this.#isInterrupted || this.#runs >= this.#options.budget;
+  #mayRun(reservedRuns = 0): boolean {
+    const mayRun = !this.#isInterrupted && this.#runs + reservedRuns < this.#options.budget;
+    this.#isCutShort ||= !mayRun;
+    return mayRun;
+  }
+
+  /** The last runs of a short search show which of the remaining faults are needed. */
+  #reservedRuns(pass: Pass, { plan: { faults } }: Best): number {
+    const isReserved =
+      this.#options.onlyRemoves === true && pass !== dropEachFault && faults.length <= MAX_SMALL_FAULTS;
+    return isReserved ? faults.length : 0;
   }
 }
 
@@ -214,11 +242,6 @@ function bestOf(plan: Plan, { evidence }: Probe): Best | undefined {
 /** A fault weighs as much as several operations, since it is as hard to understand. */
 function weightOf({ faults, operations }: Plan): number {
   return 3 * faults.length + operations.length;
-}
-
-/** Whether a case is large enough to justify a detour. */
-function isLarge({ faults, operations }: Plan): boolean {
-  return faults.length > MAX_SMALL_FAULTS || operations.length > MAX_SMALL_OPERATIONS;
 }
 
 /** Starting points for detours, cheapest first. Each varies the thresholds, the timing or the actors. */
@@ -261,50 +284,3 @@ function otherSettings(system: System, plan: Plan): readonly Plan[] {
     .filter((settings) => Object.keys(settings).filter((name) => settings[name] !== plan.settings[name]).length === 1)
     .map((settings) => ({ ...plan, settings }));
 }
-
-/**
- * Operations are dropped before faults here: it can take many operations to replace one fault that was dropped early.
- */
-const detourPasses = ({ topology }: Plan, system: System): readonly Pass[] => [
-  dropPriorities,
-  dropServers(topology, capabilitiesOf(system).needsConsecutiveServers),
-  dropClients,
-  dropOperations,
-  dropFaults,
-  fixFaults,
-  mergeFaults,
-];
-
-/** For runs that cannot be repeated. Each takes real time, and changes of timing would prove nothing. */
-const REMOVING_PASSES: readonly Pass[] = [dropFaults, dropUnneeded, dropClients, dropOperations];
-
-/** Services and real servers are costly even while they are idle, so a shorter run speeds up all later passes. */
-const SERVICE_PASSES: readonly Pass[] = [
-  dropLatest,
-  healEarlier,
-  dropEarliest,
-  dropFaults,
-  dropBeginning,
-  dropOperations,
-  healEarlier,
-];
-
-/** All passes, the most effective first. They are repeated until none succeeds. */
-const allPasses = ({ topology, durationMicros }: Plan, system: System): readonly Pass[] => [
-  ...CALL_PASSES,
-  dropPriorities,
-  dropUnneeded,
-  ...(durationMicros === undefined ? [dropFaults, dropClients, dropOperations] : SERVICE_PASSES),
-  fixFaults,
-  mergeFaults,
-  dropFaultPairs,
-  steadyLatency,
-  dropIdleClients,
-  dropServers(topology, capabilitiesOf(system).needsConsecutiveServers),
-  dropSteps,
-  weakenFaults,
-  shortenFaults,
-  narrowTime,
-  numberValues,
-  roundTimes,
-];

@@ -7,13 +7,17 @@ export interface Shrunk {
   readonly runs: number;
   /** `minimal`: no smaller plan shows the anomaly; `budget`: no runs left; `interrupted`: stopped by the user. */
   readonly end: 'minimal' | 'budget' | 'interrupted';
+  /** The digest of the plan's run. */
+  readonly digest?: string;
+  /** If it is not minimal: the ids of the faults without which the plan is known to pass. */
+  readonly needed?: readonly number[];
 }
 
 /**
  * Record of how a case was shrunk: the optional field `shrunk` of a case file. A change that breaks readers needs a new
  * `format`.
  */
-export interface ShrunkFrom {
+export interface ShrunkFrom extends Pick<Shrunk, 'needed'> {
   readonly format: 'capcheck-shrunk/1';
   /** The failure that every step preserved. */
   readonly signature: Signature;
@@ -27,12 +31,21 @@ export interface ShrunkFrom {
 }
 
 /** The record of a search, finished or not. */
-export function shrunkFrom(original: Plan, { plan, runs, end }: Shrunk, signature: Signature): ShrunkFrom {
-  const needed = new Set(plan.faults.map(({ kind }) => kind));
+export function shrunkFrom(original: Plan, { plan, runs, end, needed = [] }: Shrunk, signature: Signature): ShrunkFrom {
+  const kept = new Set(plan.faults.map(({ kind }) => kind));
   const dropped: Record<string, number> = {};
-  for (const { kind } of original.faults) if (!needed.has(kind)) dropped[kind] = (dropped[kind] ?? 0) + 1;
+  for (const { kind } of original.faults) if (!kept.has(kind)) dropped[kind] = (dropped[kind] ?? 0) + 1;
   const format = 'capcheck-shrunk/1';
-  return { format, signature, runs, end, before: sizeOf(original), after: sizeOf(plan), dropped };
+  return {
+    format,
+    signature,
+    runs,
+    end,
+    before: sizeOf(original),
+    after: sizeOf(plan),
+    dropped,
+    ...(needed.length > 0 && { needed }),
+  };
 }
 
 /** Size of a plan. */

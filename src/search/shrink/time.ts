@@ -136,7 +136,12 @@ function movedPriorities({ stepMicros, changes }: PriorityPlan, move: Move): Pri
 function roundPlan(plan: Plan, round: Move): Plan {
   return {
     ...plan,
-    operations: plan.operations.map((operation) => ({ ...operation, thinkMicros: round(operation.thinkMicros) })),
+    operations: plan.operations.map((operation) => ({
+      ...operation,
+      thinkMicros: round(operation.thinkMicros),
+      ...(plan.runner === 'service' &&
+        operation.earliestMicros !== undefined && { earliestMicros: round(operation.earliestMicros) }),
+    })),
     faults: plan.faults.map((fault) => ({
       ...fault,
       atMicros: round(fault.atMicros),

@@ -2,6 +2,7 @@ import { inspect, stripVTControlCharacters } from 'node:util';
 import type { OutputStream, ProcessExit, ProcessOptions } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { errorLineOf, type Exit, oneLine } from '../../../history/text/exit.ts';
+import { excerptOf } from '../../../history/text/last-output.ts';
 import { describeError } from './call-stack.ts';
 import type { Hardware } from './context.ts';
 
@@ -11,9 +12,6 @@ const STARTED_MICROS = 1_000_000;
 /** A process may fail to start a few times because a fault hits its database. */
 const MIN_FAILED_STARTS = 3;
 const FIRST_PID = 100;
-const SHOWN_OUTPUT = 2_000;
-/** The frames of a stack after its third, which would push the error itself out of the shown output. */
-const LATER_FRAMES = /((?:\n +at .*){3})(?:\n +at .*)+/g;
 
 /** A simulated Node process, or a real one under the supervisor. */
 export interface ManagedProcess {
@@ -35,10 +33,10 @@ export class ProcessManager {
   readonly #terminated = new WeakSet<ManagedProcess>();
   #errorLine: string | undefined = undefined;
 
-  /** Keeps the end of the host's output, for error messages. */
+  /** Keeps the output of a start, for error messages. */
   recordOutput(stream: OutputStream, text: string): void {
     if (stream === 'stderr') this.#errorLine = errorLineOf(text) ?? this.#errorLine;
-    if (!this.#hasEverStarted) this.#output = lastLines(this.#output + text.replaceAll(LATER_FRAMES, '$1'));
+    if (!this.#hasEverStarted) this.#output += text;
   }
 
   /** Calls `start`, and again after each exit unless the options have `onExit`. */
@@ -98,15 +96,10 @@ export class ProcessManager {
     { entry = 'its process' }: ProcessOptions,
     { code, error }: ProcessExit,
   ): ServiceError {
-    const details = error === undefined ? this.#output.trimEnd() : describeError(error);
+    const details = error === undefined ? excerptOf(this.#output).join('\n') : describeError(error);
     const summary = `${host.name}: cannot start ${entry}: it exited with code ${code}.`;
     return new ServiceError(`${summary}\n${details}`.trimEnd(), { cause: error });
   }
-}
-
-/** The end of some output, from the beginning of a line if there is one. */
-function lastLines(output: string): string {
-  return output.length <= SHOWN_OUTPUT ? output : output.slice(-SHOWN_OUTPUT).replace(/^.*\n(?=.)/, '');
 }
 
 /** Without the stack, which differs between versions of Node. */

@@ -10,7 +10,9 @@ import { Terms, VerdictMark } from '../document.tsx';
 import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
 import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
+import { callColumnsOf } from './call-columns.ts';
 import type { CaseView } from './case-view.ts';
+import { CitedCalls } from './cited-calls.tsx';
 import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
 
@@ -26,8 +28,19 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { result } = failure;
   const standing = standingOf(result, system);
   const name = result.system;
+  const columns = callColumnsOf(view);
+  const remarks = (
+    <>
+      {(witness !== undefined || result.claimResult.verdict === 'holds') && (
+        <p class={`standing ${standing.kind}`}>
+          <strong>{standing.title}.</strong> {standing.text}
+        </p>
+      )}
+      <Notes view={view} claimResult={result.claimResult} />
+    </>
+  );
   return (
-    <header>
+    <header class={columns.length > 0 ? 'with-calls' : undefined}>
       {!isAlone && <Breadcrumb result={result} />}
       <div class="opening">
         <div>
@@ -42,12 +55,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
               <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
-          {(witness !== undefined || result.claimResult.verdict === 'holds') && (
-            <p class={`standing ${standing.kind}`}>
-              <strong>{standing.title}.</strong> {standing.text}
-            </p>
-          )}
-          <Notes view={view} claimResult={result.claimResult} />
+          {columns.length === 0 && remarks}
         </div>
         <dl class="card">
           <dt>System</dt>
@@ -72,6 +80,8 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
           {failure.codeVersion !== undefined && <dd class="code-version">{failure.codeVersion}</dd>}
         </dl>
       </div>
+      {columns.length > 0 && <CitedCalls view={view} columns={columns} />}
+      {columns.length > 0 && remarks}
       <p class="reproduce">
         <span>Reproduce:</span>{' '}
         <code>{failure.command ?? caseCommand(view.system ?? {}, 'replay', failure.caseFile)}</code>

@@ -9,9 +9,9 @@ import type { RunResult } from '../../../search/plans/run-result.ts';
 import type { Topology } from '../../../simulation/topology.ts';
 import type { TracedRun } from '../../../simulation/trace.ts';
 import { healOf } from '../faults.ts';
-import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
+import type { CheckedHistory, FailureCase, SystemFacts } from '../report-view.ts';
 import { citedBy, sentenceText } from './citation-text.ts';
-import { Citations } from './citations.ts';
+import { Citations, type Cited } from './citations.ts';
 
 /** The data that all sections of a case page share. */
 export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
@@ -105,13 +105,24 @@ export function isSmallRun({ history }: Pick<CaseView, 'history'>): boolean {
   return history.invocations.length <= MAX_SMALL_OPERATIONS;
 }
 
+/**
+ * The cited entries that show how the violation arose. In a test of services, the final reads only reveal it, often much
+ * later.
+ */
+export function causesOf({ citations: { cited }, history, failure }: CaseView): readonly Cited[] {
+  if (failure?.run.plan.durationMicros === undefined) return cited;
+  const finalIndex = history.nemesis().find(({ f }) => f === 'final')?.index ?? Infinity;
+  const earlier = cited.filter(({ first }) => first.index < finalIndex);
+  return earlier.length > 0 ? earlier : cited;
+}
+
 /** The anomaly of the page as plain text; empty without a violation. */
 export function witnessText({ witness, isSimulated }: CaseView): string {
   return witness === undefined ? '' : sentenceText(witness.anomaly.parts, isSimulated);
 }
 
 /** A failing run with its known causes: the part of a case that its headline needs. */
-export interface ReportedFailure extends Pick<FailureCase, 'result' | 'shrunk' | 'explanation' | 'neededKinds'> {
+export interface ReportedFailure extends Pick<FailureCase, 'result' | 'shrunk' | 'explanation'> {
   readonly run: Pick<FailureCase['run'], 'plan' | 'isSimulated'>;
 }
 
@@ -156,25 +167,15 @@ function expectedGuarantee(
   return undefined;
 }
 
-/**
- * Ids of the faults that the failure needs: from `capcheck explain`, from complete shrinking, or by the one kind that a
- * campaign found sufficient. Otherwise undefined: where a long run passes without any one of several kinds, most of them
- * only shift its timing.
- */
-export function neededFaults({
-  run: { plan },
-  explanation,
-  shrunk,
-  neededKinds,
-}: ReportedFailure): ReadonlySet<number> | undefined {
+/** Ids of the faults that the failure needs, from `explain` or shrinking; undefined unless all faults were tested. */
+export function neededFaults({ run: { plan }, explanation, shrunk }: ReportedFailure): ReadonlySet<number> | undefined {
   if (explanation !== undefined) {
     const needed = explanation.faults.filter(({ isNecessary }) => isNecessary).map(({ fault }) => fault.id);
     return new Set([...needed, ...explanation.enoughFaults]);
   }
-  const isMinimal = shrunk?.end === 'minimal';
-  if (!isMinimal && (neededKinds === undefined || neededKinds.length > 1)) return undefined;
-  const faults = plan.faults.filter(({ kind }) => isMinimal || neededKinds?.includes(kind) === true);
-  return new Set(faults.map(({ id }) => id));
+  const ids = plan.faults.map(({ id }) => id);
+  if (shrunk === undefined) return undefined;
+  return shrunk.end === 'minimal' || ids.every((id) => shrunk.needed?.includes(id)) ? new Set(ids) : undefined;
 }
 
 /** The topology that the history records; undefined for a history from elsewhere. */

@@ -14,7 +14,9 @@ interface CitedSentenceProps {
 export function CitedSentence({ view, parts }: CitedSentenceProps): VNode {
   const { citations, isSimulated } = view;
   const linked = new Set<number>();
-  const content = sentenceSpans(parts, isSimulated).map(({ text, indices }) => {
+  const content = sentenceSpans(parts, isSimulated).map(({ text, indices }, at) => {
+    const part = parts[at];
+    if (part?.kind === 'diff') return <Diff key="diff" lines={part.lines} />;
     const rows = [...new Set(indices.flatMap((index) => citations.firstIndexOf(index) ?? []))];
     // A bare reference to a row that the sentence already links to adds nothing.
     const shown = text === '' ? rows.filter((row) => !linked.has(row)).slice(0, MAX_REFERENCES) : rows;
@@ -32,4 +34,18 @@ export function CitedSentence({ view, parts }: CitedSentenceProps): VNode {
     });
   });
   return <>{content}</>;
+}
+
+function Diff({ lines }: { readonly lines: readonly string[] }): VNode {
+  return (
+    <code class="diff">
+      <small>
+        <del>- expected</del> <ins>+ actual</ins>
+      </small>
+      {lines.map((line, i) => {
+        const Line = line.startsWith('-') ? 'del' : line.startsWith('+') ? 'ins' : 'span';
+        return <Line key={i}>{line}</Line>;
+      })}
+    </code>
+  );
 }

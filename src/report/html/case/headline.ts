@@ -1,7 +1,7 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
-import { dependencyText, nounsOfFault } from '../faults.ts';
+import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
 import { sentenceText } from './citation-text.ts';
@@ -41,13 +41,9 @@ function causeText(failure: ReportedFailure): string | undefined {
   const {
     run: { plan },
     explanation,
-    shrunk,
-    neededKinds = [],
   } = failure;
   const needed = neededFaults(failure);
   if (needed === undefined) return undefined;
-  if (explanation === undefined && shrunk?.end !== 'minimal' && plan.faults.length > 0)
-    return dependencyText(neededKinds);
   const counts = new Map<string, number>();
   for (const { id, kind } of plan.faults) if (needed.has(id)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const faults = [...counts].map(([kind, count]) => {

@@ -10,7 +10,7 @@ import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
 import { faultText } from '../faults.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
-import { type CaseView, momentText } from './case-view.ts';
+import { type CaseView, causesOf, momentText } from './case-view.ts';
 import type { Cited } from './citations.ts';
 
 const TEXT_LENGTH = 260;
@@ -69,12 +69,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
           </li>
         )}
       </ol>
-      {view.failure !== undefined && view.needed === undefined && view.faults.length > 0 && (
-        <p class="quiet">
-          Some of these faults may be irrelevant. To find out which of them the failure requires, run{' '}
-          <code>{caseCommand(view.system ?? {}, 'shrink', view.failure.caseFile)}</code>
-        </p>
-      )}
+      <UntestedFaults view={view} />
       {alike.length > MAX_STEPS && (
         <p class="quiet">{countOf(alike.length - MAX_STEPS, 'more step')} in the table of operations.</p>
       )}
@@ -144,18 +139,42 @@ function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefin
   );
 }
 
-/**
- * Faults that began before the end of the violation: the necessary ones, if known. Otherwise those that were active
- * during the cited operations or, if none was, the last two before them, which may have left effects.
- */
-function faultSteps(view: CaseView): readonly StoryEntry[] {
-  const { cited } = view.citations;
+function isNeeded({ needed, failure }: CaseView, { id = -1 }: FaultInterval): boolean {
+  return needed?.has(id) ?? failure?.shrunk?.needed?.includes(id) ?? false;
+}
+
+/** The faults during the cited operations or, without any, the last two before them, unless they have been tested. */
+function UntestedFaults({ view }: { readonly view: CaseView }): VNode | null {
+  if (view.needed !== undefined) return null;
+  const causes = causesOf(view);
   const end = violationEnd(view);
-  const { needed } = view;
-  const earlier = oneOfEach(view).filter((fault) => fault.fromNanos < end);
-  const during = earlier.filter(({ toNanos }) => toNanos > (cited[0]?.fromNanos ?? 0));
-  const inForce = during.length > 0 ? during : earlier.slice(-2);
-  const reported = needed === undefined ? inForce : earlier.filter(({ id }) => id !== undefined && needed.has(id));
+  const earlier = oneOfEach(view).filter((fault) => fault.fromNanos < end && !isNeeded(view, fault));
+  if (earlier.length === 0) return null;
+  const during = earlier.filter((fault) => causes.some((cause) => overlaps(fault, cause)));
+  const before = earlier.filter(({ fromNanos }) => fromNanos < causes.at(-1)!.toNanos);
+  const near = during.length > 0 ? during.slice(0, MAX_FAULTS) : before.slice(-2);
+  return (
+    <div class="quiet">
+      <p>
+        {countOf(earlier.length, 'fault')} before the violation may or may not matter.
+        {view.failure !== undefined && (
+          <>
+            {' '}
+            To find out, run <code>{caseCommand(view.system ?? {}, 'shrink', view.failure.caseFile)}</code>
+          </>
+        )}
+      </p>
+      {near.map((fault) => (
+        <p key={fault.number}>{faultStep(view, fault).content}</p>
+      ))}
+    </div>
+  );
+}
+
+/** The faults that are known to be needed, and began before the end of the violation. */
+function faultSteps(view: CaseView): readonly StoryEntry[] {
+  const end = violationEnd(view);
+  const reported = oneOfEach(view).filter((fault) => fault.fromNanos < end && isNeeded(view, fault));
   const [first] = reported;
   if (first === undefined) return [];
   if (reported.length <= MAX_FAULTS) return reported.map((fault) => faultStep(view, fault));
@@ -164,7 +183,7 @@ function faultSteps(view: CaseView): readonly StoryEntry[] {
       atNanos: first.fromNanos,
       content: (
         <Line view={view} atNanos={first.fromNanos}>
-          {reported.length} faults {standingOf(view)}, starting here:{' '}
+          {reported.length} faults are required, starting here:{' '}
           {reported.map(({ number, kind }, i) => (
             <Fragment key={number}>
               {i > 0 && ', '}
@@ -190,12 +209,6 @@ function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
     if (known === undefined || (known.kind !== kind && fault.kind === kind)) chosen.set(fault.id, fault);
   }
   return faults.filter((fault) => fault.id === undefined || isCallFault(fault.kind) || chosen.get(fault.id) === fault);
-}
-
-/** The common description of summarized faults. */
-function standingOf({ needed, failure }: CaseView): string {
-  if (needed === undefined) return 'occur';
-  return failure?.neededKinds === undefined ? 'are required' : 'are of the required kind';
 }
 
 function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {

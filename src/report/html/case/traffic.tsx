@@ -7,7 +7,7 @@ import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { ScrollTable } from '../document.tsx';
 import { faultText } from '../faults.ts';
-import type { CaseView } from './case-view.ts';
+import { type CaseView, causesOf } from './case-view.ts';
 import { deploymentEvents, versionedNames } from './deployment.ts';
 
 /** With more messages than this, only those of the cited operations are listed. */
@@ -115,8 +115,8 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
 }
 
 /** At most `max` rows, which end with the last cited entry unless that leaves fewer. Without one, the last rows. */
-function untilViolation(rows: readonly Row[], max: number, { citations: { cited } }: CaseView): readonly Row[] {
-  const times = cited.map(({ first, invocation }) => (invocation?.completion ?? first).time);
+function untilViolation(rows: readonly Row[], max: number, view: CaseView): readonly Row[] {
+  const times = causesOf(view).map(({ first, invocation }) => (invocation?.completion ?? first).time);
   const lastNanos = times.length === 0 ? Infinity : Math.max(...times);
   const end = Math.max(max, rows.findLastIndex(({ nanos }) => nanos <= lastNanos) + 1);
   return rows.slice(end - max, end);

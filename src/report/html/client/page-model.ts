@@ -3,7 +3,7 @@ import { operationText } from '../../../history/text/operation-text.ts';
 import { valueText } from '../../../history/text/values.ts';
 import type { TracedRun } from '../../../simulation/trace.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
-import { type CaseView, caseViewOf } from '../case/case-view.ts';
+import { type CaseView, caseViewOf, causesOf } from '../case/case-view.ts';
 import { allRows, type OperationRow } from '../case/rows.ts';
 import type { PageSubject } from '../page-data.ts';
 import { type Lane, type LaneItem, lanesOf, type Window, windowsAround } from '../timeline/layout.ts';
@@ -71,7 +71,7 @@ export class PageModel {
   }
 
   #around(): Window {
-    const windows = windowsAround(this.view.citations.cited, 1);
+    const windows = windowsAround(causesOf(this.view), 1);
     const [window] = windows;
     if (window === undefined) return this.whole;
     const { fromNanos, toNanos } = window;

@@ -66,7 +66,7 @@ function relevantCalls(finding: Finding): readonly TrialCall[] {
 }
 
 /** Without the quotes that an ORM puts around each name, and without a table's name before its columns if it is the only one. */
-export function shortText({ text, reads, writes }: TrialCall): string {
+export function shortText({ text, reads, writes }: Pick<TrialCall, 'text' | 'reads' | 'writes'>): string {
   if (!/^(select|insert|update|delete|with) /i.test(text)) return text;
   const hasOneTable = new Set([...reads, ...writes]).size === 1 && !/ join |\(select /i.test(text);
   return text.replaceAll(/'[^']*'|["`](\w+)["`](\.?)/g, (literal, name?: string, dot?: string) =>

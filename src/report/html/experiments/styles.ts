@@ -1,4 +1,4 @@
-/** The part of the stylesheet for the calls and rows of an atomicity test. */
+/** The part of the stylesheet for the calls and rows of an atomicity test, and the calls of cited operations. */
 export const EXPERIMENTS = `
 .calls, .states { table-layout: fixed; min-width: 44rem; }
 .calls th, .calls td { border-left: 4px solid transparent; padding: .1rem 1rem .1rem .4rem; }
@@ -14,6 +14,17 @@ export const EXPERIMENTS = `
 .call:not(.proof) .reply { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
 .call .fate { color: var(--info); font-size: .8rem; font-weight: 600; }
 .call .source { color: var(--quiet); font-size: .8rem; float: right; margin-left: .6rem; overflow-wrap: anywhere; }
+.with-calls { margin-top: -1rem; }
+.with-calls .overline { display: none; }
+.with-calls h1.sentence { font-size: 1.45rem; margin-bottom: .4rem; max-width: none; }
+.with-calls .witness { font-size: .95rem; line-height: 1.45; max-width: none; }
+.with-calls .card { margin-top: 0; }
+.with-calls .scroll { margin: .25rem 0; }
+.with-calls caption { caption-side: bottom; padding-top: .4rem; }
+.with-calls .call { padding: 0 .4rem; }
+.with-calls .call code { line-height: 1.35; }
+.with-calls .call .reply { overflow: hidden; white-space: nowrap; text-overflow: ellipsis; }
+.calls .time { width: 6.5rem; white-space: nowrap; color: var(--quiet); font-size: .8rem; }
 .states th, .states td { padding-left: .5rem; }
 .states .actual { background: var(--bad-ground); }
 .states th.actual { color: var(--bad); font-weight: 600; }

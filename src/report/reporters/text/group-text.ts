@@ -1,11 +1,15 @@
 import { shownKind } from '../../../checkers/core/invariants.ts';
+import { listText } from '../../../history/text/plain-text.ts';
 import type { KeptGroup } from '../../../search/campaign/summary.ts';
-import { dependencyText } from '../../html/faults.ts';
+import { nounsOfFault } from '../../html/faults.ts';
 import { count } from './words.ts';
 
 /** Describes a kind of failure: the violated guarantee, the number of runs, their faults, and one witness. */
 export function describeGroup({ signature, necessary, runs, message }: KeptGroup): string {
-  const faults = necessary === null ? describeFaults(signature, runs) : ` (${dependencyText(necessary)})`;
+  const faults =
+    necessary === null
+      ? describeFaults(signature, runs)
+      : ` (the shrunk case needs ${listText(necessary.map((kind) => nounsOfFault(kind)[1])) || 'no fault'})`;
   return `${titleOf(signature)} in ${count(runs, 'run')}${faults}: ${message}`;
 }
 

@@ -30,6 +30,7 @@ export class Journal {
   /** Starts the history and its clock. */
   open(topology: unknown, declarations: Declarations): void {
     this.#originNanos = monotonicNanos();
+    this.#lastOutput.endStartUp();
     this.#send({ type: 'origin', nanos: this.#originNanos });
     this.record('nemesis', 'info', 'topology', topology, { declarations });
     for (const record of this.#early.splice(0)) record();

@@ -15,7 +15,15 @@ const PLAN: Plan = {
 
 /** Shrinks a plan of a system that fails whenever it gets the needed number of operations. */
 function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<ShrinkOptions> = {}) {
-  const evidence = { timing: new Map(), witness: [], observedFaults: [], isSimulated: true };
+  const evidence = {
+    timing: new Map(),
+    witness: [],
+    prerequisites: [],
+    citedSpans: [],
+    digest: '',
+    observedFaults: [],
+    isSimulated: true,
+  };
   const prober: Prober = {
     workers: 1,
     probe: ({ plan }) => Promise.resolve({ evidence: plan.operations.length >= needed(plan) ? evidence : undefined }),

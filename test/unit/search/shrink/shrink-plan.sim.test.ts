@@ -113,7 +113,17 @@ test('keeps a server without which the cluster would fail by itself', async () =
     probe: ({ plan: tried }) => {
       const fails = tried.faults.length > 0 || masters(tried) === 0;
       return Promise.resolve({
-        evidence: fails ? { timing: new Map(), witness: [], observedFaults: [], isSimulated: true } : undefined,
+        evidence: fails
+          ? {
+              timing: new Map(),
+              witness: [],
+              prerequisites: [],
+              citedSpans: [],
+              digest: '',
+              observedFaults: [],
+              isSimulated: true,
+            }
+          : undefined,
       });
     },
     close: () => Promise.resolve(),

@@ -3,6 +3,7 @@ import { sentence } from '../../../../../src/history/text/sentence.ts';
 import { failureHeadline } from '../../../../../src/report/html/case/headline.ts';
 import { type PageData, unpackSubject } from '../../../../../src/report/html/page-data.ts';
 import { casePage, decompress } from '../../../../../src/report/html/page-html.ts';
+import { shrunkFrom } from '../../../../../src/search/shrink/shrunk-from.ts';
 import { drawPlan, systemNamed } from '../../../../helpers/bundled.ts';
 import { between, everyMatch, textOf } from '../../../../helpers/report/html.ts';
 import { caseOf, lostAdditionCase, staleReadCase } from '../../../../helpers/report/sample-cases.ts';
@@ -146,15 +147,16 @@ test('the headline of an incident says what happened, until the necessary faults
   const incident = 'time servers step at a leap second one after another, or smear it';
   const system = systemNamed('spanner');
   expect(failureHeadline(failure, system)).toBe(`${what}; incident: ${incident}.`);
-  expect(failureHeadline({ ...failure, neededKinds: [] }, system)).toBe(`${what}; no fault was required.`);
-  // Shrinking may find a run that needs fewer faults, so a campaign speaks only of its own run.
-  const run = { plan: drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' }), isSimulated: true };
-  const diagnosed = (neededKinds: readonly string[]) => failureHeadline({ ...failure, run, neededKinds }, system);
-  expect(diagnosed([])).toBe(`${what}; this seed also shows it without faults.`);
-  expect(diagnosed(['partition'])).toBe(`${what}; this seed needs partitions.`);
-  expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, system)).toBe(
-    failureHeadline(failure, system),
-  );
+  const drawn = drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' });
+  const partition = drawn.faults.find(({ kind }) => kind === 'partition')!;
+  const afterBudget = (faults: typeof drawn.faults, needed: readonly number[]) => {
+    const plan = { ...drawn, faults };
+    const shrunk = shrunkFrom(drawn, { plan, runs: 1, end: 'budget', needed }, { guarantee: '', kind: '' });
+    return failureHeadline({ ...failure, run: { plan, isSimulated: true }, shrunk }, system);
+  };
+  expect(afterBudget([], [])).toBe(`${what}; no fault was required.`);
+  expect(afterBudget([partition], [partition.id])).toBe(`${what}; triggered by a partition.`);
+  expect(afterBudget([partition], [])).toBe(failureHeadline(failure, system));
 });
 
 test('a guarantee is labelled with its evidence and its parameters', () => {

@@ -1,0 +1,96 @@
+import { isInvocation } from '../../checkers/core/evidence.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { indexWrites, isId, Mentions, type Scalar, scalarsOf } from '../../history/mentions.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Counterexample } from './counterexamples.ts';
+import type { Source } from './invariant-context.ts';
+
+/** A value in more entries than this does not point to any of them. */
+const MAX_RELATED = 6;
+
+/** The entries that share an id or a name with the values for which a check fails. */
+export interface Producers {
+  readonly operations: readonly Invocation[];
+  readonly effects: readonly Operation[];
+  /** The shared values. */
+  readonly links: readonly Scalar[];
+}
+
+/**
+ * Finds the writes behind the items of counterexamples or, without any, behind the values of an assertion.
+ *
+ * @param sources everything that the check has read
+ */
+export function findProducers(
+  history: History,
+  sources: readonly Source[],
+  counterexamples: readonly Counterexample[],
+  asserted: readonly Scalar[],
+): Producers {
+  const writes = indexWrites(history);
+  const operations = new Set<Invocation>();
+  const links: Scalar[] = [];
+  const cited = new Set(
+    counterexamples.flatMap(({ source, positions }) =>
+      isListOfEntries(source) ? positions.map((at) => source.entries[at]) : [],
+    ),
+  );
+  for (const { source, positions } of counterexamples) {
+    const values = valuesOf(source);
+    const peers = new Mentions([...values.keys()], (position) => values[position]);
+    for (const position of positions) {
+      const link = identify(values[position], peers, writes);
+      if (link === undefined) continue;
+      links.push(link);
+      const all = writes.of(link);
+      const entry = isListOfEntries(source) ? source.entries[position] : undefined;
+      // A stored item comes from the first write with its id, and an effect from the last one before it.
+      const likely =
+        entry === undefined
+          ? all
+          : isInvocation(entry)
+            ? []
+            : all.filter(({ invoke }) => invoke.index < entry.index).reverse();
+      const [producer] = likely.filter((one) => !operations.has(one));
+      // Items that conflict do so from the start, but a single one may be wrong through any later write.
+      for (const one of [...(producer ? [producer] : []), ...(positions.length === 1 ? ifFew(all) : [])])
+        operations.add(one);
+    }
+  }
+  if (counterexamples.length === 0) {
+    links.push(...asserted.filter((scalar) => ifFew(writes.of(scalar)).length > 0).slice(0, 1));
+    for (const one of links.flatMap((link) => writes.of(link))) operations.add(one);
+  }
+  const read = sources.flatMap(({ kind, entries }) => (kind === 'effects' ? (entries as readonly Operation[]) : []));
+  const effects = new Mentions(read, ({ value }) => value);
+  return {
+    operations: [...operations].filter((one) => !cited.has(one)).sort((a, b) => a.invoke.index - b.invoke.index),
+    effects: ifFew([...new Set(links.flatMap((link) => effects.of(link)))].filter((one) => !cited.has(one))),
+    links,
+  };
+}
+
+function isListOfEntries({ kind }: Source): boolean {
+  return kind !== 'final' && kind !== 'rows';
+}
+
+function valuesOf(source: Source): readonly unknown[] {
+  if (!isListOfEntries(source)) return source.items;
+  return source.entries.map((entry) =>
+    isInvocation(entry) ? [entry.invoke.value, entry.completion?.value] : entry.value,
+  );
+}
+
+/** The scalar of a write that best distinguishes a value from the others of its list. */
+function identify(value: unknown, peers: Mentions<number>, writes: Mentions<Invocation>): Scalar | undefined {
+  const rank = (scalar: Scalar): number => (isId(scalar) ? 0 : Number.isNaN(Number(scalar.text)) ? 1 : 2);
+  const [best] = scalarsOf(value)
+    .filter((scalar) => writes.of(scalar).length > 0)
+    .map((scalar) => ({ scalar, cost: peers.of(scalar).length + rank(scalar) }))
+    .sort((a, b) => a.cost - b.cost);
+  return best?.scalar;
+}
+
+function ifFew<T>(items: readonly T[]): readonly T[] {
+  return items.length <= MAX_RELATED ? items : [];
+}

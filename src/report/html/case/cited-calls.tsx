@@ -1,0 +1,109 @@
+import type { VNode } from 'preact';
+import { clipped, countOf, instantText, millisText, printable, words } from '../../../history/text/plain-text.ts';
+import { plainValue, valueText } from '../../../history/text/values.ts';
+import { NANOS_PER_MICRO } from '../../../support/units.ts';
+import { ScrollTable } from '../document.tsx';
+import { shortText } from '../experiments/steps.ts';
+import type { CallColumn, SentCall } from './call-columns.ts';
+import type { CaseView } from './case-view.ts';
+
+const MAX_TEXT_LENGTH = 180;
+const MAX_RESULT_LENGTH = 70;
+/** The columns of an insert after its fourth, if they would leave no room for the values. */
+const MANY_COLUMNS = /^(INSERT INTO \S+ ?\((?:\w+, ?){4})[^()]{40,}?[)…] ?(?=VALUES)/i;
+const CAPTION =
+  'Calls are assigned by timing: each was sent on the arrival of a message of its operation, or led to its reply.';
+
+interface Props {
+  readonly view: CaseView;
+  readonly columns: readonly CallColumn[];
+}
+
+/** The statements and requests of the cited operations side by side, in the order in which they were sent. */
+export function CitedCalls({ view, columns }: Props): VNode {
+  const total = columns.flatMap(({ calls }) => calls).length;
+  return (
+    <>
+      <Table view={view} columns={columns} isWhole={false} />
+      {columns.some(
+        ({ calls, relevant }) =>
+          relevant.length < calls.length || calls.some(({ text }) => text.length > MAX_TEXT_LENGTH),
+      ) && (
+        <details>
+          <summary>{countOf(total, 'call')} of these operations in full</summary>
+          <Table view={view} columns={columns} isWhole />
+        </details>
+      )}
+    </>
+  );
+}
+
+function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }): VNode {
+  const rows = columns
+    .flatMap((column) => (isWhole ? column.calls : column.relevant).map((call) => ({ column, call })))
+    .sort((a, b) => a.call.message.sentMicros - b.call.message.sentMicros);
+  return (
+    <ScrollTable caption={isWhole ? 'The calls in the order of sending' : CAPTION} class="calls">
+      <thead>
+        <tr>
+          <th scope="col" class="time">
+            sent (ms)
+          </th>
+          {columns.map(({ cited: { letter, first }, requests: [request] }) => (
+            <th key={letter} scope="col">
+              <span class="letter">{letter}</span>
+              <b>{words(first.f)}</b> by {view.wording.client(first.process)} at {instantText(first.time)}
+              {request && ` on ${request.message.to}`}
+              <br />
+              <code>{printable(clipped(request?.text ?? valueText(first.value), MAX_TEXT_LENGTH))}</code>
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map(({ column, call }, i) => (
+          <tr key={i}>
+            <td class="time">{millisText(call.message.sentMicros * NANOS_PER_MICRO)}</td>
+            {columns.map((one) => (
+              <td key={one.cited.letter}>{one === column && <CallCell call={call} isWhole={isWhole} />}</td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+      <tfoot>
+        <tr>
+          <td class="time">result</td>
+          {columns.map(({ cited: { letter, invocation }, requests }) => (
+            <td key={letter}>
+              <b>{invocation!.outcome === 'info' ? 'unknown' : invocation!.outcome}</b>{' '}
+              <code>
+                {printable(
+                  clipped(plainValue(invocation!.completion?.error ?? requests.at(-1)?.reply?.text), MAX_RESULT_LENGTH),
+                )}
+              </code>
+            </td>
+          ))}
+        </tr>
+      </tfoot>
+    </ScrollTable>
+  );
+}
+
+function CallCell({ call, isWhole }: { readonly call: SentCall; readonly isWhole: boolean }): VNode {
+  const { text, kind, reply, isReplyLost, message } = call;
+  return (
+    <div class={kind === 'write' ? 'call proof' : 'call'}>
+      {message.source !== undefined && <span class="source">{message.source.split('/').slice(-2).join('/')}</span>}
+      <code title={`${message.from} to ${message.to}`}>
+        {printable(isWhole ? text : clipped(shortText(call).replace(MANY_COLUMNS, '$1…) '), MAX_TEXT_LENGTH))}
+      </code>
+      {reply?.text !== text.toUpperCase() && (
+        <code class={reply === undefined || reply.isError ? 'reply bad' : 'reply quiet'} title={reply?.text}>
+          → {printable(reply?.text.replace(/^SELECT 0$/, 'no rows') ?? 'no reply')}
+        </code>
+      )}
+      {isReplyLost && <span class="fate">this reply was lost</span>}
+      {message.isGuessed && <span class="fate">by time only: sent during this operation</span>}
+    </div>
+  );
+}

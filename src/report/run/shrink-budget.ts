@@ -1,0 +1,62 @@
+import type { Run } from '../../definition/run.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
+import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';
+import type { Signature } from '../../search/shrink/signature.ts';
+import { deadlineIn, hasPassed } from '../../support/deadline.ts';
+import { reportShrinking } from '../shrink-progress.ts';
+import type { Terminal } from '../terminal.ts';
+
+/** The numbers of runs for all failures of a system. Unlike a time, they give the same cases on every machine. */
+const MAX_RUNS = { model: 150, slow: 25, other: 50 };
+/** For applications whose runs take so long that even these are too many. */
+const MAX_MILLIS = 180_000;
+
+/** Shrinks the failures of one system, as far as a search can afford. */
+export class ShrinkBudget {
+  readonly #system: System;
+  readonly #terminal: Terminal;
+  readonly #deadline: number;
+  #runs: number;
+
+  /** @param deadline that of the command. Pages matter more, so they get at least half of the remaining time. */
+  constructor(system: System, terminal: Terminal, deadline: number = Infinity) {
+    this.#system = system;
+    this.#terminal = terminal;
+    this.#deadline = Math.min(deadlineIn(MAX_MILLIS), (Date.now() + deadline) / 2);
+    this.#runs = MAX_RUNS[system.runner === undefined ? 'model' : capabilitiesOf(system).isSlow ? 'slow' : 'other'];
+  }
+
+  get isSpent(): boolean {
+    return this.#runs <= 0 || hasPassed(this.#deadline) || this.#terminal.signal.aborted;
+  }
+
+  /** The smallest run found, with its trace; undefined if there is none that can be replayed. */
+  async shrink(firstRun: Run, signature: Signature): Promise<ShrunkRun | undefined> {
+    const [system, terminal, { plan }] = [this.#system, this.#terminal, firstRun];
+    terminal.err(
+      `shrinking seed ${plan.seed} in at most ${countOf(this.#runs, 'run')}; Ctrl-C or --no-shrink skips this\n`,
+    );
+    const reporter = reportShrinking(terminal, system);
+    const timeLimit = new AbortController();
+    const found = await shrinkPlan(system, plan, {
+      signature,
+      firstRun,
+      onlyRemoves: true,
+      budget: this.#runs,
+      signal: AbortSignal.any([terminal.signal, timeLimit.signal]),
+      onDecision: (progress) => {
+        reporter.report(progress);
+        if (hasPassed(this.#deadline)) timeLimit.abort();
+      },
+    }).finally(reporter.stop);
+    this.#runs -= found?.runs ?? 0;
+    if (found === undefined || (found.plan === plan && found.end !== 'minimal')) return undefined;
+    const end = timeLimit.signal.aborted ? 'budget' : found.end;
+    // The original run is still there to be reported, whatever becomes of this one.
+    const smallest = await traceShrunk(system, plan, { ...found, end }, signature).catch(() => undefined);
+    return smallest?.run.unreplayable === undefined ? smallest : undefined;
+  }
+}

@@ -1,0 +1,106 @@
+// The kernel gives a message the operation of the event in which it was sent. That is wrong where one request wakes
+// another, as a commit does by releasing a lock, and for commands, all of whose threads share one timer.
+import type { TracedCall, TracedMessage } from '../../simulation/trace.ts';
+
+/** A described message. A reply has the calls that it answers, at least in part. */
+export interface Exchange extends TracedMessage {
+  readonly connection?: string | undefined;
+  readonly answers?: readonly TracedCall[];
+}
+
+/** Messages each of which was sent on the arrival of the previous one. A later one may reveal the operation of all. */
+interface Chain {
+  operation: number;
+  isGuessed: boolean;
+  /** For the chain of a command, until it leads to a reply: the operations that were open on that host at its start. */
+  start?: { readonly host: string; readonly open: readonly number[] } | undefined;
+}
+
+interface Arrival {
+  readonly chain: Chain;
+  /** The connection on which its receiver has continued the chain. */
+  continuedOn?: string | undefined;
+}
+
+/** A request for an operation, from its arrival at a host until its reply. */
+interface Service {
+  readonly operation: number;
+  readonly fromMicros: number;
+  readonly toMicros: number;
+}
+
+/** A request that is never answered, for example after a crash, counts as open for this long. */
+const MAX_UNANSWERED_MICROS = 5_000_000;
+
+/**
+ * Corrects the operations of messages. A reply belongs to its request, and any other message to the one that made its
+ * sender run. A command works only for the operations whose requests it has not answered yet.
+ */
+export function attributeMessages(
+  messages: readonly Exchange[],
+  isCommand: (host: string) => boolean,
+): readonly TracedMessage[] {
+  const answeredAt = new Map(
+    messages.flatMap(({ answers = [], sentMicros }) => answers.map((call) => [call, sentMicros])),
+  );
+  const ofCalls = new Map<TracedCall | undefined, Chain>();
+  const ofConnections = new Map<string | undefined, Chain>();
+  /** By receiver, time, and the kernel's operation. */
+  const arrived = new Map<string, Arrival>();
+  const services = new Map<string, readonly Service[]>();
+
+  const chainOfCommand = ({ from: host, sentMicros, connection }: Exchange, trigger: Arrival | undefined): Chain => {
+    const unanswered = services.get(host)!.filter(({ toMicros }) => toMicros > sentMicros);
+    services.set(host, unanswered);
+    const open = unanswered.filter(({ fromMicros }) => fromMicros <= sentMicros).map(({ operation }) => operation);
+    const isOwn = (chain: Chain): boolean =>
+      chain.start?.host === host && (chain.operation < 0 || open.includes(chain.operation));
+    // A second message after the same arrival may be that of another thread.
+    const cause = trigger && (trigger.continuedOn ??= connection) === connection ? trigger.chain : undefined;
+    if (cause !== undefined && isOwn(cause)) return cause;
+    if (cause !== undefined && open.includes(cause.operation)) return { ...cause, start: { host, open } };
+    const likely = [ofConnections.get(connection)?.operation, trigger?.chain.operation];
+    const operation = open.length === 1 ? open[0]! : (likely.find((one) => open.includes(one ?? -1)) ?? -1);
+    return { operation, isGuessed: true, start: { host, open } };
+  };
+
+  const chainOf = (message: Exchange): Chain => {
+    const { from, sentMicros, operation, answers, kind, connection } = message;
+    const trigger = arrived.get(`${from} ${sentMicros} ${operation}`);
+    const request = ofCalls.get(answers?.[0]);
+    if (request !== undefined && trigger?.chain.start?.host === from) conclude(trigger.chain, request);
+    if (request !== undefined) return request;
+    // Without requests in a known protocol, nothing more is known about a command.
+    if (services.has(from) && (kind === 'request' || kind === 'connect')) return chainOfCommand(message, trigger);
+    const earlier = kind === 'retransmission' || kind === 'response' ? ofConnections.get(connection) : undefined;
+    // A handshake has no calls, and a server may answer it after a delay.
+    return trigger?.chain ?? (earlier?.start === undefined ? { operation, isGuessed: false } : earlier);
+  };
+
+  const chains = messages.map((message) => {
+    const { to, arrivals, operation, connection, calls = [] } = message;
+    const chain = chainOf(message);
+    ofConnections.set(connection, chain);
+    for (const { micros, isLost } of arrivals) if (!isLost) arrived.set(`${to} ${micros} ${operation}`, { chain });
+    for (const call of calls) {
+      ofCalls.set(call, chain);
+      if (!isCommand(to) || chain.operation < 0) continue;
+      const fromMicros = arrivals[0]?.micros ?? message.sentMicros;
+      const toMicros = answeredAt.get(call) ?? fromMicros + MAX_UNANSWERED_MICROS;
+      services.set(to, [...(services.get(to) ?? []), { operation: chain.operation, fromMicros, toMicros }]);
+    }
+    return chain;
+  });
+  return messages.map(({ answers: _, connection: __, ...message }, i) => {
+    const { operation, isGuessed } = chains[i]!;
+    return { ...message, operation, ...(isGuessed && operation >= 0 && { isGuessed }) };
+  });
+}
+
+/** A chain has led to the reply to a request. It is in doubt if it began with another request, or before this one. */
+function conclude(chain: Chain, { operation, isGuessed }: Chain): void {
+  const wasOpen = chain.start!.open.includes(operation);
+  chain.isGuessed = isGuessed || !wasOpen || (!chain.isGuessed && chain.operation !== operation);
+  if (wasOpen) chain.operation = operation;
+  chain.start = undefined;
+}

@@ -1,0 +1,42 @@
+import { join } from 'node:path';
+import { ErrorWithLogs } from '../../definition/tests/error-with-logs.ts';
+import { excerptOf, formatOutput, isErrorLine } from '../../history/text/last-output.ts';
+import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
+
+/** Writes a file for each host into the subfolder `logs`, and returns their paths. */
+export function writeLogs(directory: string, output: readonly OutputLine[]): readonly string[] {
+  return [...groupBy(output, ({ node }) => node)].map(([node, lines]) => {
+    const path = join(directory, 'logs', `${node}.log`);
+    makeFolderFor(path);
+    writeAtomically(path, lines.map((line) => `${formatLogLine(line)}\n`).join(''));
+    return path;
+  });
+}
+
+/** A message about a test that does not work, with the output around the first error unless it quotes an error already. */
+export function withFirstError(message: string, output: readonly OutputLine[]): string {
+  const errors = output.filter(({ text }) => isErrorLine(text));
+  const isQuoted = errors.some(({ text }) => message.includes(excerptOf(text)[0]!.trim()));
+  return errors.length === 0 || isQuoted ? message : `${message}\n${formatOutput(output).trimStart()}`;
+}
+
+/** Performs an action. If its error has logs, saves them in a directory, and adds their paths to the message. */
+export async function savingLogs<T>(directory: string, action: () => T | Promise<T>): Promise<T> {
+  try {
+    return await action();
+  } catch (error) {
+    if (!(error instanceof ErrorWithLogs) || error.output.length === 0) throw error;
+    throw new InvalidTestError(`${withFirstError(error.message, error.output)}\n${tryToSave(directory, error.output)}`);
+  }
+}
+
+function tryToSave(directory: string, output: readonly OutputLine[]): string {
+  try {
+    return `logs: ${writeLogs(directory, output).join(', ')}`;
+  } catch (error) {
+    return `could not save the logs: ${(error as Error).message}`;
+  }
+}

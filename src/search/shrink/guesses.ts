@@ -1,0 +1,99 @@
+// A run of an application can take a minute, so its first candidates must remove nearly everything.
+import type { Plan } from '../../definition/plan.ts';
+import { isCallFault } from '../../nemesis/faults/catalogue.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { withNamedMessages } from './calls.ts';
+import { keepOperations, startOf } from './operations.ts';
+import { type Best, type Pass, type Trial, tryEach } from './pass.ts';
+
+/** Operations and faults this close to a cited entry may have affected it. */
+const NEAR_OPERATION_MICROS = 250_000;
+const NEAR_FAULT_MICROS = 2_000_000;
+const MAX_SIMULTANEOUS = 5;
+
+/** Tries the cited operations alone, and then with more and more of their surroundings, until one plan fails. */
+export const guessCause: Pass = {
+  name: 'everything but the likely cause',
+  begin: (best) =>
+    guessesOf(best)
+      .filter((guess) => countParts(guess) < countParts(withNamedMessages(best)))
+      .reduceRight<Trial | undefined>(
+        (next, candidate) => ({ candidate, onSuccess: () => undefined, onFailure: () => next }),
+        undefined,
+      ),
+};
+
+/** Drops an operation that is not cited, and starts the rest together. It may only have delayed one until it met another. */
+export const dropDelaying: Pass = {
+  name: 'operations',
+  begin: tryEach((best) => {
+    const timed = best.plan.operations.filter(({ id, phase }) => phase === 'chaos' && best.timing.has(id));
+    const isCited = citedIn(best);
+    if (timed.length < 3 || timed.length > MAX_SIMULTANEOUS || !timed.some(isCited)) return [];
+    const earliestMicros = Math.max(...timed.filter(isCited).map((operation) => startOf(best, operation)));
+    const together = best.plan.operations.map((one) =>
+      timed.includes(one) ? { ...one, thinkMicros: 0, earliestMicros } : one,
+    );
+    return timed
+      .filter((operation) => !isCited(operation))
+      .map((dropped) => ({ ...best.plan, operations: together.filter(({ id }) => id !== dropped.id) }));
+  }),
+};
+
+/** Whether a plan has so few operations, all of them cited, that dropping one is very unlikely to succeed. */
+export function hasOnlyCause(best: Best): boolean {
+  const { operations } = best.plan;
+  return operations.filter(({ phase }) => phase === 'chaos').length <= 2 && operations.every(citedIn(best));
+}
+
+function citedIn({ timing, witness, prerequisites }: Best): (operation: PlannedOperation) => boolean {
+  const lines = new Set([...witness, ...prerequisites]);
+  return ({ id }) => timing.get(id)?.lines.some((line) => lines.has(line)) === true;
+}
+
+function countParts({ faults, operations }: Plan): number {
+  return faults.length + operations.length;
+}
+
+function guessesOf(best: Best): readonly Plan[] {
+  const { plan, timing, citedSpans } = best;
+  if (citedSpans.length === 0 || plan.isColdStart === true) return [{ ...plan, faults: [] }];
+  const isCited = citedIn(best);
+  const overlaps = (from: number, to: number, margin: number): boolean =>
+    citedSpans.some(([start, end]) => from <= end + margin && to >= start - margin);
+  const isNear = (operation: PlannedOperation): boolean => {
+    const start = startOf(best, operation);
+    return overlaps(start, timing.get(operation.id)?.endMicros ?? start, NEAR_OPERATION_MICROS);
+  };
+  const lastMicros = citedSpans.reduce((last, [, end]) => Math.max(last, end), 0);
+  const isEarlier = (operation: PlannedOperation): boolean => startOf(best, operation) <= lastMicros;
+  const needsAllFinals = !plan.operations.some((operation) => operation.phase === 'final' && isCited(operation));
+  const guess = (isKept: (operation: PlannedOperation) => boolean, faults: Plan['faults']): Plan => {
+    const kept = keepOperations(best, (one) => isCited(one) || (one.phase === 'final' ? needsAllFinals : isKept(one)));
+    const endMicros = Math.max(lastMicros, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
+    const durationMicros = (Math.floor(endMicros / MICROS_PER_SECOND) + 1) * MICROS_PER_SECOND;
+    return { ...kept, faults, durationMicros: Math.min(plan.durationMicros!, durationMicros) };
+  };
+  // A fault at a call acts at one moment, which may move a little in a smaller run.
+  const named = withNamedMessages(best).faults;
+  const near = named.flatMap((fault) => {
+    const { kind, atMicros, durationMicros } = fault;
+    if (!isCallFault(kind)) return overlaps(atMicros, atMicros + durationMicros, NEAR_FAULT_MICROS) ? [fault] : [];
+    const moved = {
+      ...fault,
+      atMicros: Math.max(0, atMicros - NEAR_OPERATION_MICROS),
+      durationMicros: Math.min(durationMicros, NEAR_FAULT_MICROS) + NEAR_OPERATION_MICROS,
+    };
+    return overlaps(atMicros, atMicros, NEAR_OPERATION_MICROS) ? [moved] : [];
+  });
+  const earlier = named.filter(({ atMicros }) => atMicros <= lastMicros + NEAR_FAULT_MICROS);
+  return [
+    guess(isCited, []),
+    guess(isNear, []),
+    guess(isCited, near),
+    guess(isNear, near),
+    guess(isEarlier, []),
+    guess(isEarlier, earlier),
+  ].filter(({ operations }) => operations.length > 0);
+}
