@@ -1,5 +1,6 @@
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { BROKEN_INVARIANT, type BrokenInvariant } from '../broken-invariant.ts';
+import { effectF, isEffect } from '../effects.ts';
 import type { Invocation } from '../history.ts';
 import type { Operation } from '../operation.generated.ts';
 import {
@@ -93,6 +94,7 @@ export class Wording {
     if (described !== undefined) return described;
     if (f === BROKEN_INVARIANT) return `broke the invariant "${(value as BrokenInvariant).invariant}"`;
     const text = plainValue(citedPart(value, isCited) ?? value, { units: this.units });
+    if (isEffect(f)) return `records the effect ${f.slice(effectF('').length)}${text === '' ? '' : `: ${text}`}`;
     return `reports ${words(f)}${text === '' ? '' : `: ${text}`}`;
   }
 

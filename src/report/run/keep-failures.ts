@@ -20,6 +20,7 @@ import { runPlan } from '../../search/plans/run-plan.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
 import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
+import { findAnomaly } from '../../search/shrink/signature.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
@@ -113,7 +114,9 @@ function byImportance(system: System, groups: readonly FailureGroup[]): readonly
 
 function describeSaved(system: System, { caseFile, shown }: SavedCase, group: FailureGroup): KeptGroup {
   const own = describeCase(system, { ...shown, caseFile }, group);
-  if (shown.shrunk === undefined || own.headline === undefined)
+  const { guarantee, anomaly: kind } = group.signature;
+  const anomaly = findAnomaly(shown.result.claimResult, { guarantee, kind });
+  if (shown.shrunk === undefined || anomaly === undefined)
     return { ...group, ...own, necessary: null, reproduce: caseCommand(system, 'replay', own.caseFile) };
   const { before, after, runs, end } = shown.shrunk;
   const kinds = [...new Set(shown.run.plan.faults.map(({ kind }) => kind))].sort();
@@ -121,7 +124,7 @@ function describeSaved(system: System, { caseFile, shown }: SavedCase, group: Fa
     ...group,
     ...own,
     necessary: neededFaults(shown) === undefined ? null : kinds,
-    message: formatWitness(witnessOf(shown, system)!.anomaly),
+    message: formatWitness(anomaly),
     shrunk: { caseFile: shown.caseFile, before, after, runs, end },
     reproduce: caseCommand(system, 'replay', shown.caseFile),
   };

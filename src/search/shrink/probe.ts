@@ -114,7 +114,7 @@ function prerequisitesOf({ history }: Run, witness: readonly number[]): readonly
     ),
   );
   for (const { invoke } of found)
-    for (const scalar of scalarsOf(invoke.value)) {
+    for (const scalar of invoke['final?'] === true ? [] : scalarsOf(invoke.value)) {
       const first = writes.of(scalar).find(({ outcome }) => outcome === 'ok');
       if (first !== undefined && first.invoke.f !== invoke.f && first.completion!.index < invoke.index)
         found.add(first);

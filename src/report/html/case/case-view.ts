@@ -178,6 +178,11 @@ export function neededFaults({ run: { plan }, explanation, shrunk }: ReportedFai
   return shrunk.end === 'minimal' || ids.every((id) => shrunk.needed?.includes(id)) ? new Set(ids) : undefined;
 }
 
+/** Whether the failure is known to need a fault. */
+export function isNeeded({ needed, failure }: CaseView, { id = -1 }: FaultInterval): boolean {
+  return needed?.has(id) ?? failure?.shrunk?.needed?.includes(id) ?? false;
+}
+
 /** The topology that the history records; undefined for a history from elsewhere. */
 function topologyOf(history: History): Topology | undefined {
   const value = history.nemesis().find((op) => op.f === 'topology')?.value;

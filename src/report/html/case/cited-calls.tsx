@@ -4,15 +4,22 @@ import { plainValue, valueText } from '../../../history/text/values.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { ScrollTable } from '../document.tsx';
 import { shortText } from '../experiments/steps.ts';
+import { faultText } from '../faults.ts';
 import type { CallColumn, SentCall } from './call-columns.ts';
-import type { CaseView } from './case-view.ts';
+import { type CaseView, causesOf, isNeeded } from './case-view.ts';
 
 const MAX_TEXT_LENGTH = 180;
-const MAX_RESULT_LENGTH = 70;
+const MAX_RESULT_LENGTH = 50;
+const MAX_EVENTS = 4;
 /** The columns of an insert after its fourth, if they would leave no room for the values. */
 const MANY_COLUMNS = /^(INSERT INTO \S+ ?\((?:\w+, ?){4})[^()]{40,}?[)…] ?(?=VALUES)/i;
 const CAPTION =
   'Calls are assigned by timing: each was sent on the arrival of a message of its operation, or led to its reply.';
+
+interface Row {
+  readonly nanos: number;
+  readonly cells: readonly VNode[];
+}
 
 interface Props {
   readonly view: CaseView;
@@ -39,15 +46,21 @@ export function CitedCalls({ view, columns }: Props): VNode {
 }
 
 function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }): VNode {
-  const rows = columns
-    .flatMap((column) => (isWhole ? column.calls : column.relevant).map((call) => ({ column, call })))
-    .sort((a, b) => a.call.message.sentMicros - b.call.message.sentMicros);
+  const callRows = columns.flatMap((column) =>
+    (isWhole ? column.calls : column.relevant).map((call): Row => ({
+      nanos: call.message.sentMicros * NANOS_PER_MICRO,
+      cells: columns.map((one) => (
+        <td key={one.cited.letter}>{one === column && <CallCell call={call} isWhole={isWhole} />}</td>
+      )),
+    })),
+  );
+  const rows = [...callRows, ...eventRows({ view, columns })].sort((a, b) => a.nanos - b.nanos);
   return (
     <ScrollTable caption={isWhole ? 'The calls in the order of sending' : CAPTION} class="calls">
       <thead>
         <tr>
           <th scope="col" class="time">
-            sent (ms)
+            time (ms)
           </th>
           {columns.map(({ cited: { letter, first }, requests: [request] }) => (
             <th key={letter} scope="col">
@@ -61,12 +74,10 @@ function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }
         </tr>
       </thead>
       <tbody>
-        {rows.map(({ column, call }, i) => (
+        {rows.map(({ nanos, cells }, i) => (
           <tr key={i}>
-            <td class="time">{millisText(call.message.sentMicros * NANOS_PER_MICRO)}</td>
-            {columns.map((one) => (
-              <td key={one.cited.letter}>{one === column && <CallCell call={call} isWhole={isWhole} />}</td>
-            ))}
+            <td class="time">{millisText(nanos)}</td>
+            {cells}
           </tr>
         ))}
       </tbody>
@@ -87,6 +98,37 @@ function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }
       </tfoot>
     </ScrollTable>
   );
+}
+
+/** The needed faults, and the other causes, such as effects. */
+function eventRows({ view, columns }: Props): readonly Row[] {
+  const { faults, wording, topology, isCited } = view;
+  const row = (nanos: number, name: string, text: string): Row => ({
+    nanos,
+    cells: [
+      <td key={name} colSpan={columns.length}>
+        <div class="call">
+          <span>
+            <b>{name}</b> {printable(clipped(text, 2 * MAX_TEXT_LENGTH))}
+          </span>
+        </div>
+      </td>,
+    ],
+  });
+  const needed = faults.filter((fault) => isNeeded(view, fault)).slice(0, MAX_EVENTS);
+  const others = causesOf(view)
+    .filter((cause) => !columns.some(({ cited }) => cited === cause))
+    .slice(0, MAX_EVENTS);
+  return [
+    ...needed.map((fault) => row(fault.fromNanos, `Fault ${fault.number}:`, faultText(fault, topology))),
+    ...others.map(({ letter, first, invocation }) =>
+      row(
+        first.time,
+        `${letter}: ${wording.client(first.process)}`,
+        invocation ? wording.operation(invocation) : wording.observation(first, isCited),
+      ),
+    ),
+  ];
 }
 
 function CallCell({ call, isWhole }: { readonly call: SentCall; readonly isWhole: boolean }): VNode {

@@ -10,7 +10,7 @@ import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
 import { faultText } from '../faults.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
-import { type CaseView, causesOf, momentText } from './case-view.ts';
+import { type CaseView, causesOf, isNeeded, momentText } from './case-view.ts';
 import type { Cited } from './citations.ts';
 
 const TEXT_LENGTH = 260;
@@ -137,10 +137,6 @@ function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefin
       part.kind === 'operation' || part.kind === 'transaction' ? [citations.firstIndexOf(part.index)] : [],
     ),
   );
-}
-
-function isNeeded({ needed, failure }: CaseView, { id = -1 }: FaultInterval): boolean {
-  return needed?.has(id) ?? failure?.shrunk?.needed?.includes(id) ?? false;
 }
 
 /** The faults during the cited operations or, without any, the last two before them, unless they have been tested. */
