@@ -9,11 +9,12 @@ import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
 import { buildCommit, HERE } from '../support/build-commit.ts';
 import { detections } from './detections.ts';
 import type { Build, Measure } from './measure.ts';
+import { operations } from './operations.ts';
 import { shrink } from './shrink.ts';
 
 const BASELINE = 'e67160cd';
 const SIDES = ['before', 'now'] as const;
-const MEASURES: Readonly<Record<string, Measure>> = { shrink, detections };
+const MEASURES: Readonly<Record<string, Measure>> = { operations, shrink, detections };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -1,9 +1,11 @@
 import { guardExitCode } from '../report/guard-exit-code.ts';
 import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
+import { onSlowStep } from '../support/slow-steps.ts';
 
 const argv = process.argv.slice(2);
 const terminal = processTerminal();
+onSlowStep((line) => terminal.err(`${line}\n`));
 await guardExitCode(terminal, argv, async () => {
   // Imported here, so that the guard also covers errors of loading.
   const { runCli } = await import('./run-cli.ts');

@@ -4,7 +4,7 @@ import { asServiceTest, completeTest } from '../../src/definition/tests/load-tes
 import type { ServiceTest } from '../../src/definition/tests/test.ts';
 import type { TestDefinition } from '../../src/definition/tests/test-definition.ts';
 import { serviceSystem } from '../../src/runners/service/service-system.ts';
-import { fitTiming } from '../../src/runners/service/timing.ts';
+import { fitOperations, fitTiming } from '../../src/runners/service/timing.ts';
 
 /** A definition as it is loaded from the default export of a file. */
 export function serviceTest(definition: TestDefinition, file = 'shop.ts'): ServiceTest {
@@ -12,8 +12,12 @@ export function serviceTest(definition: TestDefinition, file = 'shop.ts'): Servi
 }
 
 /** The system of a test, for drawing plans without starting its services. They are taken to start in the given time. */
-export function unstartedSystem(test: ServiceTest, startMicros = 10_000): System {
-  const start = { listeners: [], micros: startMicros };
-  const survey = { first: start, restart: start, isMigrated: false };
-  return { ...serviceSystem(test), measure: (isColdStart) => fitTiming(test, () => survey, isColdStart) };
+export function unstartedSystem(test: ServiceTest, startMicros = 10_000, workMicros = 0): System {
+  const start = { listeners: [], micros: startMicros, work: { api: workMicros } };
+  const survey = { first: start, restart: start };
+  return {
+    ...serviceSystem(test),
+    measure: (isColdStart, operations) => fitTiming(test, () => survey, isColdStart, operations),
+    fitOperations: () => fitOperations(test, () => survey),
+  };
 }

@@ -4,7 +4,6 @@ import { command, defineTest, http, postgres, workloads } from 'capcheck';
 
 const key = 'a'.repeat(40);
 const env = {
-  APP: `${process.env['APP']}`,
   RAILS_ENV: 'production',
   RAILS_LOG_TO_STDOUT: '1',
   DATABASE_URL: 'postgres://postgres@db/redmine',
@@ -18,14 +17,14 @@ Redmine::DefaultData::Loader.load("en")
 Setting.rest_api_enabled = "1"
 User.update_all(must_change_passwd: false)
 Token.create!(user: User.find_by_login("admin"), action: "api").update_column(:value, "${key}")`;
-const script = `cd "$APP" && ruby bin/rails runner '${fixtures}' && exec puma -b tcp://0.0.0.0:3000`;
+const migrate = [['ruby', 'bin/rails', 'runner', fixtures]];
 
 const api = http.client({ baseUrl: 'http://api:3000', headers: { 'x-redmine-api-key': key } });
 const create = (issue: object) =>
   api.post<{ issue: { id: number } }>('/issues.json', { issue: { project_id: 'p', ...issue } });
 
 export default defineTest({
-  nodes: { db: postgres(), api: command(['sh', '-c', script], { env }) },
+  nodes: { db: postgres(), api: command(['puma', '-b', 'tcp://0.0.0.0:3000'], { env, migrate, cwd: `${process.env['APP']}` }) },
   async setup() {
     await api.post('/projects.json', { project: { name: 'p', identifier: 'p' } });
     return [(await create({ subject: 'one' })).issue.id, (await create({ subject: 'two' })).issue.id];

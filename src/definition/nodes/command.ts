@@ -1,14 +1,15 @@
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { writeFiles } from '../../support/write-files.ts';
 import { graceOf } from './grace.ts';
-import type { Argv, HostContext, RoleContext, RoleHooks, StartContext } from './live-role.ts';
+import type { Argv, HostContext, ProcessCommand, RoleContext, RoleHooks, StartContext } from './live-role.ts';
+import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
 import { checkWorkingFolder } from './working-folder.ts';
 
 type Texts = Readonly<Record<string, string>>;
 type Commands = Argv | ((context: StartContext) => Argv | readonly Argv[]);
 
-export interface CommandOptions extends RoleHooks {
+export interface CommandOptions extends RoleHooks, MigrationOptions {
   /** Number of hosts that run the command. Default: 1. */
   readonly count?: number;
   /**
@@ -37,7 +38,7 @@ const OPTIONS = {
   ...{ count: undefined, env: undefined, files: undefined, cwd: undefined, refusesRoot: undefined },
   ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
   ...{ prepare: undefined, ready: undefined, afterReady: undefined, leader: undefined, promote: undefined },
-  fixedPorts: undefined,
+  ...{ fixedPorts: undefined, migrate: undefined },
 };
 
 /**
@@ -59,6 +60,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
     graceMillis,
     upgrade,
     aliases,
+    migrate = [],
     ...hooks
   } = options;
   checkWorkingFolder('command()', cwd, ['test', 'data']);
@@ -71,6 +73,13 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   const { fixedPorts = [] } = hooks;
   if (!Array.isArray(fixedPorts) || !fixedPorts.every((port) => Number.isInteger(port) && port > 0 && port < 2 ** 16))
     throw new TypeError(`command(): fixedPorts must be a list such as [8000], not ${JSON.stringify(fixedPorts)}`);
+  checkMigrations('command()', migrate);
+  const commandsOf = (lists: readonly Argv[], context: StartContext): readonly ProcessCommand[] => {
+    // Python buffers output to a pipe, so its lines would get the wrong times.
+    const common = { PYTHONUNBUFFERED: '1', HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };
+    const variables = { ...common, ...evaluate(env, context) };
+    return lists.map((list) => ({ argv: list, env: variables, inheritsEnv: true, cwd, refusesRoot }));
+  };
   return defineNode({
     count,
     ...(aliases && { aliases }),
@@ -86,17 +95,9 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
       }),
       processes(context) {
         const given = evaluate<Argv | readonly Argv[], StartContext>(versions[context.version - 1]!, context);
-        const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
-        // Python buffers output to a pipe, so its lines would get the wrong times.
-        const common = { PYTHONUNBUFFERED: '1', HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };
-        return lists.map((list) => ({
-          argv: list,
-          env: { ...common, ...evaluate(env, context) },
-          inheritsEnv: true,
-          cwd,
-          refusesRoot,
-        }));
+        return commandsOf((Array.isArray(given[0]) ? given : [given]) as readonly Argv[], context);
       },
+      ...(migrate.length > 0 && { migrations: (context: StartContext) => commandsOf(migrate, context) }),
     },
   });
 }

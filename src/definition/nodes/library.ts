@@ -31,6 +31,7 @@ export function library<Exports extends object = object>(
     upgrade: undefined,
     replace: undefined,
     maxSteps: undefined,
+    migrate: undefined,
   });
   const server = fileURLToPath(entryFile(PROGRAMS.libraryServer));
   const launch = (file: string) => ({ entry: server, args: [pathToFileURL(file).href, String(PORT)] });

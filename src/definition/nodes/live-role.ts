@@ -73,7 +73,7 @@ export interface Front {
   accept(client: { write(bytes: Uint8Array): void; close(): void }): { receive(bytes: Buffer): void; close(): void };
 }
 
-/** The steps in the life of a role's hosts. The order is `prepare`, start, `ready`, `afterReady`; then the next role begins. */
+/** The steps in the life of a role's hosts. The order is `prepare`, `migrate`, start, `ready`, `afterReady`; then the next role begins. */
 export interface RoleHooks {
   /** Programs and packages that must be installed, including those that the clients import. */
   readonly requires?: readonly Requirement[];
@@ -103,6 +103,8 @@ export interface RoleHooks {
 export interface LiveRole extends RoleHooks {
   /** Called at each start of a host. Must always return the same number of processes. */
   processes(context: StartContext): readonly ProcessCommand[];
+  /** The commands of the option `migrate`, for the role's first host. */
+  readonly migrations?: (context: StartContext) => readonly ProcessCommand[];
   /** Set if the program may never listen, as a queue worker. It then also counts as ready once it is idle. */
   readonly mayNotListen?: true;
   /** For a store that proxies can move to another port: its usual one. Other stores need an address for each host. */

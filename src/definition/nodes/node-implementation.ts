@@ -47,6 +47,8 @@ export interface NodeImplementation {
 export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
   /** A C file of this package to preload into the processes, but not into the programs that they execute. */
   readonly extension?: string;
+  /** Set for a store that has all its data in its folder after SIGTERM. Returns the data that `afterReady` adds. */
+  initialData?(directory: string): unknown;
   /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
   front?(machine: Machine): BootedStore;
 }
@@ -67,18 +69,25 @@ export interface QueryRows {
 /** After a `failure`, another attempt may succeed; an `invalid` query is an error of the test. */
 export type QueryResult = QueryRows | { readonly failure: string } | { readonly invalid: string };
 
+/** Gets each absolute path that a program uses, and whether the program lists it as a folder. */
+export type PathListener = (path: string, isListed: boolean) => void;
+
 /** A node definition that is ready for any number of runs, one at a time. */
 export interface PreparedNode {
   /** Called at each boot of each host: at the start of a run, and after each crash. */
   boot(machine: Machine): BootedStore | void;
   /** See `NodeImplementation.graceMillis`. */
   readonly graceMicros?: number;
-  /** Called before each run. With `isMigrated`, the run begins with the data that `keepMigrated` has kept. */
-  reset?(seed: number, isMigrated: boolean): void;
+  /** Called before each run. It begins with the given result of `keep`, if any. */
+  reset?(seed: number, kept?: unknown): void;
+  /** Called after `reset` if `keep` may follow this run. */
+  record?(onPath?: PathListener): void;
+  /** Returns the data that the last run has left, for later runs. It may be cached on disk, unless it is a function. */
+  keep?(): unknown;
+  /** Changes with the data on which a run begins without `keep`, such as with the schema. */
+  fingerprint?(): string;
   /** Makes all writes so far durable. Called when the setup of a run has ended. */
   syncDisks?(): void;
-  /** Keeps the data that the first start of the services has left, for later runs. Called at most once, between runs. */
-  keepMigrated?(): void;
   /** Called when the thread has finished its runs. */
   close?(): void;
   /** Limits of a verdict with this node, as sentences. Printed with the verdict. */

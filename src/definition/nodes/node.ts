@@ -8,6 +8,8 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { graceOf } from './grace.ts';
+import type { StartContext } from './live-role.ts';
+import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
 import type { NodeImplementation } from './node-implementation.ts';
 import { Replacements } from './replacements.ts';
@@ -16,7 +18,7 @@ import { checkWorkingFolder, workingFolder } from './working-folder.ts';
 /** Makes jiti follow the `paths` of tsconfig.json. */
 const JITI_PATHS = { JITI_TSCONFIG_PATHS: 'true' };
 
-export interface NodeOptions {
+export interface NodeOptions extends MigrationOptions {
   /** Number of hosts that run the program. Default: 1. */
   readonly count?: number;
   /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
@@ -65,6 +67,7 @@ export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
     aliases: undefined,
     replace: undefined,
     maxSteps: undefined,
+    migrate: undefined,
   });
   const { args = [] } = options;
   return defineNode(nodeProcess('node', entry, options, (file) => ({ entry: file, args })));
@@ -77,7 +80,8 @@ export function nodeProcess(
   options: NodeOptions,
   launch: (file: string) => { readonly entry: string; readonly args: readonly string[] },
 ): NodeImplementation {
-  const { count = 1, env = {}, cwd = 'test', upgrade, aliases, replace = {}, maxSteps } = options;
+  const { count = 1, env = {}, cwd = 'test', upgrade, aliases, replace = {}, maxSteps, migrate = [] } = options;
+  checkMigrations(`${callee}("${entry}")`, migrate);
   checkWorkingFolder(`${callee}("${entry}")`, cwd, ['test']);
   const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
   if (upgrade !== undefined && typeof upgrade !== 'string')
@@ -124,6 +128,15 @@ export function nodeProcess(
       // A library or a fake is not ready before it listens, however idle it is.
       ...(callee === 'node' && aliases === undefined && { mayNotListen: true }),
       caveats: replaced.map((name) => `${entry} loads the real "${name}": replace applies only to the simulation.`),
+      ...(migrate.length > 0 && {
+        migrations: ({ host }: StartContext) =>
+          migrate.map((argv) => ({
+            argv,
+            env: { HOSTNAME: host.name, NODE_ENV: 'production', ...env },
+            inheritsEnv: true,
+            cwd,
+          })),
+      }),
       processes({ host, directory, version }) {
         const file = find(directory, host.name)[version - 1]!;
         const { entry: main, args } = launch(file);

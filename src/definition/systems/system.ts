@@ -79,6 +79,8 @@ export interface Timing {
   readonly healMicros: number;
   /** The time that the servers need to start. */
   readonly startMicros: number;
+  /** Set if a start is costly: the number of faults that may restart servers. Each such kind still occurs once. */
+  readonly maxRestarts?: number;
   /** Set if faults occur one at a time. */
   readonly turns?: Turns;
 }
@@ -133,7 +135,9 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune'> {
    *
    * @param isColdStart see `Preset.isColdStart`
    */
-  measure?(isColdStart: boolean): Timing;
+  measure?(isColdStart: boolean, operations: number): Timing;
+  /** Replaces `defaults.operations` by a number that suits the measured speed. */
+  fitOperations?(): number;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */
   faultTargets?(kind: FaultKind, topology: Topology): readonly string[];
   /** Draws a set of servers that suffices for progress. Default: a majority of the voters and all non-voters. */

@@ -16,13 +16,14 @@ export type TestBasics = Required<
 > &
   Pick<System, 'expectedVerdict' | 'hasUpgrade'>;
 
-const DEFAULT_OPERATIONS = 120;
+/** The operations of a run, unless its test or a costly boot decides. */
+export const TEST_OPERATIONS = 120;
 const NO_GUARANTEES =
   'no result is checked, since the test has no "guarantees"; add some, or an empty list to check only recovery';
 
 /** The fields of `defineSystem` that all runners share. `build` only checks that a plan has the test's nodes. */
 export function describeTest(test: Test): TestBasics {
-  const { name, nodes, workload, faults, operations = DEFAULT_OPERATIONS } = test;
+  const { name, nodes, workload, faults, operations = TEST_OPERATIONS } = test;
   const roles = Object.keys(nodes);
   const hosts = allHosts(test);
   const workloadName = typeof workload === 'string' ? workload : workload.name;

@@ -1,7 +1,7 @@
 // The messages between capcheck and a session of the supervisor. `c/messages.h` has the same list. Each comment names
 // the id, the values and the bytes. Addresses are IPv4 as numbers, and each string ends with NUL.
 const TYPES = [
-  'configure', // values: CPU limit of a step in milliseconds, whether to interrupt, whether to report stops
+  'configure', // whether to report paths; values: CPU milliseconds of a step, whether to interrupt, whether to report stops
   'isolate', // values: address, size of the disk in MiB, visible_count; strings: host name, test folder, paths (c/mounts.h)
   'seed', // values: the seed of random bytes, of the order of threads and of a power loss
   'spawn', // command; values: number of arguments; strings: arguments, working directory, environment
@@ -35,9 +35,10 @@ const TYPES = [
   'reset', // connection
   'limit', // text: the name of a limit that the program has reached
   'stop', // text: the state of a thread
+  'path', // whether it is a folder that is listed; text: an absolute path that a program uses
   'failure', // text: why the session has ended
   'internal-error', // text: the place of a bug that has ended the session
-  'idle', // double: monotonic time of the next step in microseconds
+  'idle', // values: number of stops in the step; double: monotonic time of the next step in microseconds
 ] as const;
 
 const HEADER_BYTES = 24;

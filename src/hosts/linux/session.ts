@@ -1,5 +1,6 @@
 import { copyFileSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
+import type { PathListener } from '../../definition/nodes/node-implementation.ts';
 import { InternalError } from '../../support/internal-error.ts';
 import { maxStepMillis } from '../../support/step-limit.ts';
 import { buildPreload } from './build-supervisor.ts';
@@ -16,6 +17,7 @@ export interface SessionOptions {
   readonly interrupt?: boolean;
   /** Reports each stop of a thread. */
   readonly reportStops?: boolean;
+  readonly onPath?: PathListener | undefined;
 }
 
 /** The machine that an isolated session shows to its processes. See `c/isolation.c`. */
@@ -50,15 +52,23 @@ export interface StepListener {
  * in seeded order. `c/calls.h` explains how. All calls are synchronous, and throw SupervisorError or InternalError.
  */
 export class Session {
+  /** How often its threads have stopped so far, mostly at system calls. */
+  stops = 0;
+  readonly #onPath: PathListener | undefined;
   readonly #pid: number;
   readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
   readonly #unsent: Message[] = [];
   #channel: Channel | undefined;
   #isIsolated = false;
 
-  constructor({ interrupt = false, reportStops = false }: SessionOptions = {}) {
+  constructor({ interrupt = false, reportStops = false, onPath }: SessionOptions = {}) {
     ({ pid: this.#pid, channel: this.#channel } = openChannel());
-    this.send({ type: 'configure', values: [maxStepMillis(), Number(interrupt), Number(reportStops)] });
+    this.#onPath = onPath;
+    this.send({
+      type: 'configure',
+      id: Number(onPath !== undefined),
+      values: [maxStepMillis(), Number(interrupt), Number(reportStops)],
+    });
   }
 
   /** Call it before anything else. Returns the path at which this process finds the host's root folder. */
@@ -95,8 +105,10 @@ export class Session {
     this.flush((report) => {
       const stream = report.id === 1 ? 'stdout' : 'stderr';
       if (report.type === 'output') listener.onOutput(stream, this.#decoders[stream].write(report.bytes));
-      else if (report.type === 'idle') wakeMicros = report.bytes.readDoubleLE();
-      else listener.onReport(report);
+      else if (report.type === 'idle') {
+        wakeMicros = report.bytes.readDoubleLE();
+        this.stops += report.values[0];
+      } else listener.onReport(report);
     });
     return wakeMicros;
   }
@@ -116,7 +128,8 @@ export class Session {
           `internal error in the supervisor, which is a bug of capcheck: ${report.bytes.toString()}`,
         );
       }
-      onReport?.(report);
+      if (report.type === 'path') this.#onPath!(report.bytes.toString(), report.id === 1);
+      else onReport?.(report);
     }
   }
 

@@ -41,6 +41,7 @@ export class Cluster {
   /** The latest boot of each store. */
   readonly #stores = new Map<Node, BootedStore>();
   readonly #protocols = new Map<string, Protocol | undefined>();
+  readonly #nextBoots = new Map<string, Pick<PreparedNode, 'boot'>>();
   readonly #usedKeys = new Set<number>();
 
   constructor(simulation: Simulation, options: ClusterOptions = {}) {
@@ -62,8 +63,10 @@ export class Cluster {
     this.#protocols.set(name, protocol);
     const node = this.#simulation.addNode(name, place, 'server', (host) => {
       const machine = this.#boot(host);
+      const program = this.#nextBoots.get(name) ?? prepared;
+      this.#nextBoots.delete(name);
       const boot = (): void => {
-        const store = prepared.boot(machine);
+        const store = program.boot(machine);
         if (store !== undefined) this.#stores.set(node, store);
       };
       return { start: () => machine.runEvent(boot), receive: () => undefined, isPrimary: () => this.leader === name };
@@ -71,6 +74,18 @@ export class Cluster {
     // The host refuses connections even if a fault keeps it from booting.
     this.#chassisOf(node, prepared.graceMicros);
     return node;
+  }
+
+  /** Starts a server that is down with something other than its node. */
+  bootWith(name: string, boot: (machine: BootedMachine) => void): void {
+    this.#nextBoots.set(name, { boot });
+    this.#simulation.restart(this.#simulation.nodeNamed(name));
+  }
+
+  /** The estimated CPU time of each server so far, in microseconds. */
+  work(): Readonly<Record<string, number>> {
+    const servers = [...this.#chassis.values()].filter(({ node }) => node.role === 'server');
+    return Object.fromEntries(servers.map(({ node, workMicros }) => [node.name, workMicros]));
   }
 
   /** Gives a machine to a node with a program of its own, such as a client. Call it once, in the program's factory. */
@@ -86,6 +101,11 @@ export class Cluster {
   /** Whether the server has accepted a connection so far. */
   hasAccepted(server: string): boolean {
     return this.#stacks.get(server)!.hasAccepted;
+  }
+
+  /** The hosts to which a host has sent packets so far. */
+  peersOf(name: string): readonly string[] {
+    return [...this.#stacks.get(name)!.peers];
   }
 
   /** The hosts that listen on some port now. */
@@ -190,6 +210,7 @@ export class Cluster {
       usedKeys: this.#usedKeys,
       limits: new Set<string>(),
       recordsEffects: true,
+      workMicros: 0,
       onOutput,
     };
     this.#stacks.set(node.name, tcp);

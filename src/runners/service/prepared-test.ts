@@ -3,77 +3,35 @@ import { PROBE, type ProbeResult } from '../../checkers/recovery/probes.ts';
 import { CallLayer } from '../../definition/calls/call-layer.ts';
 import { httpProtocol } from '../../definition/calls/http-protocol.ts';
 import type { Protocol } from '../../definition/calls/protocol.ts';
-import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
 import type { Plan } from '../../definition/plan.ts';
-import type { RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
+import type { RunOptions, RunOutput } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { buildTestTopology } from '../../definition/tests/describe-test.ts';
-import { loadTest } from '../../definition/tests/load-test.ts';
-import { ServiceError } from '../../definition/tests/service-error.ts';
-import {
-  aliasesOf,
-  allHosts,
-  hostsOf,
-  isAtomic,
-  type ServiceTest,
-  supervisedRolesOf,
-  type TestOrigin,
-} from '../../definition/tests/test.ts';
+import { hostsOf, isAtomic, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
 import { describeUnresolved } from '../../definition/tests/unresolved-names.ts';
-import { LastOutput } from '../../history/text/last-output.ts';
+import { countOf } from '../../history/text/plain-text.ts';
 import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import type { Host } from '../../simulation/host.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
+import { memoized } from '../../support/memoized.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
 import { probeOptionsOf } from '../recovery-probes.ts';
 import { runPhases } from '../run-phases.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
 import { CallWatch } from './call-watch.ts';
-import { Cluster, type ClusterOptions } from './cluster.ts';
-import { prepareSupervised } from './commands/supervised-role.ts';
+import { Cluster } from './cluster.ts';
+import { Deployment, EMPTY_STATE } from './deployment.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalQueries } from './final-queries.ts';
-import { awaitStart, type Start } from './readiness.ts';
-import { HOOK_HOST, RoleOperator } from './role-operator.ts';
+import { migrate } from './preparation/migrate.ts';
+import { type Survey, surveyStart } from './preparation/survey.ts';
+import { HOOK_HOST } from './role-operator.ts';
 import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
-import { runTask, SETUP_HOST, SetupPhase } from './setup-phase.ts';
+import { SETUP_HOST, SetupPhase } from './setup-phase.ts';
 import { simulateExperiments } from './simulated-experiments.ts';
-import { loadSharedModules } from './test-process.ts';
 import type { PlainRun } from './thread-protocol.ts';
-import { checkColdStart, coldSetupMicros, servicePhases, type Survey, turnsOf } from './timing.ts';
-
-/** A shorter first start is repeated in each run. */
-const MIN_MIGRATION_MICROS = 100_000;
-/** Runs begin this long after the migration, so that its timestamps lie in the past and its leases have expired. */
-const MIGRATED_AGE_MICROS = 3_600_000_000;
-
-interface WatchedOptions extends SimulateOptions, Pick<RunOptions, 'onProgress'> {
-  readonly onEvent: () => void;
-}
-
-/** Loads a test file, and prepares its nodes for runs in this thread. */
-export async function prepareTest(origin: TestOrigin): Promise<PreparedTest> {
-  const test = withSupervisedProcesses(await loadTest(origin));
-  const nodes = new Map<string, PreparedNode>();
-  process.on('exit', () => {
-    for (const node of nodes.values()) node.close?.();
-  });
-  const supervised = prepareSupervised(test);
-  for (const [role, definition] of Object.entries(test.nodes)) {
-    nodes.set(role, supervised.get(role) ?? (await definition.prepare!({ role, directory: dirname(test.file) })));
-  }
-  return new PreparedTest(test, nodes, await loadSharedModules(test));
-}
-
-function withSupervisedProcesses(test: ServiceTest): ServiceTest {
-  const nodes = Object.entries(test.nodes).map(([role, node]) => {
-    const processes = node.supervised?.processes;
-    return [role, processes === undefined ? node : { ...node, live: { ...node.live, processes } }] as const;
-  });
-  return { ...test, nodes: Object.fromEntries(nodes) };
-}
+import { checkColdStart, coldSetupMicros, servicePhases, turnsOf } from './timing.ts';
 
 /** Whether some operation did not succeed after the faults, or in a run without any. */
 function mayHang({ faults }: Plan, { recorder: { operations } }: Simulation): boolean {
@@ -87,53 +45,31 @@ function mayHang({ faults }: Plan, { recorder: { operations } }: Simulation): bo
     );
 }
 
-class PreparedTest {
-  /** That of the latest simulation. */
-  output: LastOutput = new LastOutput();
+/** Runs the plans of a test in this thread. */
+export class PreparedTest {
+  readonly #deployment: Deployment;
   readonly #test: ServiceTest;
   readonly #system: System;
-  /** By role. */
-  readonly #nodes: ReadonlyMap<string, PreparedNode>;
-  readonly #sharedModules: Readonly<Record<string, unknown>>;
-  #survey: Survey | undefined;
+  readonly #migrated = memoized(() => migrate(this.#deployment));
+  readonly #surveyed = memoized(() => surveyStart(this.#deployment, this.#migrated()));
 
-  constructor(
-    test: ServiceTest,
-    nodes: ReadonlyMap<string, PreparedNode>,
-    sharedModules: Readonly<Record<string, unknown>>,
-  ) {
-    this.#test = test;
-    this.#system = serviceSystem(test);
-    this.#nodes = nodes;
-    this.#sharedModules = sharedModules;
+  constructor(deployment: Deployment) {
+    this.#deployment = deployment;
+    this.#test = deployment.test;
+    this.#system = serviceSystem(deployment.test);
   }
 
-  /**
-   * Starts the services without clients, once for this thread, and measures them. If they start much faster a second
-   * time, the first start was spent on migrations, and runs begin with the migrated database.
-   *
-   * @throws ServiceError if a service cannot start
-   */
-  survey(onEvent: () => void): Survey {
-    if (this.#survey !== undefined) return this.#survey;
-    const first = this.#measureStart(false, onEvent);
-    const databases = [...this.#nodes.values()].filter((node) => node.keepMigrated !== undefined);
-    const unprepared = { first, restart: first, isMigrated: false };
-    // The data of supervised hosts cannot be kept with that of the databases.
-    if (supervisedRolesOf(this.#test).length > 0) return (this.#survey = unprepared);
-    if (databases.length === 0 || first.micros < MIN_MIGRATION_MICROS) return (this.#survey = unprepared);
-    for (const database of databases) database.keepMigrated!();
-    const restart = this.#measureRestart(onEvent);
-    const isMigrated = restart?.listeners.join() === first.listeners.join() && 2 * restart.micros < first.micros;
-    return (this.#survey = isMigrated ? { first, restart, isMigrated } : unprepared);
+  /** @throws ServiceError if a migration fails or a service cannot start */
+  survey(): Survey {
+    return this.#surveyed().survey;
   }
 
   /** @throws SimulationError when the run failed. If the user's code is at fault, its cause is a ServiceError. */
-  run(plan: Plan, options: WatchedOptions): PlainRun {
+  run(plan: Plan, options: RunOptions): PlainRun {
     const { history, trace, ...run } = isAtomic(this.#test)
       ? this.#runExperiments(plan, options)
       : this.#runClients(plan, options);
-    const engines = [...this.#nodes].flatMap(([role, { engine }]) =>
+    const engines = [...this.#deployment.nodes].flatMap(([role, { engine }]) =>
       engine === undefined ? [] : [[role, engine] as const],
     );
     return {
@@ -144,29 +80,36 @@ class PreparedTest {
     };
   }
 
-  #runExperiments(plan: Plan, options: WatchedOptions): RunOutput {
+  #runExperiments(plan: Plan, options: RunOptions): RunOutput {
     const test = this.#test;
     const { onProgress } = options;
+    const state = this.#migrated();
     onProgress?.(`starting ${Object.keys(test.nodes).join(', ')}`);
     const run = runPhases(plan, { ...options, system: this.#system }, (simulation) => {
       const calls = new CallLayer(test);
-      const { cluster, operator } = this.#assemble(simulation, plan, false, { ...options, calls });
+      const { cluster, operator } = this.#deployment.assemble(simulation, state, { ...options, plan, calls });
       cluster.run(() => {
         operator?.start();
-        simulateExperiments(simulation, cluster, { test, plan, calls, onProgress, sharedModules: this.#sharedModules });
+        simulateExperiments(simulation, cluster, {
+          test,
+          plan,
+          calls,
+          onProgress,
+          sharedModules: this.#deployment.sharedModules,
+        });
       });
       this.#noteWiring(simulation, cluster);
     });
-    return { ...run, output: this.output.lines };
+    return { ...run, output: this.#deployment.output.lines };
   }
 
-  #runClients(plan: Plan, options: WatchedOptions): RunOutput {
+  #runClients(plan: Plan, options: RunOptions): RunOutput {
     const test = this.#test;
     const isColdStart = plan.isColdStart === true;
     if (isColdStart) checkColdStart(test);
-    // Supervised roles say themselves when they are ready.
-    const survey = supervisedRolesOf(test).length === this.#nodes.size ? undefined : this.survey(options.onEvent);
-    const isMigrated = survey?.isMigrated === true && !isColdStart;
+    // The plans of a cluster are not fitted to its start, and its roles say themselves when they are ready.
+    const isCluster = turnsOf(test) !== undefined && Object.values(test.nodes).every(isSupervised);
+    const { survey, state } = isCluster ? { survey: undefined, state: this.#migrated() } : this.#surveyed();
     const system = { ...this.#system, phases: { ...servicePhases(test, plan.durationMicros), marksFinal: true } };
     const calls =
       plan.interceptsCalls || plan.faults.some(({ kind }) => isCallFault(kind)) ? new CallLayer(test) : undefined;
@@ -175,8 +118,12 @@ class PreparedTest {
     const run = runPhases(plan, { ...options, system }, (simulation, phases) => {
       system.build(simulation, plan);
       simulation.hasRemoteClients = turnsOf(test) !== undefined;
-      const { cluster, operator } = this.#assemble(simulation, plan, isMigrated, { ...options, calls });
-      const sharedModules = this.#sharedModules;
+      const { cluster, operator } = this.#deployment.assemble(simulation, isColdStart ? EMPTY_STATE : state, {
+        ...options,
+        plan,
+        calls,
+      });
+      const sharedModules = this.#deployment.sharedModules;
       const clients = plan.topology.clients.reduce((count, { name }) => Math.max(count, Number(name.slice(1))), 0);
       const listeners = operator === undefined ? survey!.first.listeners : undefined;
       const setup = new SetupPhase(simulation, cluster, { test, sharedModules, listeners, clients });
@@ -184,8 +131,11 @@ class PreparedTest {
         operator?.start(survey?.first.listeners);
         if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
         else setup.run();
-        this.output.endStartUp(simulation.kernel.setupMicros);
-        for (const node of this.#nodes.values()) node.syncDisks?.();
+        this.#deployment.output.endStartUp(simulation.kernel.setupMicros);
+        this.#deployment.watcher.onStep(
+          `running seed ${plan.seed}, with ${countOf(plan.operations.length, 'operation')}`,
+        );
+        for (const node of this.#deployment.nodes.values()) node.syncDisks?.();
         const queries = finalQueries(test, plan.topology.clients.length, simulation.recorder);
         const inputs = test.workload.inputs?.();
         const probes = new SimulatedProbes(simulation, { ...probeOptionsOf(test), plan, inputs });
@@ -213,7 +163,7 @@ class PreparedTest {
       ...run,
       ...counted,
       ...(waits.length > 0 && { waits }),
-      ...(options.keepsOutput && { output: this.output.lines }),
+      ...(options.keepsOutput && { output: this.#deployment.output.lines }),
     };
   }
 
@@ -225,12 +175,13 @@ class PreparedTest {
       .map(
         (host) => `Nothing connected to "${host}". Check the service's env, and that some operation uses this store.`,
       );
-    const ofNodes = [...this.#nodes.values()].flatMap((node) => node.caveatsOfRun?.() ?? []);
+    const ofNodes = [...this.#deployment.nodes.values()].flatMap((node) => node.caveatsOfRun?.() ?? []);
     const caveats = [
       ...cluster.describeWrongPorts(),
       ...cluster.unresolvedNames().map(describeUnresolved),
       ...unused,
       ...ofNodes,
+      ...[this.#migrated().caveat ?? []].flat(),
       ...cluster.describeLimits(),
     ];
     if (caveats.length > 0) recorder.observe('nemesis', 'caveats', caveats);
@@ -250,70 +201,5 @@ class PreparedTest {
       messages: described.filter(({ sentMicros, from, to }) => sentMicros >= 0 && ![from, to].includes(SETUP_HOST)),
       annotations,
     };
-  }
-
-  #measureStart(isMigrated: boolean, onEvent: () => void): Start {
-    const simulation = new Simulation(0);
-    const { cluster, operator } = this.#assemble(simulation, undefined, isMigrated, { onEvent });
-    if (operator !== undefined) return cluster.run(() => operator.start());
-    return cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, allHosts(this.#test), true)));
-  }
-
-  /** Undefined for a service that cannot start twice on one database. The fault `crash` reports that bug. */
-  #measureRestart(onEvent: () => void): Start | undefined {
-    try {
-      return this.#measureStart(true, onEvent);
-    } catch (error) {
-      if (error instanceof ServiceError) return undefined;
-      throw error;
-    }
-  }
-
-  /** Adds the servers to the simulation of a plan, or of the survey. A test with supervised nodes also gets their operator. */
-  #assemble(
-    simulation: Simulation,
-    plan: Plan | undefined,
-    isMigrated: boolean,
-    { onEvent, interrupt = false, calls }: WatchedOptions & Pick<ClusterOptions, 'calls'>,
-  ): { cluster: Cluster; operator?: RoleOperator } {
-    const test = this.#test;
-    const output = (this.output = new LastOutput());
-    const hasOperator = supervisedRolesOf(test).length > 0;
-    const cluster = new Cluster(simulation, {
-      // The operator has seen its hosts ready, however soon a fault follows.
-      mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
-      isInterrupted: interrupt,
-      aliases: aliasesOf(test),
-      ...(calls && { calls, recordsCalls: isAtomic(test) }),
-      onOutput(node, stream, lines) {
-        for (const text of lines.match(/.+/g) ?? []) output.add(node, text, stream, simulation.kernel.nowMicros);
-      },
-    });
-    this.#addServers(simulation, cluster, plan?.seed ?? 0, isMigrated, onEvent);
-    if (!hasOperator) return { cluster };
-    return {
-      cluster,
-      operator: new RoleOperator(simulation, cluster, { test, sharedModules: this.#sharedModules, output }),
-    };
-  }
-
-  #addServers(simulation: Simulation, cluster: Cluster, seed: number, isMigrated: boolean, onEvent: () => void): void {
-    simulation.kernel.watch(onEvent);
-    if (isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
-    const { servers } = buildTestTopology(this.#test);
-    for (const [role, node] of this.#nodes) {
-      node.reset?.(seed, isMigrated);
-      const hosts = hostsOf(this.#test, role);
-      const { protocol, supervised } = this.#test.nodes[role]!;
-      const boot: PreparedNode['boot'] = (machine) => {
-        const store = supervised?.front?.(machine);
-        return node.boot(machine) ?? store;
-      };
-      const prepared = { ...node, boot };
-      for (const server of servers)
-        if (hosts.includes(server.name)) cluster.addServer(server.name, server, prepared, protocol);
-    }
-    const caveats = [...new Set([...this.#nodes.values()].flatMap((node) => node.caveats ?? []))];
-    if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);
   }
 }

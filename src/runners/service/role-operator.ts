@@ -1,3 +1,5 @@
+import { basename } from 'node:path';
+import { describeFailedMigration, describeMigration, MIGRATION_MILLIS } from '../../definition/nodes/migrations.ts';
 import {
   describeExits,
   describeReadyError,
@@ -13,6 +15,7 @@ import { ServiceError } from '../../definition/tests/service-error.ts';
 import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Exit } from '../../history/text/exit.ts';
 import type { LastOutput } from '../../history/text/last-output.ts';
+import type { Launch } from '../../hosts/linux/session.ts';
 import { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Operator } from '../../simulation/operating-system.ts';
@@ -22,6 +25,7 @@ import { zonePlace } from '../../simulation/topology.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Cluster } from './cluster.ts';
+import { SupervisedHosts } from './commands/supervised-role.ts';
 import { HookProcess } from './hook-process.ts';
 import { awaitStart, type Start } from './readiness.ts';
 
@@ -34,6 +38,11 @@ interface OperatorOptions {
   readonly test: ServiceTest;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly output: LastOutput;
+  /** The hosts that run the migrations, by role. Empty if the run begins with their result. */
+  readonly migrators: ReadonlyMap<string, SupervisedHosts>;
+  /** The stores whose data already has the effects of `afterReady`. */
+  readonly restored: readonly string[];
+  readonly onStep: (step: string) => void;
 }
 
 /** A host that has not become ready. */
@@ -51,12 +60,15 @@ export class RoleOperator implements Operator {
   readonly #cluster: Cluster;
   readonly #test: ServiceTest;
   readonly #output: LastOutput;
+  readonly #options: OperatorOptions;
   #host!: Host;
   #hooks!: HookProcess;
   #pendingFailovers = 0;
 
   /** Keeps all servers of the simulation from starting, until `start` reaches their role. */
-  constructor(simulation: Simulation, cluster: Cluster, { test, sharedModules, output }: OperatorOptions) {
+  constructor(simulation: Simulation, cluster: Cluster, options: OperatorOptions) {
+    const { test, sharedModules, output } = options;
+    this.#options = options;
     this.#simulation = simulation;
     this.#cluster = cluster;
     this.#test = test;
@@ -82,15 +94,35 @@ export class RoleOperator implements Operator {
    * @param listeners the hosts that listen once they are ready, if that is known
    * @throws ServiceError if a host does not become ready, or a hook fails
    */
-  start(listeners?: readonly string[]): Start {
+  start(listeners?: readonly string[], roles: readonly string[] = startOrderOf(this.#test)): Start {
     const simulation = this.#simulation;
     simulation.start();
     let micros = 0;
-    for (const role of startOrderOf(this.#test)) {
+    const migrating = roles.find((role) => this.#options.migrators.has(role));
+    for (const role of roles) {
+      if (role === migrating) this.migrate();
+      this.#options.onStep(`starting ${role}`);
       for (const name of hostsOf(this.#test, role)) simulation.restart(simulation.nodeNamed(name));
       micros = Math.max(micros, this.#run(this.#startRole(role, listeners)));
     }
     return { listeners: this.#cluster.listeners(), micros };
+  }
+
+  /** Simulates the migrations of all roles. @throws ServiceError if one fails */
+  migrate(): void {
+    for (const [role, hosts] of this.#options.migrators)
+      for (const launch of hosts.migrations) this.#run(this.#migrate(hostsOf(this.#test, role)[0]!, hosts, launch));
+  }
+
+  /** Sends SIGTERM to a host, and simulates the time until it has exited. @throws ServiceError if it does not */
+  shutDown(name: string): void {
+    const ended = this.#host.future<true>();
+    this.#simulation.nodeNamed(name).os!.terminate(() => ended.resolve(true));
+    const host = this.#host;
+    function* wait(): Task<true | undefined> {
+      return yield* host.wait(ended, READY_MILLIS * MICROS_PER_MILLI, `${name} to exit`);
+    }
+    if (this.#run(wait()) === undefined) throw new ServiceError(`${name} did not shut down.${this.#output.of(name)}`);
   }
 
   /**
@@ -126,6 +158,18 @@ export class RoleOperator implements Operator {
     return result.value as T;
   }
 
+  *#migrate(name: string, hosts: SupervisedHosts, launch: Launch): Task<void> {
+    const argv = [basename(launch.argv[0]!), ...launch.argv.slice(1)];
+    this.#options.onStep(`running ${describeMigration(argv)}`);
+    const exit = this.#host.future<number>();
+    this.#cluster.bootWith(name, (machine) => hosts.migrate(machine, launch, (code) => exit.resolve(code)));
+    const code = yield* this.#host.wait(exit, MIGRATION_MILLIS * MICROS_PER_MILLI, 'a migration to end');
+    if (code !== 0) throw new ServiceError(describeFailedMigration(name, argv, code) + this.#output.of(name));
+    // Its last requests may still be on their way.
+    yield* this.#host.sleep(POLL_MICROS);
+    this.#simulation.crash(this.#simulation.nodeNamed(name));
+  }
+
   /** Returns the time until the role was ready. */
   *#startRole(role: string, listeners: readonly string[] | undefined): Task<number> {
     const hosts = hostsOf(this.#test, role);
@@ -137,7 +181,7 @@ export class RoleOperator implements Operator {
     const failure = yield* this.#awaitRole(role);
     if (failure !== undefined) throw new ServiceError(failure.message);
     const micros = this.#host.now() - startedAt;
-    yield* this.#call(role, 'afterReady');
+    if (!this.#options.restored.includes(role)) yield* this.#call(role, 'afterReady');
     return micros;
   }
 

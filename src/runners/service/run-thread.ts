@@ -6,6 +6,8 @@ import type { TestOrigin } from '../../definition/tests/test.ts';
 import { History } from '../../history/history.ts';
 import type { EventLog } from '../../simulation/digest.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { reportSlowStep } from '../../support/slow-steps.ts';
+import type { Survey } from './preparation/survey.ts';
 import {
   type PlainRun,
   type ProgressReport,
@@ -14,7 +16,6 @@ import {
   type RunRequest,
   type ThreadData,
 } from './thread-protocol.ts';
-import type { Survey } from './timing.ts';
 import { waitForReply } from './watchdog.ts';
 
 /** Large enough that most objects of a run die young. */
@@ -30,6 +31,7 @@ export class RunThread {
   readonly #port: MessagePort;
   readonly #counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   #isAlive = true;
+  #hasRun = false;
 
   constructor(origin: TestOrigin) {
     const { port1, port2 } = new MessageChannel();
@@ -63,6 +65,7 @@ export class RunThread {
       log,
       onProgress,
     ) as PlainRun;
+    this.#hasRun = true;
     return { ...run, history: new History(operations) };
   }
 
@@ -82,13 +85,20 @@ export class RunThread {
   #exchange(request: RunRequest, onProgress: RunOptions['onProgress']): RunReply {
     const before = Atomics.load(this.#counters, REPLIES);
     this.#port.postMessage(request, []);
+    const startMillis = performance.now();
+    let step: string | undefined = 'preparing the nodes';
+    // Later runs are counted by their command.
+    const onWait = (): void => {
+      if (step !== undefined && !this.#hasRun) reportSlowStep(step, performance.now() - startMillis);
+    };
     for (let received = before; ; received++) {
       // A debugger may stop the thread for any time.
       if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
-      else if (!waitForReply(this.#counters, received)) this.#abandon();
+      else if (!waitForReply(this.#counters, received, onWait)) this.#abandon();
       const message = receiveMessageOnPort(this.#port)!.message as RunReply | ProgressReport;
-      if (!('progress' in message)) return message;
-      onProgress?.(message.progress);
+      if ('log' in message) return message;
+      step = 'step' in message ? message.step : undefined;
+      if ('progress' in message) onProgress?.(message.progress);
     }
   }
 

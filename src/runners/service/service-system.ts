@@ -3,12 +3,13 @@ import type { System } from '../../definition/systems/system.ts';
 import { buildTestTopology, describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
 import { isAtomic, isSupervised, type ServiceTest } from '../../definition/tests/test.ts';
 import { STARTUP } from '../../nemesis/preset.ts';
+import { memoized } from '../../support/memoized.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
 import { atomicSystem } from '../experiments/atomic-system.ts';
 import { RunThread } from './run-thread.ts';
 import { describeFaults, supportsFault } from './service-faults.ts';
-import { fitTiming, servicePhases, type Survey } from './timing.ts';
+import { fitOperations, fitTiming, servicePhases } from './timing.ts';
 import { Trial } from './trial-run.ts';
 
 /** The largest number fills the usual pools of ten connections on two hosts. */
@@ -20,9 +21,9 @@ export function serviceSystem(test: ServiceTest): System {
   const { file, exportName, overrides } = test;
   const basics = describeTest(test);
   let current: RunThread | undefined;
-  let survey: Survey | undefined;
   const thread = (): RunThread =>
     current?.isAlive === true ? current : (current = new RunThread({ file, exportName, overrides }));
+  const survey = memoized(() => thread().survey());
   const trial = new Trial(test, (plan, options) => thread().simulate(plan, options));
   const drawClients = (random: Random): number => {
     const max = Math.max(test.clients, Math.floor(basics.defaults.operations / MIN_OPERATIONS_PER_CLIENT));
@@ -55,7 +56,8 @@ export function serviceSystem(test: ServiceTest): System {
     presets: [STARTUP],
     ...describeFaults(test),
     drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
-    measure: (isColdStart) => fitTiming(test, () => (survey ??= thread().survey()), isColdStart),
+    measure: (isColdStart, operations) => fitTiming(test, survey, isColdStart, operations),
+    fitOperations: () => fitOperations(test, survey),
     runner: {
       ...runner,
       capabilities: { ...runner.capabilities, triesFirstPlan: true },

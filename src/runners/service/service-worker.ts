@@ -7,7 +7,8 @@ import { onLongComputation } from '../../hosts/node/process/steps.ts';
 import { EventLog } from '../../simulation/digest.ts';
 import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
-import { prepareTest } from './prepared-test.ts';
+import { deploy, Deployment } from './deployment.ts';
+import { PreparedTest } from './prepared-test.ts';
 import {
   PROGRESS,
   type ProgressReport,
@@ -20,11 +21,18 @@ import {
 
 const { origin, port, counters } = workerData as ThreadData;
 showWaitsIn(counters.subarray(SUPERVISED));
-const [prepared] = await Promise.allSettled([prepareTest(origin)]);
+const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
+onLongComputation(onEvent);
+const [prepared] = await Promise.allSettled([prepare()]);
 // For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
 installPlatform();
 
 const isOfTest = (error: unknown): boolean => error instanceof ServiceError || error instanceof InvalidTestError;
+
+async function prepare(): Promise<{ deployment: Deployment; test: PreparedTest }> {
+  const deployment = await deploy(origin, { onEvent, onStep: (step) => post({ step }) });
+  return { deployment, test: new PreparedTest(deployment) };
+}
 
 function post(message: RunReply | ProgressReport): void {
   port.postMessage(message, []);
@@ -38,18 +46,14 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
   const log = new EventLog();
   try {
     if (prepared.status === 'rejected') throw prepared.reason;
-    const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
-    onLongComputation(onEvent);
-    const test = prepared.value;
-    const result = plan
-      ? test.run(plan, { ...options, ...(isLogged && { log }), onEvent, onProgress })
-      : test.survey(onEvent);
+    const { test } = prepared.value;
+    const result = plan ? test.run(plan, { ...options, ...(isLogged && { log }), onProgress }) : test.survey();
     return { result, log: log.entries };
   } catch (thrown) {
     const cause = thrown instanceof Error ? thrown.cause : undefined;
     const error = isOfTest(cause) ? cause : thrown;
     const isInvalidTest = isOfTest(error) || (prepared.status === 'rejected' && !(error instanceof InternalError));
-    const output = prepared.status === 'fulfilled' ? prepared.value.output.lines : [];
+    const output = prepared.status === 'fulfilled' ? prepared.value.deployment.output.lines : [];
     return { error: error instanceof Error ? error.message : String(error), isInvalidTest, output, log: log.entries };
   }
 }

@@ -5,7 +5,7 @@ import type { TestOrigin } from '../../definition/tests/test.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { OutputLine } from '../../history/text/output-lines.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
-import type { Survey } from './timing.ts';
+import type { Survey } from './preparation/survey.ts';
 
 /** The `workerData` of a thread that runs a test. */
 export interface ThreadData {
@@ -34,10 +34,8 @@ export interface PlainRun extends Omit<RunOutput, 'history'> {
   readonly operations: readonly Operation[];
 }
 
-/** Any number of these precede a reply. */
-export interface ProgressReport {
-  readonly progress: string;
-}
+/** Any number of these precede a reply. See `RunOptions.onProgress` and `Watcher.onStep`. */
+export type ProgressReport = { readonly progress: string } | { readonly step: string };
 
 export type RunReply = { readonly log: readonly LoggedEvent[] } & (
   | { readonly result: PlainRun | Survey }

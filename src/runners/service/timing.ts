@@ -1,15 +1,17 @@
 import { RETRY_MICROS } from '../../checkers/recovery/recovery.ts';
 import { SETUP_TIMEOUT_MILLIS } from '../../definition/clients/client-functions.ts';
+import { migratingRolesOf } from '../../definition/nodes/migrations.ts';
 import { leadingRoleOf } from '../../definition/nodes/role-life.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Timing } from '../../definition/systems/system.ts';
+import { TEST_OPERATIONS } from '../../definition/tests/describe-test.ts';
 import { hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
 import { maxStartupMicros } from '../../nemesis/draw-episodes.ts';
 import type { Turns } from '../../nemesis/draw-fault.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { Start } from './readiness.ts';
+import type { Survey } from './preparation/survey.ts';
 
 const DEFAULT_DURATION_MICROS = 15_000_000;
 /** A run of the default duration is longer by the time of this many starts, so that it has several episodes of faults. */
@@ -26,16 +28,12 @@ const FIRST_TURN_MICROS = 1_000_000;
 const MIN_TURNS = 2;
 /** A run has time for one fault of each of the test's kinds, up to this many. */
 const KINDS_PER_RUN = 3;
-
-/** How the services of a test start without faults. Plain data. */
-export interface Survey {
-  /** On the database that the schema creates. */
-  readonly first: Start;
-  /** On the database with which runs begin. */
-  readonly restart: Start;
-  /** Whether that is the one that the first start has left. */
-  readonly isMigrated: boolean;
-}
+/** The estimated CPU time of a boot that a run of the default length pays for. */
+const CHEAP_BOOT_MICROS = 1_000_000;
+/** Longer runs would make histories and stored data, and so each operation, ever more costly. */
+const MAX_STRETCH = 16;
+/** Divided by the stretch, the number of restarts in a run. */
+const RESTART_BUDGET = 8;
 
 /** Set if the faults of a test occur one at a time: on request, or since it has a cluster of real servers. */
 export function turnsOf(test: ServiceTest): Turns | undefined {
@@ -52,6 +50,11 @@ export function turnsOf(test: ServiceTest): Turns | undefined {
 
 /** @throws ModuleError if the test cannot have faults during its first start */
 export function checkColdStart(test: ServiceTest): void {
+  const [migrating] = migratingRolesOf(test);
+  if (migrating !== undefined)
+    throw new ModuleError(
+      `the preset "startup" cannot be used, since "migrate" of ${migrating} runs before any fault.`,
+    );
   const [role] = supervisedRolesOf(test);
   if (role !== undefined)
     throw new ModuleError(
@@ -76,7 +79,7 @@ export function servicePhases(test: ServiceTest, faultsMicros: number = requeste
 }
 
 /** Fits the duration of a run to the measured starts. After a cold start, it includes the recovery and `setup`. */
-export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: boolean): Timing {
+export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: boolean, operations: number): Timing {
   const turns = turnsOf(test);
   if (isColdStart) checkColdStart(test);
   else if (turns !== undefined) return { healMicros: requestedMicros(test), startMicros: 0, turns };
@@ -86,8 +89,29 @@ export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: 
     const healMicros = maxStartupMicros(first.micros) + first.micros + afterFaultsMillis * MICROS_PER_MILLI;
     return { healMicros, startMicros: first.micros };
   }
-  const seconds = test.timeLimitMillis === undefined ? (STARTS_PER_RUN * restart.micros) / MICROS_PER_SECOND : 0;
-  return { healMicros: requestedMicros(test) + Math.floor(seconds) * MICROS_PER_SECOND, startMicros: restart.micros };
+  const stretch = stretchOf(survey());
+  // Further operations make a run both longer and denser, since idle services cost CPU time too.
+  const factor = Math.sqrt(Math.max(1, Math.min(stretch, operations / TEST_OPERATIONS)));
+  const seconds = (factor * DEFAULT_DURATION_MICROS + STARTS_PER_RUN * restart.micros) / MICROS_PER_SECOND;
+  return {
+    healMicros: test.timeLimitMillis === undefined ? Math.floor(seconds) * MICROS_PER_SECOND : requestedMicros(test),
+    startMicros: restart.micros,
+    ...(stretch > 1 && { maxRestarts: Math.ceil(RESTART_BUDGET / stretch) }),
+  };
+}
+
+/** The number of operations that pays for the boots of a run, unless the test sets its length. */
+export function fitOperations(test: ServiceTest, survey: () => Survey): number {
+  const isFixed = test.timeLimitMillis !== undefined || turnsOf(test) !== undefined;
+  return test.operations ?? TEST_OPERATIONS * (isFixed ? 1 : stretchOf(survey()));
+}
+
+/** The cost of the slowest boot in cheap boots. It is a power of two, so that most edits of a service change no plan. */
+function stretchOf({ restart }: Survey): number {
+  const micros = Math.max(...Object.values(restart.work));
+  let stretch = 1;
+  while (stretch < MAX_STRETCH && stretch * CHEAP_BOOT_MICROS < micros) stretch *= 2;
+  return stretch;
 }
 
 /** The time at which `setup` is called after a cold start. */

@@ -8,9 +8,10 @@ const IDLE_CPU_MILLIS = 5;
  * Blocks until a thread has posted more than `replies` replies. This catches the endless loops that are not counted in
  * steps, such as those of a regular expression.
  *
+ * @param onWait called every few seconds
  * @returns false if the thread is stuck
  */
-export function waitForReply(counters: Int32Array, replies: number): boolean {
+export function waitForReply(counters: Int32Array, replies: number, onWait?: () => void): boolean {
   const limit = maxStepMillis();
   let progress = Atomics.load(counters, PROGRESS);
   let checkedAt = cpuMillis();
@@ -18,6 +19,7 @@ export function waitForReply(counters: Int32Array, replies: number): boolean {
   while (Atomics.load(counters, REPLIES) === replies) {
     // The notification of an earlier message can arrive late.
     if (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) !== 'timed-out') continue;
+    onWait?.();
     const used = cpuMillis() - checkedAt;
     checkedAt += used;
     // Real time counts only for an idle process, since a busy machine can delay a thread for minutes. The CPU time

@@ -117,11 +117,15 @@ function settingsOfPresets(catalog: Catalog, names: readonly string[], options: 
     const common = {
       system: system.name,
       variant,
-      operations: options.ops ?? system.defaults?.operations ?? DEFAULT_OPERATIONS,
+      operations: options.ops ?? defaultOperationsOf(system),
     };
     if (past !== undefined) return [{ ...common, preset: 'none', outsideFaultModel: outsideFaultOf(system, past) }];
     return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, outsideFaultModel: null }));
   });
+}
+
+function defaultOperationsOf(system: System): number {
+  return system.fitOperations?.() ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
 }
 
 /** Why a system cannot run under `--faults`. A preset needs one possible kind; in a list, each kind must be possible. */
@@ -173,8 +177,7 @@ function settingsOfFile(
   return chosen.map((system): Setting => {
     if (scenario.workload?.operations !== undefined && system.turns !== undefined)
       throw file.errorAt('/workload/operations', 'does not apply to live runs; use --time-limit and --pace.');
-    const operations =
-      options.ops ?? scenario.workload?.operations ?? system.defaults?.operations ?? DEFAULT_OPERATIONS;
+    const operations = options.ops ?? scenario.workload?.operations ?? defaultOperationsOf(system);
     const variant = wanted === undefined ? null : variantNamed(system, wanted).name;
     const request = {
       system: system.name,

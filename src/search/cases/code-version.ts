@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CodeSource, HasSource } from '../../definition/systems/code-source.ts';
-import { CODE_ROOT, packageFile, readManifest } from '../../support/package-files.ts';
+import { hashPackage } from '../../support/hash-package.ts';
+import { CODE_ROOT, readManifest } from '../../support/package-files.ts';
 import { sourcesOf } from './module-sources.ts';
 
 const HASH_LENGTH = 16;
@@ -31,22 +30,7 @@ export function withoutTestIdentity(version: string): string {
   return version.replace(/(\+\w+)\.\w+$/, '$1');
 }
 
-/** Hashes the names and contents of all code below `root`, and the contents of `module` and its sources. */
+/** Hashes all code below `root`, and `module` with its sources. */
 export function hashCode(root: string, module?: string): string {
-  const hash = createHash('sha256');
-  const paths = filesBelow(root).filter((path) => /(?<!\.d)\.(js|tsx?)$/.test(path));
-  for (const path of paths.sort()) hash.update(path).update(readFileSync(join(root, path)));
-  // The C code is compiled at run time, so it is not part of the build.
-  const sources = fileURLToPath(packageFile('src'));
-  for (const path of filesBelow(sources).sort())
-    if (/\.[ch]$/.test(path)) hash.update(readFileSync(join(sources, path)));
-  for (const file of module ? sourcesOf(module) : []) hash.update(readFileSync(file));
-  return hash.digest('hex').slice(0, HASH_LENGTH);
-}
-
-/** Relative paths with slashes. The option `recursive` is several times slower, since it asks for the status of each file. */
-function filesBelow(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesBelow(join(folder, entry.name)).map((path) => `${entry.name}/${path}`) : [entry.name],
-  );
+  return hashPackage(root, module ? [...sourcesOf(module)] : []).slice(0, HASH_LENGTH);
 }

@@ -19,6 +19,7 @@ import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
 import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
+import { limitRestarts } from '../../nemesis/limit-restarts.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
 import type { Topology } from '../../simulation/topology.ts';
@@ -57,7 +58,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const drawn = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
   const core = drawCoreFor(system, topology, drawn, random.stream('core'), request);
   const { isColdStart } = presetNamed(system, request.preset);
-  const timing = system.measure?.(isColdStart === true);
+  const timing = system.measure?.(isColdStart === true, request.operations);
   const field = { ...faultFieldOf(system, topology), ...timing, seed: request.seed };
   const faults = drawFaultsFor(system, field, core, random.stream('faults'), request);
   const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
@@ -130,7 +131,8 @@ function drawFaultsFor(
     const past = findNamed('outsideFaultModel fault', system.claim.outsideFaultModel, outsideFaultModel);
     return drawOutsideFault(random, past, field);
   }
-  const faults = drawFaults(random, presetNamed(system, preset), field);
+  const drawn = drawFaults(random, presetNamed(system, preset), field);
+  const faults = limitRestarts(random.stream('restarts'), drawn, field.maxRestarts);
   return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
 }
 

@@ -54,20 +54,30 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
   checkOptions('mariadb', options, { settings: undefined, schema: undefined });
   const { schema = [], settings = {} } = options;
   const storePort = Number(settings['port'] ?? 3306);
-  const store = commandStore('mariadb', { settings }, {
-    argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...settings, port: host.port(storePort) })],
-    count: 1,
-    refusesRoot: true,
-    protocol: mysqlProtocol,
-    requires: REQUIREMENTS,
-    async prepare(context) {
-      const files = readSqlFiles('mariadb', [schema].flat(), context.directory);
-      await createData(context);
-      const host = context.hosts[0]!;
-      if (files.length > 0) await loadSchema(files, [...serverArgv(host), ...formatFlags(settings), ...NO_SYNC], `${host.data}/socket`);
+  const store = commandStore(
+    'mariadb',
+    { settings },
+    {
+      argv: ({ host }) => [...serverArgv(host), ...formatFlags({ ...settings, port: host.port(storePort) })],
+      count: 1,
+      refusesRoot: true,
+      protocol: mysqlProtocol,
+      requires: REQUIREMENTS,
+      async prepare(context) {
+        const files = readSqlFiles('mariadb', [schema].flat(), context.directory);
+        await createData(context);
+        const host = context.hosts[0]!;
+        if (files.length > 0)
+          await loadSchema(files, [...serverArgv(host), ...formatFlags(settings), ...NO_SYNC], `${host.data}/socket`);
+      },
+      ready: ({ host }) => query(host.name, 'select 1'),
     },
-    ready: ({ host }) => query(host.name, 'select 1'),
-  });
+  );
   const { live, ...node } = implementationOf(store);
-  return defineNode({ ...node, save: saveTables, live: { ...live!, storePort, noSyncFlags: NO_SYNC } });
+  return defineNode({
+    ...node,
+    save: saveTables,
+    supervised: { initialData: () => undefined },
+    live: { ...live!, storePort, noSyncFlags: NO_SYNC },
+  });
 }

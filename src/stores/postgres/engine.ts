@@ -14,13 +14,13 @@ export const POSTGRES = 'postgres';
 export type Query = (sql: string, copyInput?: string) => Rows;
 
 /** An implementation of PostgreSQL, with the state in which each run begins. */
-export interface PostgresEngine {
+export interface PostgresEngine<Kept = unknown> {
   /** With its version. */
   readonly name: string;
-  /** Returns to the initial state, or to that of `keepMigrated`. */
-  reset(isMigrated: boolean): void;
-  /** Keeps the committed data of the last run as a second initial state. */
-  keepMigrated(): void;
+  /** Returns to the initial state, or to a result of `keep`. */
+  reset(kept?: Kept): void;
+  /** Returns the committed data of the last run. */
+  keep(): Kept;
   /** Starts a server that lives until the machine stops. It has the data that earlier ones have committed. */
   start(machine: Machine): InspectableServer;
   close?(): void;

@@ -97,7 +97,7 @@ interface Imports {
 }
 
 /** PostgreSQL compiled to WebAssembly, with one session that all connections share. */
-export async function embeddedPostgres(directory: string, initialize: (query: Query) => void): Promise<PostgresEngine> {
+export async function embeddedPostgres(directory: string, initialize: (query: Query) => void): Promise<PostgresEngine<() => void>> {
   const require = requireFrom(PGLITE, directory);
   const { PGlite } = require(PGLITE.name) as typeof Library;
   const environment = new Environment();
@@ -137,14 +137,14 @@ export async function embeddedPostgres(directory: string, initialize: (query: Qu
     return rows;
   });
   environment.isSealed = true;
-  const snapshots = [takeSnapshot(module, 0)];
+  const restoreInitial = takeSnapshot(module, 0);
 
   return {
     name: `PGlite ${PGLITE.version}`,
-    keepMigrated: () => void snapshots.push(takeSnapshot(module, 1)),
-    reset(isMigrated) {
+    keep: () => takeSnapshot(module, 1),
+    reset(restore = restoreInitial) {
       environment.hasRefusedLibrary = false;
-      snapshots[Number(isMigrated)]!();
+      restore();
     },
     start(machine) {
       environment.boot(machine);

@@ -3,7 +3,7 @@ import type { NodeImplementation } from '../../definition/nodes/node-implementat
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
 import { readSqlFiles } from '../sql/files.ts';
-import type { Query } from './engine.ts';
+import type { PostgresEngine, Query } from './engine.ts';
 import { queryPostgres } from './final-query.ts';
 import { livePostgres, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
@@ -58,7 +58,11 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     hasSessions: true,
     live: livePostgres(schema, options),
   };
-  if (needsCommand('postgres', options)) return defineNode({ ...store, supervised: supervisedPostgres(options) });
+  if (needsCommand('postgres', options)) {
+    const initialData = (directory: string): unknown => readSqlFiles('postgres', schema, directory);
+    const isKept = keepMigrated && store.count === 1;
+    return defineNode({ ...store, supervised: { ...supervisedPostgres(options), ...(isKept && { initialData }) } });
+  }
   return defineNode({
     ...store,
     async prepare({ directory }) {
@@ -69,11 +73,12 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
         for (const [name] of query('select rolname from pg_roles')) roles.add(String(name));
       };
       const isReal = usesServer(options.engine, 'CAPCHECK_POSTGRES', hasRealPostgres);
-      const engine = isReal ? realPostgres(initialize) : await embeddedPostgres(directory, initialize);
+      const engine: PostgresEngine = isReal ? realPostgres(initialize) : await embeddedPostgres(directory, initialize);
       return {
         engine: engine.name,
-        reset: (_seed, isMigrated) => engine.reset(isMigrated && keepMigrated),
-        ...(keepMigrated && { keepMigrated: () => engine.keepMigrated() }),
+        reset: (_seed, kept) => engine.reset(kept),
+        ...(keepMigrated && { keep: () => engine.keep() }),
+        fingerprint: () => JSON.stringify([files, keepMigrated]),
         boot(machine) {
           machine.noteLimit(isReal ? 'postgres-statements' : 'pglite');
           return serve(machine, engine.start(machine), roles, isReal ? 0 : PGLITE_KEEP_ALIVE_MICROS);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
 import { ServiceError } from '../../definition/tests/service-error.ts';
@@ -7,6 +7,7 @@ import { LockstepServer } from '../../hosts/lockstep/lockstep-server.ts';
 import { obstacleTo, type Program, Workspace } from '../../hosts/lockstep/workspace.ts';
 import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { compileLibrary } from '../../support/compile-c.ts';
+import { type Image, readImage, writeImage } from '../../support/folder-image.ts';
 import { formatFlags } from '../command-store.ts';
 import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
@@ -47,7 +48,7 @@ export function hasRealPostgres(): boolean {
 }
 
 /** The installed PostgreSQL in lockstep. Each run gets a copy of the initial data, and each boot a new server. */
-export function realPostgres(initialize: (query: Query) => void): PostgresEngine {
+export function realPostgres(initialize: (query: Query) => void): PostgresEngine<Image> {
   const workspace = new Workspace(serverProgram(), ['src/stores/postgres/pauses.c', PRIVATE_MEMORY]);
   const { program } = serverProgram();
   const version = /\d[\w.]*/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
@@ -84,20 +85,22 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
   // They are two thirds of the files that each run would copy.
   for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
   renameSync(data, initial);
-  let origin = initial;
+  let current: Image | undefined;
 
   return {
     name: `PostgreSQL ${version}`,
-    reset(isMigrated) {
-      const wanted = isMigrated ? migrated : initial;
-      if (wanted !== origin) rmSync(data, { recursive: true, force: true });
-      origin = wanted;
-      restoreFolder(origin, data);
+    reset(kept) {
+      if (kept !== current) {
+        for (const folder of [data, migrated]) rmSync(folder, { recursive: true, force: true });
+        if (kept !== undefined) writeImage(migrated, kept);
+      }
+      current = kept;
+      restoreFolder(kept === undefined ? initial : migrated, data, statSync(initial));
     },
-    keepMigrated() {
+    keep() {
       // A run ends as a crash does. Recovering now saves that work in each later run.
       withServer(() => undefined);
-      renameSync(data, migrated);
+      return readImage(data);
     },
     start(machine) {
       const server = new LockstepServer(workspace, machine, { ...options, seed: machine.host.randomBelow(2 ** 30) });

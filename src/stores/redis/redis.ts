@@ -79,11 +79,18 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
         );
       const isReal = usesServer(options.engine, 'CAPCHECK_REDIS', hasRealRedis);
       const engine = isReal ? realRedis() : await embeddedRedis(directory);
+      let first: FirstBoot = {};
+      let written: string[] = [];
       return {
         engine: engine.name,
+        reset: (_seed, kept) => void (first = { kept: kept as FirstBoot['kept'] }),
+        ...(replica === undefined && { record: () => void (first = { written: (written = []) }), keep: () => written }),
+        fingerprint: () => JSON.stringify(options),
         boot(machine) {
           if (!isReal) machine.noteLimit('embedded-redis');
-          return boot(machine, engine, options);
+          const store = boot(machine, engine, options, first);
+          first = {};
+          return store;
         },
         close: () => engine.close?.(),
       };
@@ -102,20 +109,34 @@ export function redisReplica(): NodeDefinition {
   });
 }
 
+/** Carries the writes of migrations from one run to later ones. */
+interface FirstBoot {
+  /** The records with which it begins. */
+  readonly kept?: readonly string[] | undefined;
+  /** Receives its own records. */
+  readonly written?: string[];
+}
+
 function boot(
   machine: Machine,
   engine: RedisEngine,
   { password, persistence = 'none', replica }: RedisOptions,
+  { kept = [], written }: FirstBoot,
 ): BootedStore {
   const sessions = new SessionTable(machine);
   const file = persistence === 'none' ? undefined : new AppendOnlyFile(machine, persistence);
   const isFailover = replica !== undefined && machine.host.restarts > 0;
   const log = replica === undefined ? file : new ReplicaLink(machine, replica, isFailover ? serve : undefined);
-  if (!isFailover) serve(file?.records ?? []);
+  for (const record of kept) file?.append(record);
+  if (!isFailover) serve(file?.records ?? kept);
   return { sessions };
 
   function serve(records: readonly string[]): void {
-    const open = engine.start(machine, { password, records, onRecord: log && ((record) => log.append(record)) });
+    const onRecord = (record: string): void => {
+      log?.append(record);
+      written?.push(record);
+    };
+    const open = engine.start(machine, { password, records, onRecord: (log ?? written) && onRecord });
     machine.listen(PORT, (connection) => {
       const peer = file?.guard(connection) ?? connection;
       return handlerFor(peer, sessions.add(peer, open));

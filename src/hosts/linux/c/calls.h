@@ -18,6 +18,11 @@
 
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/syscall.h>
+
+#ifndef SYS_faccessat2
+#define SYS_faccessat2 439
+#endif
 
 typedef void Handler(Thread *);
 

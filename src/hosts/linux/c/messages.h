@@ -41,6 +41,7 @@ typedef enum {
   RESET,
   LIMIT,
   STOP,
+  PATH,
   FAILURE,
   INTERNAL_ERROR,
   IDLE,

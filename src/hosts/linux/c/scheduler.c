@@ -7,6 +7,7 @@
 #include "deadline.h"
 #include "failure.h"
 #include "handlers.h"
+#include "inputs.h"
 #include "launch.h"
 #include "machine.h"
 #include "signalfd.h"
@@ -20,10 +21,6 @@
 #include <stdlib.h>
 #include <sys/syscall.h>
 #include <unistd.h>
-
-#ifndef SYS_faccessat2
-#define SYS_faccessat2 439
-#endif
 
 // A thread that could continue gives way at one of this many stops.
 enum { SWITCH_ODDS = 4 };
@@ -102,6 +99,7 @@ static void take_turn(Thread *thread, Outcome outcome) {
   // Threads switch before a handler and not after it, so the kernel's call finds the state that the handler has seen.
   if (thread->is_before_call) {
     thread->is_before_call = false;
+    report_input(thread);
     handler_of(thread->call)(thread);
     if (thread->is_waiting || thread->is_yielding) return;
   }
@@ -140,13 +138,11 @@ int64_t run_until_idle(uint64_t seed, int64_t start) {
 
 static void on_switch_point(Thread *thread) { (void)thread; }
 
-// These need no simulation, but a loop that waits for another thread may make no other call.
+// These need no simulation, but a loop that waits for another thread may make no other call, and
+// report_input() must see all paths.
 const Call switch_point_calls[] = {
-    {SYS_access, on_switch_point},
-    {SYS_faccessat, on_switch_point},
-    {SYS_faccessat2, on_switch_point},
-    {SYS_getppid, on_switch_point},
-    {SYS_rt_sigaction, on_switch_point},
-    {SYS_rt_sigpending, on_switch_point},
-    {0},
+    {SYS_access, on_switch_point},        {SYS_chdir, on_switch_point},
+    {SYS_faccessat, on_switch_point},     {SYS_faccessat2, on_switch_point},
+    {SYS_getppid, on_switch_point},       {SYS_rt_sigaction, on_switch_point},
+    {SYS_rt_sigpending, on_switch_point}, {0},
 };

@@ -7,6 +7,7 @@
 #include "disk.h"
 #include "failure.h"
 #include "file-times.h"
+#include "inputs.h"
 #include "isolation.h"
 #include "kill.h"
 #include "launch.h"
@@ -73,19 +74,21 @@ static void step(const char *bytes, size_t length) {
   for (Process *process = processes; process && !process->start_time; process = process->next)
     process->start_time = monotonic_time();
 
+  uint64_t earlier_stops = stop_count();
   start_watchdog();
   int64_t wake = run_until_idle(seed, start);
   stop_watchdog();
   notice_mapped_writes();
   if (is_isolated()) report_closed_sockets();
   double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
-  emit((Message){.type = IDLE, .length = sizeof wake_micros}, &wake_micros);
+  emit((Message){.type = IDLE, .values = {stop_count() - earlier_stops}, .length = sizeof wake_micros}, &wake_micros);
 }
 
 static void handle(Message message, char *bytes) {
   const int32_t *values = message.values;
   switch (message.type) {
   case CONFIGURE:
+    configure_inputs(message.id);
     configure_tracing(values[2]);
     return configure_watchdog(values[0] * MILLISECOND, values[1]);
   case ISOLATE: {

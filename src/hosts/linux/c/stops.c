@@ -7,6 +7,7 @@
 #include "deadline.h"
 #include "failure.h"
 #include "handlers.h"
+#include "inputs.h"
 #include "launch.h"
 #include "messages.h"
 #include "rdrand.h"
@@ -69,6 +70,7 @@ static void handle_exec(Thread *thread) {
   thread->process->signalfd.mask = 0;
   thread->process->has_shared_memory = false;
   delete_timers(POSIX_TIMER, thread->process);
+  report_program(thread);
   prepare_image(thread);
 }
 

@@ -16,6 +16,8 @@ import { IMPORT_FUNCTION, instrument, INSTRUMENT_CODE } from './instrument.ts';
 
 /** Globals that each module gets as variables of its own process. */
 export const BOUND_GLOBALS = ['process', 'globalThis', 'global', 'Reflect'] as const;
+/** The CPU time in which a process finds and evaluates a typical module. */
+export const MODULE_WORK_MICROS = 500;
 const IMPORT_NOW = 'jitiImportNow';
 const COMMONJS_VARIABLES = ['exports', 'require', 'module', '__filename', '__dirname'];
 const PARAMETERS = `${COMMONJS_VARIABLES.join()},${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve`;

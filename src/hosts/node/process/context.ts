@@ -21,6 +21,8 @@ export interface Hardware extends Machine {
   after(micros: number, action: () => void, leadMicros?: number): Cancellable;
   /** 32 random bits, keyed by the current event. */
   randomBits(): number;
+  /** Adds to the host's estimated CPU time. The estimate must be equal on all machines. */
+  addWork(micros: number): void;
   /** Ends the run with this error after the current event. Code under test cannot catch it. */
   fail(error: Error): void;
 }

@@ -36,6 +36,8 @@ export interface Chassis {
   /** The names of the limits that the host has reached. */
   readonly limits: Set<string>;
   recordsEffects: boolean;
+  /** The sum of `addWork`. */
+  workMicros: number;
   readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
 }
 
@@ -146,6 +148,10 @@ export class BootedMachine implements Hardware {
 
   spawn(options: ProcessOptions): SimulatedProcess {
     return this.processes.keepRunning(this, options, (pid, onExit) => new NodeProcess(this, options, pid, onExit));
+  }
+
+  addWork(micros: number): void {
+    this.#chassis.workMicros += micros;
   }
 
   fail(error: Error): void {

@@ -5,7 +5,7 @@ import { isModuleFile, isTypeScript } from '../../../support/modules/project.ts'
 import { type Loader, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
 import { addOnAdvice } from './add-ons.ts';
 import { createModuleClass, type Module, type ModuleClass, notFound, placeholderOf, requireOf } from './commonjs.ts';
-import { BOUND_GLOBALS, compileModule } from './compile.ts';
+import { BOUND_GLOBALS, compileModule, MODULE_WORK_MICROS } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
 import { EsmLoader, needsJiti } from './esm/esm-loader.ts';
 import type { SourceModule } from './esm/source-module.ts';
@@ -172,6 +172,7 @@ export class ModuleRegistry {
     const { isEsm, isAsync, linking, bind } = compiled;
     if (isEsm) this.#esModules.add(module);
     if (linking !== undefined) return (module.exports = this.#esm.require(file, compiled));
+    this.#process.machine.addWork(MODULE_WORK_MICROS);
     const body = bind(...BOUND_GLOBALS.map((name) => globals[name]));
     const importLater = this.#importerOf(file);
     const importNow = (specifier: unknown): Exports =>

@@ -1,7 +1,20 @@
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CallLayer } from '../../../definition/calls/call-layer.ts';
-import { DISK_MEBIBYTES, type LiveHost, type LiveRole, type RoleContext } from '../../../definition/nodes/live-role.ts';
+import {
+  DISK_MEBIBYTES,
+  type LiveHost,
+  type LiveRole,
+  type ProcessCommand,
+  type RoleContext,
+  type StartContext,
+} from '../../../definition/nodes/live-role.ts';
+import {
+  describeFailedMigration,
+  describeMigration,
+  migratingRolesOf,
+  MIGRATION_MILLIS,
+} from '../../../definition/nodes/migrations.ts';
 import {
   describeExits,
   describeReadyError,
@@ -15,6 +28,7 @@ import {
 } from '../../../definition/nodes/role-life.ts';
 import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import type { Plan } from '../../../definition/plan.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import { describeExit } from '../../../history/text/exit.ts';
@@ -114,7 +128,9 @@ export class Cluster {
     await this.disks.handOver();
     for (const role of this.#roles) await this.#call(role, 'prepare');
     await this.disks.handOver();
+    const migrating = this.#roles.find((role) => this.#liveOf(role).migrations !== undefined);
     for (const role of this.#roles) {
+      if (role === migrating) await this.#migrate();
       this.#journal.progress(`starting ${role}`);
       const hosts = this.hosts.filter((host) => host.role === role);
       for (const host of hosts) host.start();
@@ -228,12 +244,31 @@ export class Cluster {
     }
   }
 
-  #launchesOf(name: string, isFirstStart: boolean): readonly Launch[] {
+  async #migrate(): Promise<void> {
+    for (const role of migratingRolesOf(this.test)) {
+      const host = this.host(hostsOf(this.test, role)[0]!);
+      for (const command of this.#liveOf(role).migrations!(this.#startOf(host.name, true))) {
+        this.#journal.progress(`running ${describeMigration(command.argv)}`);
+        const code = await host.runOnce(this.#launchesOf(host.name, true, [command])[0]!, MIGRATION_MILLIS);
+        if (code !== 0)
+          throw new ServiceError(
+            describeFailedMigration(host.name, command.argv, code) + this.#journal.lastOutputOf(host.name),
+          );
+      }
+    }
+  }
+
+  #startOf(name: string, isFirstStart: boolean): StartContext {
     const { role, version } = this.host(name);
-    const context = { ...this.#contextOf(role), host: this.describe(name), isFirstStart, version };
-    const live = this.#liveOf(role);
+    return { ...this.#contextOf(role), host: this.describe(name), isFirstStart, version };
+  }
+
+  /** @param commands by default, the host's own processes */
+  #launchesOf(name: string, isFirstStart: boolean, commands?: readonly ProcessCommand[]): readonly Launch[] {
+    const context = this.#startOf(name, isFirstStart);
+    const live = this.#liveOf(this.host(name).role);
     const flags = isAtomic(this.test) ? (live.noSyncFlags ?? []) : [];
-    return this.network.adapt(name, live.processes(context)).map((command, i) => {
+    return this.network.adapt(name, commands ?? live.processes(context)).map((command, i) => {
       const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
       const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);
       const folder = cwd === 'data' ? context.host.data : workingFolder(cwd, context.directory);

@@ -70,6 +70,16 @@ export class Host {
     this.#spawnMissing();
   }
 
+  /** Runs a command before the first start. Returns its exit code, or undefined after the timeout. */
+  async runOnce(launch: Launch, timeoutMillis: number): Promise<number | undefined> {
+    const exit = new Promise<number>((resolve) => this.#spawn(0, launch, resolve));
+    const closed = new Promise((resolve) => this.#children.get(0)!.once('close', resolve));
+    const code = await within(timeoutMillis, exit).catch(() => undefined);
+    // The last output may arrive after the exit. A daemon may hold the pipes open.
+    await within(QUIT_MILLIS, closed).catch(() => undefined);
+    return code;
+  }
+
   /** Begins an outage. */
   async kill(): Promise<void> {
     this.#outages++;
@@ -142,7 +152,8 @@ export class Host {
     for (const [i, launch] of launches.entries()) if (!this.#children.has(i)) this.#spawn(i, launch);
   }
 
-  #spawn(position: number, { argv: [program = '', ...args], quitSignal, ...options }: Launch): void {
+  /** @param onEnd replaces the restart after an exit */
+  #spawn(position: number, { argv: [program = '', ...args], quitSignal, ...options }: Launch, onEnd?: (code: number) => void): void {
     const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     this.#children.set(position, child);
     if (quitSignal !== undefined) this.#quitSignals.set(child, quitSignal);
@@ -159,6 +170,7 @@ export class Host {
       if (this.#children.get(position) !== child) return;
       this.#children.delete(position);
       if (child.pid !== undefined) unlessExited(() => process.kill(-child.pid!, 'SIGKILL'));
+      if (onEnd !== undefined) return onEnd(code);
       if (this.#terminated.has(child)) return this.#journal.observe(this.name, 'shutdown', { code });
       this.exits.push({
         code,

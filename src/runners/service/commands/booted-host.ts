@@ -12,6 +12,8 @@ import { SocketBridge } from './socket-bridge.ts';
 const TICK_MICROS = 1_000;
 /** A shell reports the death by a signal as this plus the signal's number. */
 const SIGNALED = 128;
+/** The typical CPU time between two stops while Django, Rails or Spring starts. */
+const STOP_WORK_MICROS = 100;
 
 interface Command extends ManagedProcess {
   end(code?: number): void;
@@ -110,9 +112,11 @@ export class BootedHost implements StepListener {
   #step(): void {
     const machine = this.#machine;
     this.#nextStep = undefined;
+    const { stops } = this.#session;
     const wakeMicros = withAdvice(machine.host.name, () =>
       this.#session.step(machine.monotonicMicros(), machine.wallClockMicros(), this),
     );
+    machine.addWork((this.#session.stops - stops) * STOP_WORK_MICROS);
     this.#stepAt(this.#nextTick(wakeMicros));
   }
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import type { LiveRole, StartContext } from '../../../definition/nodes/live-role.ts';
+import type { ProcessCommand, StartContext } from '../../../definition/nodes/live-role.ts';
 import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Launch } from '../../../hosts/linux/session.ts';
@@ -24,10 +24,9 @@ export function inheritedEnvironment(): Launch['env'] {
   return { ...Object.fromEntries(inherited), PATH: stablePath(), LANG: 'C.UTF-8', TZ: 'UTC' };
 }
 
-/** The processes of one start of a host. @throws ServiceError if a program is not installed */
-export function launchesOf(role: LiveRole, context: StartContext): readonly Launch[] {
-  const { host, directory } = context;
-  return role.processes(context).map(({ argv, env, cwd, inheritsEnv }) => {
+/** The processes of a host's commands. @throws ServiceError if a program is not installed */
+export function launchesOf(commands: readonly ProcessCommand[], { host, directory }: StartContext): readonly Launch[] {
+  return commands.map(({ argv, env, cwd, inheritsEnv }) => {
     const [name = '', ...args] = argv.map(String);
     const program = name.includes('/')
       ? name

@@ -1,37 +1,45 @@
-import { copyFileSync, mkdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { DISK_MEBIBYTES, type LiveRole } from '../../../definition/nodes/live-role.ts';
-import type { PreparedNode } from '../../../definition/nodes/node-implementation.ts';
+import { createHash } from 'node:crypto';
+import { copyFileSync, mkdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { serialize } from 'node:v8';
+import { DISK_MEBIBYTES, type LiveRole, type StartContext } from '../../../definition/nodes/live-role.ts';
+import { migratingRolesOf } from '../../../definition/nodes/migrations.ts';
+import type { PathListener, PreparedNode } from '../../../definition/nodes/node-implementation.ts';
 import { missingRequirements } from '../../../definition/nodes/requirements.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { hostsOf, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
+import { hostsOf, isSupervised, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
 import { whyNoHosts } from '../../../hosts/linux/availability.ts';
 import { buildExtension } from '../../../hosts/linux/build-supervisor.ts';
-import { HOST_FOLDER, type Launch, type Session } from '../../../hosts/linux/session.ts';
+import { HOST_FOLDER, type Launch } from '../../../hosts/linux/session.ts';
 import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import { hashOf } from '../../../support/disk-cache.ts';
+import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { BootedHost } from './booted-host.ts';
-import { type Image, writeImage } from './folder-image.ts';
+import { type Change, isBytecode, isFolder, readChanges, writeChanges } from './host-changes.ts';
 import { launchesOf } from './launches.ts';
 import { openHost, USE_LIVE, withAdvice } from './open-host.ts';
 import { prepareData } from './prepare-data.ts';
 import { describeHost, roleContext } from './role-context.ts';
 
 const EXTENSION = `${HOST_FOLDER}/extension.so`;
+/** Files that a service does not need from its migrations. */
+const DISPOSABLE = /\/\.cache\/|\.log$/;
 const LIVE_NEEDS =
   'That needs only loopback and ordinary processes, and is meant for macOS, ARM and Docker: see docs/reference/proxies.md.';
 
 /**
- * Prepares the roles whose real processes run under the supervisor.
+ * Prepares the roles whose real processes or migrations run under the supervisor.
  *
  * @throws ServiceError if this machine cannot run them, something is not installed, or a `prepare` hook fails
  */
-export function prepareSupervised(test: Test): ReadonlyMap<string, PreparedNode> {
-  const roles = supervisedRolesOf(test);
+export function prepareSupervised(test: Test): ReadonlyMap<string, SupervisedHosts> {
+  const roles = [...new Set([...supervisedRolesOf(test), ...migratingRolesOf(test)])];
   if (roles.length === 0) return new Map();
   const reason = whyNoHosts();
-  const hosts = roles.flatMap((role) => hostsOf(test, role));
+  const hosts = roles.flatMap((role) =>
+    isSupervised(test.nodes[role]!) ? hostsOf(test, role) : `the migrations of ${role}`,
+  );
   if (reason !== undefined)
     throw new ServiceError(`cannot simulate ${hosts.join(', ')}: ${reason}. ${USE_LIVE} ${LIVE_NEEDS}`);
   const missing = missingRequirements(
@@ -43,18 +51,25 @@ export function prepareSupervised(test: Test): ReadonlyMap<string, PreparedNode>
   return new Map(roles.map((role) => [role, new SupervisedHosts(test, role, data)]));
 }
 
+/** The files of a host at the beginning of a run, by its name. Without `data`, that folder is as `prepare` left it. */
+export type HostFiles = ReadonlyMap<string, { readonly data?: Image; readonly changes: readonly Change[] }>;
+
 /** Each host has one session for the whole run, which holds its disk. */
-class SupervisedHosts implements PreparedNode {
+export class SupervisedHosts implements PreparedNode {
   readonly graceMicros?: number;
   /** Lets a replay that differs name a changed command line or environment. */
   readonly engine: string;
   readonly caveats: readonly string[];
+  readonly migrations: readonly Launch[];
   readonly #test: Test;
   readonly #role: string;
   readonly #live: LiveRole;
   readonly #extension: string | undefined;
   readonly #data: ReadonlyMap<string, Image>;
-  readonly #sessions = new Map<string, Session>();
+  readonly #sessions = new Map<string, ReturnType<typeof openHost>>();
+  readonly #started = new Set<string>();
+  #files: HostFiles | undefined;
+  #onPath: PathListener | undefined;
 
   constructor(test: Test, role: string, data: ReadonlyMap<string, Image>) {
     const { live, supervised, graceMillis } = test.nodes[role]!;
@@ -63,7 +78,9 @@ class SupervisedHosts implements PreparedNode {
     this.#live = live!;
     this.#extension = supervised?.extension && buildExtension(supervised.extension);
     this.#data = data;
-    const launches = this.#launchesOf(hostsOf(test, role)[0]!, true, 1);
+    const first = this.#contextOf(hostsOf(test, role)[0]!, true, 1);
+    this.migrations = launchesOf(this.#live.migrations?.(first) ?? [], first);
+    const launches = [...this.migrations, ...this.#launchesOf(first.host.name, true, 1)];
     this.engine = `command with arguments, PATH and environment ${hashOf([JSON.stringify(launches)]).slice(0, 8)}`;
     this.caveats = this.#live.caveats ?? [];
     if (graceMillis !== undefined) this.graceMicros = graceMillis * MICROS_PER_MILLI;
@@ -73,9 +90,9 @@ class SupervisedHosts implements PreparedNode {
     const { name, version } = machine.host;
     const { upgrade } = this.#test.nodes[this.#role]!;
     if (upgrade !== undefined && version > 1) machine.host.observe('upgrade', { to: upgrade });
-    let isFirstStart = !this.#sessions.has(name);
-    if (isFirstStart) withAdvice(name, () => this.#open(machine));
-    const host = new BootedHost(machine, this.#sessions.get(name)!);
+    let isFirstStart = !this.#started.has(name);
+    this.#started.add(name);
+    const host = this.#bootHost(machine);
     const launches = (): readonly Launch[] => this.#launchesOf(name, isFirstStart, version);
     for (const [i, { argv, cwd }] of launches().entries())
       machine.processes.keepRunning(machine, { entry: basename(argv[0]!), cwd }, (id, onExit) =>
@@ -85,33 +102,98 @@ class SupervisedHosts implements PreparedNode {
   }
 
   syncDisks(): void {
-    for (const session of this.#sessions.values()) session.send({ type: 'sync' });
+    for (const { session } of this.#sessions.values()) session.send({ type: 'sync' });
   }
 
   /** A host that was down at the end of the last run still has its session. */
-  reset(): void {
-    for (const session of this.#sessions.values()) session.close();
+  reset(_seed: number, files?: HostFiles): void {
+    for (const { session } of this.#sessions.values()) session.close();
     this.#sessions.clear();
+    this.#started.clear();
+    this.#files = files;
+    this.#onPath = undefined;
+  }
+
+  record(onPath?: PathListener): void {
+    this.#onPath = onPath;
+  }
+
+  /** Only for hosts that are running, or were down at the end of the run. */
+  keep(): HostFiles {
+    return new Map(
+      [...this.#sessions].map(([name, { root }]) => {
+        const data = readImage(join(root, describeHost(this.#test, name).data));
+        return [name, { data, changes: readChanges(root) }];
+      }),
+    );
+  }
+
+  fingerprint(): string {
+    const hosts = hostsOf(this.#test, this.#role);
+    const added = this.#test.nodes[this.#role]!.supervised?.initialData?.(dirname(this.#test.file));
+    const { ready, afterReady } = this.#live as Record<'ready' | 'afterReady', unknown>;
+    const hash = createHash('sha256');
+    hash.update(JSON.stringify([this.migrations, added, String(ready), String(afterReady), this.#live.diskMebibytes]));
+    for (const name of hosts)
+      hash.update(JSON.stringify(this.#launchesOf(name, true, 1))).update(serialize(this.#data.get(name)));
+    return hash.digest('hex');
+  }
+
+  /** Boots a host with one of `migrations` in place of its processes. */
+  migrate(machine: BootedMachine, launch: Launch, onExit: (code: number) => void): void {
+    const { name } = machine.host;
+    this.#bootHost(machine).start(0, launch, ({ code }) => {
+      if (code === 0 && !isSupervised(this.#test.nodes[this.#role]!)) this.#refuseFiles(name);
+      onExit(code);
+    });
+  }
+
+  /** A simulated Node process has a file system of its own. */
+  #refuseFiles(name: string): void {
+    const folder = realpathSync(dirname(this.#test.file));
+    const [path] =
+      readChanges(this.#sessions.get(name)!.root).find(
+        (change) =>
+          change[0].startsWith(`${folder}/`) && !isFolder(change) && !isBytecode(change) && !DISPOSABLE.test(change[0]),
+      ) ?? [];
+    if (path !== undefined)
+      throw new ServiceError(
+        `${name}: a migration has changed ${relative(folder, path)}, but a simulated node() sees only its writes to stores. ` +
+          `Run that step before the test, or use command(['node', …]).`,
+      );
+  }
+
+  #bootHost(machine: BootedMachine): BootedHost {
+    const { name } = machine.host;
+    if (!this.#sessions.has(name)) withAdvice(name, () => this.#open(machine));
+    return new BootedHost(machine, this.#sessions.get(name)!.session);
   }
 
   #open({ host: { name }, isLogged, isInterrupted }: BootedMachine): void {
     const { session, root } = openHost(this.#test, name, {
       diskMebibytes: this.#live.diskMebibytes ?? DISK_MEBIBYTES,
       hasStateFolders: true,
-      launches: [...this.#launchesOf(name, true, 1), ...this.#launchesOf(name, false, 2)],
+      launches: [...this.migrations, ...this.#launchesOf(name, true, 1), ...this.#launchesOf(name, false, 2)],
       interrupt: isInterrupted,
       reportStops: isLogged,
+      onPath: this.#onPath,
     });
-    this.#sessions.set(name, session);
+    this.#sessions.set(name, { session, root });
     if (this.#extension !== undefined) copyFileSync(this.#extension, root + EXTENSION);
     const folder = join(root, describeHost(this.#test, name).data);
     mkdirSync(folder, { recursive: true });
-    if (this.#data.has(name)) writeImage(folder, this.#data.get(name)!);
+    const { data = this.#data.get(name), changes = [] } = this.#files?.get(name) ?? {};
+    if (data !== undefined) writeImage(folder, data);
+    writeChanges(root, changes);
+  }
+
+  #contextOf(name: string, isFirstStart: boolean, version: number): StartContext {
+    return { ...roleContext(this.#test, this.#role), host: describeHost(this.#test, name), isFirstStart, version };
   }
 
   #launchesOf(name: string, isFirstStart: boolean, version: number): readonly Launch[] {
-    const host = describeHost(this.#test, name);
-    const launches = launchesOf(this.#live, { ...roleContext(this.#test, this.#role), host, isFirstStart, version });
+    const context = this.#contextOf(name, isFirstStart, version);
+    const launches = launchesOf(this.#live.processes(context), context);
     if (this.#extension === undefined) return launches;
     return launches.map((launch) => ({ ...launch, env: { ...launch.env, LD_PRELOAD: EXTENSION } }));
   }

@@ -7,7 +7,7 @@ import { usesProjectCompiler } from '../../../../support/modules/project-compile
 import { TYPESCRIPT_HOOK } from '../../../../support/modules/resolve.ts';
 import { mountOf } from '../../platform/fs/mount.ts';
 import { sourceOf } from '../commonjs.ts';
-import { BOUND_GLOBALS, type CompiledModule, compileModule } from '../compile.ts';
+import { BOUND_GLOBALS, type CompiledModule, compileModule, MODULE_WORK_MICROS } from '../compile.ts';
 import { outside, type ProcessContext } from '../context.ts';
 import { commonJsNames } from './commonjs-names.ts';
 import { CommonJsModule, UncheckedModule, ValueModule } from './foreign-modules.ts';
@@ -155,6 +155,7 @@ export class EsmLoader {
   }
 
   #instantiate({ url, file }: Target, { linking, isAsync, bind }: CompiledModule): SourceModule {
+    this.#process.machine.addWork(MODULE_WORK_MICROS);
     const { globals, options } = this.#process;
     const meta = {
       __proto__: null,

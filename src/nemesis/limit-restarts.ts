@@ -1,0 +1,16 @@
+import type { Random } from '../workloads/random.ts';
+import { definitionOf, type Fault } from './faults/catalogue.ts';
+
+/** Removes random faults that restart servers, until `max` are left or each of their kinds occurs only once. */
+export function limitRestarts(random: Random, faults: readonly Fault[], max?: number): readonly Fault[] {
+  if (max === undefined) return faults;
+  const restarts = random.shuffle(faults.filter(isRestart));
+  const repeated = restarts.filter((fault) => restarts.find(({ kind }) => kind === fault.kind) !== fault);
+  const removed = repeated.slice(0, Math.max(0, restarts.length - max));
+  return faults.filter((fault) => !removed.includes(fault));
+}
+
+function isRestart({ kind }: Fault): boolean {
+  const { serverState } = definitionOf(kind);
+  return serverState === 'down' || serverState === 'intermittent';
+}

@@ -1,0 +1,86 @@
+// The files that the programs of a host have changed. `c/mounts.c` of the supervisor describes where those are.
+import { chmodSync, lstatSync, readdirSync, readFileSync, rmSync, type Stats } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { HOST_FOLDER } from '../../../hosts/linux/session.ts';
+import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
+
+/** An absolute path in the host, and its new content: none if it was removed. A folder precedes its entries. */
+export type Change = readonly [path: string, image?: Image | undefined];
+
+/** The compiled code of Python, of Ruby's Bootsnap and of Node. Each runtime checks it against the source. */
+const BYTECODE = /\/(?:__pycache__|cache\/bootsnap|node-compile-cache)(?:\/|$)/;
+
+export function isBytecode([path]: Change): boolean {
+  return BYTECODE.test(path);
+}
+
+export function isFolder([, image]: Change): boolean {
+  return image !== undefined && 'entries' in image;
+}
+
+/** The bytecode among some changes, with the folders that lead to it. */
+export function bytecodeIn(changes: readonly Change[]): readonly Change[] {
+  const needed = new Set<string>();
+  for (const [file] of changes.filter(isBytecode))
+    for (let path = file; !needed.has(path); path = dirname(path)) needed.add(path);
+  return changes.filter(([path]) => needed.has(path));
+}
+
+/** The changes outside the data folder. @param root the path at which this process finds the host's root folder */
+export function readChanges(root: string): readonly Change[] {
+  const mounts = readMounts(root);
+  const changesIn = (folder: string, own: string, hasRealFiles: boolean): readonly Change[] => {
+    const removed = (hasRealFiles && statusOf(folder)?.isDirectory() === true ? readdirSync(folder) : [])
+      .map((name): Change => [join(folder, name)])
+      .filter(([path]) => statusOf(root + path) === undefined);
+    const written = readdirSync(own)
+      .sort()
+      .flatMap((name): readonly Change[] => {
+        const [path, copy] = [join(folder, name), join(own, name)];
+        const status = lstatSync(copy);
+        if (mounts.has(path)) return [];
+        if (status.isDirectory())
+          return [[path, { mode: status.mode, entries: new Map() }], ...changesIn(path, copy, hasRealFiles)];
+        return status.isFile() || status.isSymbolicLink() ? [[path, readImage(copy)]] : [];
+      });
+    return [...removed, ...written];
+  };
+  return [...mounts].flatMap(([path, own]) =>
+    own === undefined ? [] : changesIn(path, join(root, HOST_FOLDER, own), !own.endsWith('tmp')),
+  );
+}
+
+/** Applies changes to a host that has not started. */
+export function writeChanges(root: string, changes: readonly Change[]): void {
+  for (const [path, image] of changes) {
+    const target = root + path;
+    // A link must go before anything is written below it, since this process would resolve it among the real files.
+    if (!isFolder([path, image]) || statusOf(target)?.isDirectory() !== true)
+      rmSync(target, { recursive: true, force: true });
+    if (image === undefined) continue;
+    writeImage(target, image);
+    if ('bytes' in image) chmodSync(target, image.mode);
+  }
+}
+
+/** Each mount point, with the folder in `HOST_FOLDER` that receives its changes, if it is writable and on the disk. */
+function readMounts(root: string): ReadonlyMap<string, string | undefined> {
+  const lines = readFileSync(join(dirname(root), 'mountinfo'), 'utf8')
+    .trimEnd()
+    .split('\n');
+  return new Map(
+    lines.map((line) => {
+      const [, , , source = '', point = ''] = line.split(' ');
+      const [, own] =
+        /,upperdir=(changes|state-\d+),/.exec(line) ?? /^\/capcheck\/(tmp|var-tmp|state-\d+)$/.exec(source) ?? [];
+      return [
+        point.replaceAll(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8))),
+        own,
+      ];
+    }),
+  );
+}
+
+function statusOf(path: string): Stats | undefined {
+  return lstatSync(path, { throwIfNoEntry: false });
+}

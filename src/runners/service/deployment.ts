@@ -1,0 +1,147 @@
+import { dirname } from 'node:path';
+import { migratingRolesOf } from '../../definition/nodes/migrations.ts';
+import type { PreparedNode } from '../../definition/nodes/node-implementation.ts';
+import type { Plan } from '../../definition/plan.ts';
+import type { SimulateOptions } from '../../definition/run.ts';
+import { buildTestTopology } from '../../definition/tests/describe-test.ts';
+import { loadTest } from '../../definition/tests/load-test.ts';
+import {
+  aliasesOf,
+  allHosts,
+  hostsOf,
+  isAtomic,
+  type ServiceTest,
+  type TestOrigin,
+} from '../../definition/tests/test.ts';
+import { LastOutput } from '../../history/text/last-output.ts';
+import { Simulation } from '../../simulation/simulation.ts';
+import { Cluster, type ClusterOptions } from './cluster.ts';
+import { prepareSupervised, SupervisedHosts } from './commands/supervised-role.ts';
+import { RoleOperator } from './role-operator.ts';
+import { loadSharedModules } from './test-process.ts';
+
+/** Runs begin this long after the migrations, so that their timestamps lie in the past and their leases have expired. */
+const MIGRATED_AGE_MICROS = 3_600_000_000;
+
+/** The data with which a simulation begins. */
+export interface InitialState {
+  /** Results of `PreparedNode.keep`, by role. */
+  readonly kept: ReadonlyMap<string, unknown>;
+  readonly isMigrated: boolean;
+}
+
+export const EMPTY_STATE: InitialState = { kept: new Map(), isMigrated: false };
+
+/** Lets the caller of a thread see that it is making progress. */
+export interface Watcher {
+  readonly onEvent: () => void;
+  /** Gets a phrase such as `starting db` when a step begins that may be slow. */
+  readonly onStep: (step: string) => void;
+}
+
+interface AssemblyOptions extends Pick<ClusterOptions, 'calls'>, Pick<SimulateOptions, 'interrupt'> {
+  /** Absent while a test is prepared. */
+  readonly plan?: Plan;
+}
+
+/** Loads a test file, and prepares its nodes for simulations in this thread. */
+export async function deploy(origin: TestOrigin, watcher: Watcher): Promise<Deployment> {
+  const test = withSupervisedProcesses(await loadTest(origin));
+  const nodes = new Map<string, PreparedNode>();
+  process.on('exit', () => {
+    for (const node of nodes.values()) node.close?.();
+  });
+  const supervised = prepareSupervised(test);
+  for (const [role, definition] of Object.entries(test.nodes))
+    nodes.set(role, (await definition.prepare?.({ role, directory: dirname(test.file) })) ?? supervised.get(role)!);
+  return new Deployment({ test, nodes, supervised, watcher, sharedModules: await loadSharedModules(test) });
+}
+
+function withSupervisedProcesses(test: ServiceTest): ServiceTest {
+  const nodes = Object.entries(test.nodes).map(([role, node]) => {
+    const processes = node.supervised?.processes;
+    return [role, processes === undefined ? node : { ...node, live: { ...node.live, processes } }] as const;
+  });
+  return { ...test, nodes: Object.fromEntries(nodes) };
+}
+
+/** The prepared nodes of a test, which serve one simulation at a time. */
+export class Deployment {
+  readonly test: ServiceTest;
+  /** By role. */
+  readonly nodes: ReadonlyMap<string, PreparedNode>;
+  /** Those of `nodes` that are commands, and the hosts for the migrations of the others. */
+  readonly supervised: ReadonlyMap<string, SupervisedHosts>;
+  readonly sharedModules: Readonly<Record<string, unknown>>;
+  readonly watcher: Watcher;
+  /** That of the latest simulation. */
+  output: LastOutput = new LastOutput();
+
+  constructor(parts: Pick<Deployment, 'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher'>) {
+    this.test = parts.test;
+    this.nodes = parts.nodes;
+    this.supervised = parts.supervised;
+    this.sharedModules = parts.sharedModules;
+    this.watcher = parts.watcher;
+  }
+
+  /** Adds the servers to a simulation. With supervised nodes or migrations, they wait for their operator. */
+  assemble(
+    simulation: Simulation,
+    state: InitialState,
+    { plan, calls, interrupt = false }: AssemblyOptions = {},
+  ): { cluster: Cluster; operator?: RoleOperator } {
+    const { test, sharedModules, watcher } = this;
+    const output = (this.output = new LastOutput());
+    const hasOperator = this.supervised.size > 0;
+    const cluster = new Cluster(simulation, {
+      // The operator has seen its hosts ready, however soon a fault follows.
+      mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
+      isInterrupted: interrupt,
+      aliases: aliasesOf(test),
+      ...(calls && { calls, recordsCalls: isAtomic(test) }),
+      onOutput(node, stream, lines) {
+        for (const text of lines.match(/.+/g) ?? []) output.add(node, text, stream, simulation.kernel.nowMicros);
+      },
+    });
+    simulation.kernel.watch(watcher.onEvent);
+    if (state.isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
+    watcher.onStep(`starting ${[...this.nodes.keys()].join(', ')}`);
+    this.#addServers(simulation, cluster, plan?.seed ?? 0, state);
+    if (!hasOperator) return { cluster };
+    const migrators = new Map(
+      (state.isMigrated ? [] : migratingRolesOf(test)).map((role) => [role, this.supervised.get(role)!]),
+    );
+    const restored = [...state.kept.keys()].filter((role) => test.nodes[role]!.isStore === true);
+    const options = { test, sharedModules, output, migrators, restored, onStep: watcher.onStep };
+    return { cluster, operator: new RoleOperator(simulation, cluster, options) };
+  }
+
+  /** Changes with all that determines the start of some roles, except for the files that they read. */
+  fingerprint(roles: readonly string[]): readonly string[] {
+    const parts = roles.flatMap((role) => {
+      const node = this.supervised.get(role) ?? this.nodes.get(role)!;
+      return [role, node.engine ?? '', node.fingerprint?.() ?? ''];
+    });
+    return [JSON.stringify([allHosts(this.test), ...aliasesOf(this.test)]), ...parts];
+  }
+
+  #addServers(simulation: Simulation, cluster: Cluster, seed: number, { kept }: InitialState): void {
+    const { servers } = buildTestTopology(this.test);
+    for (const hosts of this.supervised.values()) hosts.reset(seed);
+    for (const [role, node] of this.nodes) {
+      node.reset?.(seed, kept.get(role));
+      const hosts = hostsOf(this.test, role);
+      const { protocol, supervised } = this.test.nodes[role]!;
+      const boot: PreparedNode['boot'] = (machine) => {
+        const store = supervised?.front?.(machine);
+        return node.boot(machine) ?? store;
+      };
+      const prepared = { ...node, boot };
+      for (const server of servers)
+        if (hosts.includes(server.name)) cluster.addServer(server.name, server, prepared, protocol);
+    }
+    const caveats = [...new Set([...this.nodes.values()].flatMap((node) => node.caveats ?? []))];
+    if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);
+  }
+}

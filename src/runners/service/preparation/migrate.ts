@@ -1,0 +1,73 @@
+import { randomUUID } from 'node:crypto';
+import { migratingRolesOf } from '../../../definition/nodes/migrations.ts';
+import type { PathListener } from '../../../definition/nodes/node-implementation.ts';
+import { startOrderOf } from '../../../definition/nodes/role-life.ts';
+import { hostsOf, isDependency, isSupervised } from '../../../definition/tests/test.ts';
+import { Simulation } from '../../../simulation/simulation.ts';
+import { Deployment, EMPTY_STATE, type InitialState } from '../deployment.ts';
+import { cachedByFiles } from './traced-cache.ts';
+
+/** No run has this seed, so none generates the ids that the migrations have stored. */
+const SEED = -1;
+
+export interface Migrated extends InitialState {
+  /** Differs each time that the migrations run. */
+  readonly id?: string;
+  /** A note for results, if each run must repeat the migrations. */
+  readonly caveat?: string;
+}
+
+/**
+ * Returns the state after the migrations of a test, from the cache if possible. They are simulated too, so that their
+ * timestamps and random values are the same on every machine.
+ *
+ * @throws ServiceError if a migration fails, or a store does not start
+ */
+export function migrate(deployment: Deployment): Migrated {
+  const { test } = deployment;
+  const migrating = migratingRolesOf(test);
+  if (migrating.length === 0) return EMPTY_STATE;
+  const order = startOrderOf(test);
+  const earlier = order.slice(
+    0,
+    order.findIndex((role) => migrating.includes(role)),
+  );
+  const service = earlier.find((role) => !isDependency(test.nodes[role]!));
+  if (service !== undefined)
+    return repeated(`${service} starts before them; if they do not need it, list it after ${migrating[0]}`);
+  const key = deployment.fingerprint([...earlier, ...migrating]);
+  return cachedByFiles([test.file, test.exportName, 'migrations'], key, (onPath) =>
+    simulate(deployment, earlier, onPath),
+  );
+}
+
+function simulate(deployment: Deployment, dependencies: readonly string[], onPath: PathListener): Migrated {
+  const { test, nodes, supervised } = deployment;
+  const simulation = new Simulation(SEED);
+  const { cluster, operator } = deployment.assemble(simulation, EMPTY_STATE);
+  for (const node of new Set([...nodes.values(), ...supervised.values()])) node.record?.(onPath);
+  const canKeep = (role: string): boolean =>
+    supervised.has(role)
+      ? test.nodes[role]!.supervised?.initialData !== undefined
+      : nodes.get(role)!.keep !== undefined;
+  const used = cluster.run(() => {
+    operator!.start(undefined, dependencies);
+    operator!.migrate();
+    const peers = migratingRolesOf(test).flatMap((role) => cluster.peersOf(hostsOf(test, role)[0]!));
+    const roles = dependencies.filter((role) => hostsOf(test, role).some((name) => peers.includes(name)));
+    for (const role of roles.filter((one) => supervised.has(one) && canKeep(one))) {
+      operator!.shutDown(role);
+      // A host that is down keeps its disk after the simulation.
+      simulation.crash(simulation.nodeNamed(role));
+    }
+    return roles;
+  });
+  const volatile = used.find((role) => !canKeep(role));
+  if (volatile !== undefined) return repeated(`they use ${volatile}, whose data cannot be kept`);
+  const changed = [...used, ...migratingRolesOf(test).filter((role) => isSupervised(test.nodes[role]!))];
+  return { kept: new Map(changed.map((role) => [role, nodes.get(role)!.keep!()])), isMigrated: true, id: randomUUID() };
+}
+
+function repeated(reason: string): Migrated {
+  return { ...EMPTY_STATE, caveat: `Each run repeats the migrations, since ${reason}.` };
+}

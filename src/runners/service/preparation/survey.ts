@@ -1,0 +1,110 @@
+// Starts the services without clients, to fit plans to their speed and to keep what makes later starts faster.
+import type { PathListener } from '../../../definition/nodes/node-implementation.ts';
+import { ServiceError } from '../../../definition/tests/service-error.ts';
+import { allHosts, isSupervised } from '../../../definition/tests/test.ts';
+import { Simulation } from '../../../simulation/simulation.ts';
+import { bytecodeIn } from '../commands/host-changes.ts';
+import type { HostFiles } from '../commands/supervised-role.ts';
+import { Deployment, EMPTY_STATE, type InitialState } from '../deployment.ts';
+import { awaitStart, type Start } from '../readiness.ts';
+import { runTask } from '../setup-phase.ts';
+import type { Migrated } from './migrate.ts';
+import { cachedByFiles } from './traced-cache.ts';
+
+/** A shorter first start is repeated in each run. */
+const MIN_MIGRATION_MICROS = 100_000;
+/** Many servers listen first, and then load the application. */
+const LOAD_MICROS = 1_000_000;
+
+interface MeasuredStart extends Start {
+  /** The estimated CPU time of each host, in microseconds. It is counted, and so does not depend on the machine. */
+  readonly work: Readonly<Record<string, number>>;
+}
+
+/** How the services of a test start without faults. Plain data. */
+export interface Survey {
+  readonly first: MeasuredStart;
+  /** On the state with which runs begin. */
+  readonly restart: MeasuredStart;
+}
+
+export interface Surveyed {
+  readonly survey: Survey;
+  /** The state with which runs begin. */
+  readonly state: InitialState;
+}
+
+/** @throws ServiceError if a service cannot start */
+export function surveyStart(deployment: Deployment, migrated: Migrated): Surveyed {
+  return deployment.supervised.size > 0 ? surveyCommands(deployment, migrated) : surveyNodes(deployment);
+}
+
+/** Runs begin with the bytecode that this start compiles. It is repeated only when a file that it uses has changed. */
+function surveyCommands(deployment: Deployment, migrated: Migrated): Surveyed {
+  const { test, nodes } = deployment;
+  const measure = (onPath?: PathListener) => startCommands(deployment, migrated, onPath);
+  // The files of a node() are not traced.
+  const isTraced = Object.values(test.nodes).every((node) => isSupervised(node) || node.isStore === true);
+  const { start, bytecode } = isTraced
+    ? cachedByFiles(
+        [test.file, test.exportName, 'survey'],
+        [migrated.id ?? '', ...deployment.fingerprint([...nodes.keys()])],
+        measure,
+      )
+    : measure();
+  const kept = new Map(migrated.kept);
+  for (const { role, host, changes } of bytecode) {
+    const files = new Map(kept.get(role) as HostFiles | undefined);
+    const earlier = files.get(host);
+    kept.set(role, files.set(host, { ...earlier, changes: [...(earlier?.changes ?? []), ...changes] }));
+  }
+  return { survey: { first: start, restart: start }, state: { ...migrated, kept } };
+}
+
+function startCommands(deployment: Deployment, state: InitialState, onPath?: PathListener) {
+  const simulation = new Simulation(0);
+  const { cluster, operator } = deployment.assemble(simulation, state);
+  for (const hosts of deployment.supervised.values()) hosts.record(onPath);
+  return cluster.run(() => {
+    const start = operator!.start();
+    simulation.kernel.runUntil(simulation.kernel.nowMicros + LOAD_MICROS);
+    const bytecode = [...deployment.supervised]
+      .filter(([role]) => deployment.test.nodes[role]!.isStore !== true)
+      .flatMap(([role, hosts]) =>
+        [...hosts.keep()].map(([host, { changes }]) => ({ role, host, changes: bytecodeIn(changes) })),
+      );
+    return { start: { ...start, work: cluster.work() }, bytecode };
+  });
+}
+
+/**
+ * If the services start much faster a second time, the first start was spent on migrations, and runs begin with the
+ * migrated database.
+ */
+function surveyNodes(deployment: Deployment): Surveyed {
+  const { test, nodes } = deployment;
+  const first = startNodes(deployment, EMPTY_STATE);
+  const unprepared = { survey: { first, restart: first }, state: EMPTY_STATE };
+  const databases = [...nodes].filter(
+    ([role, node]) => test.nodes[role]!.query !== undefined && node.keep !== undefined,
+  );
+  if (databases.length === 0 || first.micros < MIN_MIGRATION_MICROS) return unprepared;
+  const state = { kept: new Map(databases.map(([role, node]) => [role, node.keep!()])), isMigrated: true };
+  try {
+    const restart = startNodes(deployment, state);
+    const isMigrated = restart.listeners.join() === first.listeners.join() && 2 * restart.micros < first.micros;
+    return isMigrated ? { survey: { first, restart }, state } : unprepared;
+  } catch (error) {
+    // The fault `crash` reports a service that cannot start twice on one database.
+    if (error instanceof ServiceError) return unprepared;
+    throw error;
+  }
+}
+
+function startNodes(deployment: Deployment, state: InitialState): MeasuredStart {
+  const simulation = new Simulation(0);
+  const { cluster } = deployment.assemble(simulation, state);
+  const hosts = allHosts(deployment.test);
+  const start = cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, hosts, true)));
+  return { ...start, work: cluster.work() };
+}

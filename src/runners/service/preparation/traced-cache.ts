@@ -1,0 +1,88 @@
+// Caches results of supervised programs, which depend on the files that those have used, as ccache does for a compiler.
+import { type BigIntStats, readdirSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { deserialize, serialize } from 'node:v8';
+import { constants, deflateSync, inflateSync } from 'node:zlib';
+import type { PathListener } from '../../../definition/nodes/node-implementation.ts';
+import { cacheFolder } from '../../../support/build-cache.ts';
+import { cacheEntryAt, hashOf } from '../../../support/disk-cache.ts';
+import { hashPackage } from '../../../support/hash-package.ts';
+import { memoized } from '../../../support/memoized.ts';
+import { CODE_ROOT } from '../../../support/package-files.ts';
+
+/** The entries that were used last are kept. One with a database has a few megabytes. */
+const MAX_ENTRIES = 100;
+/** A host has its own version of these. */
+const SIMULATED = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|tmp|var\/tmp)$/;
+/** The times of files lag behind the clock by up to a tick of the kernel. */
+const TICK_MILLIS = 10;
+
+type Input = readonly [path: string, isListed: boolean, fingerprint: string];
+
+const ownCode = memoized(() => hashPackage(fileURLToPath(CODE_ROOT)));
+
+/**
+ * Returns the cached result, or computes it. A result that is not plain data is not cached.
+ *
+ * @param name identifies the entry, which holds only the latest result
+ * @param key all that the result depends on, except for files
+ * @param compute reports the paths that it uses
+ */
+export function cachedByFiles<T>(
+  name: readonly string[],
+  key: readonly string[],
+  compute: (onPath: PathListener) => T,
+): T {
+  const folder = join(cacheFolder(), 'prepared');
+  const file = join(folder, hashOf([...name, CODE_ROOT.href]));
+  const entry = cacheEntryAt(file, [ownCode(), process.version, ...key]);
+  const known = attempt(() => deserialize(inflateSync(entry.read()!)) as { inputs: readonly Input[]; result: T });
+  if (known?.inputs.every(([path, isListed, fingerprint]) => fingerprintOf(path, isListed) === fingerprint) === true) {
+    attempt(() => utimesSync(file, new Date(), new Date()));
+    return known.result;
+  }
+
+  const startMillis = Date.now() - TICK_MILLIS;
+  const paths = new Map<string, boolean>();
+  const result = compute((path, isListed) => {
+    if (!SIMULATED.test(path) && paths.get(path) !== true) paths.set(path, isListed);
+  });
+  const inputs = [...paths].map(([path, isListed]): Input => [path, isListed, fingerprintOf(path, isListed)]);
+  // The program may have read either version of a file that has changed meanwhile.
+  if (inputs.some((input) => hasChangedSince(startMillis, input))) return result;
+  attempt(() => entry.write(deflateSync(serialize({ inputs, result }), { level: constants.Z_BEST_SPEED })));
+  attempt(() => removeOldest(folder));
+  return result;
+}
+
+/** Includes the time of the last change of status, which no tool can set back. */
+function fingerprintOf(path: string, isListed: boolean): string {
+  const status = statusOf(path);
+  if (status === undefined) return 'missing';
+  if (!status.isDirectory()) return [status.ino, status.size, status.mtimeNs, status.ctimeNs].join();
+  return `folder ${status.ino} ${isListed ? hashOf(attempt(() => readdirSync(path).sort()) ?? []) : ''}`;
+}
+
+function hasChangedSince(millis: number, [path, isListed]: Input): boolean {
+  const status = statusOf(path);
+  return status !== undefined && (isListed || !status.isDirectory()) && status.ctimeMs >= millis;
+}
+
+function statusOf(path: string): BigIntStats | undefined {
+  return attempt(() => statSync(path, { bigint: true, throwIfNoEntry: false }));
+}
+
+function removeOldest(folder: string): void {
+  const entries = readdirSync(folder).map((name) => ({ name, millis: statSync(join(folder, name)).mtimeMs }));
+  for (const { name } of entries.sort((a, b) => b.millis - a.millis).slice(MAX_ENTRIES)) rmSync(join(folder, name));
+}
+
+/** An entry that is missing, damaged or removed by another process only costs time. */
+function attempt<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
