@@ -8,23 +8,27 @@ import type { Measure } from './measure.ts';
 /**
  * Answered operations in a default command with nothing prepared, as a geometric mean. The variable APPS names a folder
  * with each application in NAME, as its test describes, and with `pg_dump --inserts -O` of its database in NAME.sql,
- * without the lines that begin with a backslash: the baseline can neither migrate nor load a default dump. The variable
- * SEEDS replaces the default seeds, for a shorter measurement.
+ * without the lines that begin with a backslash: the baseline can neither migrate nor load a default dump. The ten
+ * default seeds of the baseline take most of an hour, so the variable BASELINE_SEEDS can name fewer.
  */
 export const operations: Measure = {
   unit: 'answered operations',
   goal: 8,
   subjects: ['healthchecks', 'redmine', 'petclinic'],
-  async rate({ checkout }, subjects) {
-    const { APPS, SEEDS } = process.env;
+  async rate({ side, checkout }, subjects) {
+    const { APPS, BASELINE_SEEDS } = process.env;
+    const seeds = side === 'before' && BASELINE_SEEDS !== undefined ? ['--seeds', BASELINE_SEEDS] : [];
     if (APPS === undefined) throw new Error('set APPS to the folder of the applications');
     const cwd = mkdtempSync(join(tmpdir(), 'capcheck-applications-'));
     cpSync(new URL('applications', import.meta.url), join(cwd, 'tests'), { recursive: true });
     let product = 1;
     try {
       for (const name of subjects) {
-        const args = ['run', `tests/${name}.ts`, ...(SEEDS === undefined ? [] : ['--seeds', SEEDS])];
-        const { document, cpuSeconds } = await runCapcheck(checkout, args, { cwd, env: { ...process.env, APP: resolve(APPS, name) } });
+        const args = ['run', `tests/${name}.ts`, ...seeds];
+        const { document, cpuSeconds } = await runCapcheck(checkout, args, {
+          cwd,
+          env: { ...process.env, APP: resolve(APPS, name) },
+        });
         const { verdict, runs, availabilityCost: counts, skippedFaults = [] } = (document as RunDocument).results[0]!;
         const missing = skippedFaults.map(({ kind }) => kind).join(', ') || 'none';
         console.log(

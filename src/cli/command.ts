@@ -36,14 +36,14 @@ export interface CommandDefinition<Defaulted extends OptionName = never> {
 }
 
 /** The input of a command, with the defaults that suit the systems that it runs. */
-export function forSystems<Input extends CommandInput>(input: Input, systems: readonly System[]): Input {
+export function forSystems<Input extends CommandInput>(
+  input: Input,
+  systems: readonly System[],
+  sufficientSeeds?: number,
+): Input {
   const isSlow = systems.some(({ runner }) => runner?.capabilities?.isSlow === true);
-  if (!isSlow) return input;
-  // Most experiments are the same for all seeds.
-  const needsOneSeed =
-    systems.every(({ runner }) => runner?.capabilities?.runsExperiments === true) && input.given.seeds === undefined;
-  return {
-    ...input,
-    flags: { ...input.flags, ...input.slowFlags, ...(needsOneSeed && { seeds: { first: 1, last: 1 } }) },
-  };
+  const flags = { ...input.flags, ...(isSlow && input.slowFlags) };
+  // A command without `slowDefaults` for its seeds, such as `campaign`, is meant to run many.
+  if (sufficientSeeds === undefined || input.slowFlags.seeds === undefined) return { ...input, flags };
+  return { ...input, flags: { ...flags, seeds: { first: 1, last: sufficientSeeds } } };
 }

@@ -31,6 +31,8 @@ export interface FaultField {
   readonly startMicros?: number | undefined;
   /** The seed of the run, by which the kinds of a test take turns. Default: 1. */
   readonly seed?: number;
+  /** See `Timing.isLong`. */
+  readonly isLong?: boolean | undefined;
   /** See `limitRestarts`. */
   readonly maxRestarts?: number | undefined;
   readonly customFaults?: readonly CustomFaultDefinition[] | undefined;

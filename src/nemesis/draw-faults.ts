@@ -5,7 +5,7 @@ import { drawInTurn } from './draw-in-turn.ts';
 import { definitionOf, type Fault, type FaultKind, isCallFault } from './faults/catalogue.ts';
 import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
-import { selectKinds } from './rotation.ts';
+import { kindsOfLongRun, selectKinds } from './rotation.ts';
 import { drawUpgrade } from './upgrade.ts';
 import { keepWithinFaultModel } from './within-fault-model.ts';
 
@@ -36,8 +36,11 @@ export function drawFaults(random: Random, preset: Preset, field: FaultField): r
 }
 
 function drawInRotation(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
+  const { seed = 1, isLong = false } = field;
   const possible = preset.kinds.filter((kind) => whyNotDrawable(kind, field) === undefined);
-  const selection = selectKinds(field.seed ?? 1, possible);
+  const share = isLong ? kindsOfLongRun(seed, possible) : undefined;
+  if (share?.some(isCallFault) === false) return drawWithin(random, { ...preset, kinds: share }, field, share);
+  const selection = selectKinds(seed, share ?? possible);
   if ('leading' in selection) {
     const kinds = possible.filter((kind) => !isCallFault(kind) || selection.leading.includes(kind));
     return drawWithin(random, { ...preset, kinds }, field, selection.leading);

@@ -10,7 +10,8 @@ export function limitRestarts(random: Random, faults: readonly Fault[], max?: nu
   return faults.filter((fault) => !removed.includes(fault));
 }
 
-function isRestart({ kind }: Fault): boolean {
+/** Whether a fault makes servers boot again. */
+export function isRestart({ kind }: Fault): boolean {
   const { serverState } = definitionOf(kind);
   return serverState === 'down' || serverState === 'intermittent';
 }

@@ -28,3 +28,14 @@ export function selectKinds(seed: number, kinds: readonly FaultKind[]): Selectio
   const only = slot === 'any' ? others.at(round % others.length) : kinds.find((kind) => kind === slot);
   return only === undefined ? { leading: [] } : { only };
 }
+
+/** The number of long runs in which every kind occurs. */
+export const LONG_ROUND_SEEDS = 4;
+
+/** The kinds of the first long runs: each half of the kinds, and each fault at calls. Undefined for later seeds. */
+export function kindsOfLongRun(seed: number, kinds: readonly FaultKind[]): readonly FaultKind[] | undefined {
+  const atCalls = kinds.filter(isCallFault);
+  const others = kinds.filter((kind) => !isCallFault(kind));
+  const runs = [0, 1].flatMap((half) => [others, atCalls].map((some) => some.filter((_, i) => i % 2 === half)));
+  return runs.filter(({ length }) => length > 0)[seed - 1];
+}

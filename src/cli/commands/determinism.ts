@@ -8,6 +8,7 @@ import { EXIT_INTERNAL, type Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
+import { sufficientSeeds } from '../../search/campaign/sufficient-seeds.ts';
 import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { UsageError } from '../../support/usage-error.ts';
@@ -44,7 +45,7 @@ async function prove(input: CommandInput<'seeds'>): Promise<number> {
   if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);
   const systems = systemsOf(catalog, settings);
   const mayDiverge = systems.some((system) => capabilitiesOf(system).mayDiverge);
-  const { first, last } = chooseSeeds(forSystems(input, systems));
+  const { first, last } = chooseSeeds(forSystems(input, systems, sufficientSeeds(systems, settings)));
   const requests = settings.flatMap((setting) =>
     Array.from({ length: last - first + 1 }, (_, i) => ({ ...setting, seed: first + i })),
   );

@@ -8,6 +8,7 @@ import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { confirmResults } from '../../search/campaign/earlier-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
+import { sufficientSeeds } from '../../search/campaign/sufficient-seeds.ts';
 import { deadlineIn } from '../../support/deadline.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
@@ -70,7 +71,12 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     const chosen = chooseSettings(catalog, args, { ...flags, save: isWanted }, seeds.first, deadline);
     const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
     const systems = systemsOf(catalog, settings);
-    return composeHead(catalog, settings, chooseSeeds(forSystems(input, systems)), flags);
+    return composeHead(
+      catalog,
+      settings,
+      chooseSeeds(forSystems(input, systems, sufficientSeeds(systems, settings))),
+      flags,
+    );
   });
   try {
     if (results instanceof ResultsFile && results.wasTorn)

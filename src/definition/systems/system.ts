@@ -81,6 +81,8 @@ export interface Timing {
   readonly startMicros: number;
   /** Set if a start is costly: the number of faults that may restart servers. Each such kind still occurs once. */
   readonly maxRestarts?: number;
+  /** Whether runs have been lengthened to pay for their boot. Fewer of them then cover all kinds of faults. */
+  readonly isLong?: boolean;
   /** Set if faults occur one at a time. */
   readonly turns?: Turns;
 }

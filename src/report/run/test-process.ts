@@ -6,6 +6,7 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
+import { sufficientSeeds } from '../../search/campaign/sufficient-seeds.ts';
 import { savingLogs } from '../../search/cases/logs.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
@@ -32,13 +33,11 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
   const first = seeds?.[0] ?? 1;
   const preset = faults && { faults: faultListName(faults.join() || 'none') };
   const settings = chooseSettings(catalog, [name], { ...options, ...preset }, first);
-  const capabilities = systemsOf(catalog, settings).map(capabilitiesOf);
-  const isSlow = capabilities.some((one) => one.isSlow);
-  const needsOneSeed = live || capabilities.every(({ runsExperiments }) => runsExperiments);
-  const last = seeds?.[1] ?? (needsOneSeed ? first : isSlow ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS);
+  const systems = systemsOf(catalog, settings);
+  const usual = systems.some((system) => capabilitiesOf(system).isSlow) ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS;
+  const last = seeds?.[1] ?? (live ? first : (sufficientSeeds(systems, settings) ?? usual));
   const results = new MemoryResults(composeHead(catalog, settings, { first, last }));
-  const { shrink = systemsOf(catalog, settings).some(({ expectedVerdict }) => expectedVerdict !== 'violated') } =
-    options;
+  const { shrink = systems.some(({ expectedVerdict }) => expectedVerdict !== 'violated') } = options;
   const finished = await performRuns(catalog, results, { ...options, shrink, bail: 1 }, terminal);
   const reporters: readonly ChosenReporter[] = [
     { name: 'console', file: undefined, isVerbose: false },

@@ -30,6 +30,7 @@ export class RunThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
+  readonly #startMillis = performance.now();
   #isAlive = true;
   #hasRun = false;
 
@@ -85,11 +86,10 @@ export class RunThread {
   #exchange(request: RunRequest, onProgress: RunOptions['onProgress']): RunReply {
     const before = Atomics.load(this.#counters, REPLIES);
     this.#port.postMessage(request, []);
-    const startMillis = performance.now();
     let step: string | undefined = 'preparing the nodes';
     // Later runs are counted by their command.
     const onWait = (): void => {
-      if (step !== undefined && !this.#hasRun) reportSlowStep(step, performance.now() - startMillis);
+      if (step !== undefined && !this.#hasRun) reportSlowStep(step, performance.now() - this.#startMillis);
     };
     for (let received = before; ; received++) {
       // A debugger may stop the thread for any time.

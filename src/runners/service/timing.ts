@@ -28,12 +28,14 @@ const FIRST_TURN_MICROS = 1_000_000;
 const MIN_TURNS = 2;
 /** A run has time for one fault of each of the test's kinds, up to this many. */
 const KINDS_PER_RUN = 3;
-/** The estimated CPU time of a boot that a run of the default length pays for. */
-const CHEAP_BOOT_MICROS = 1_000_000;
-/** Longer runs would make histories and stored data, and so each operation, ever more costly. */
-const MAX_STRETCH = 16;
-/** Divided by the stretch, the number of restarts in a run. */
-const RESTART_BUDGET = 8;
+/**
+ * The runs for boots above an estimated CPU time. The steps are coarse, so that most edits of a service change no plan.
+ * Still longer runs gain little, since each operation costs more as the stored data grows.
+ */
+const LONG_RUNS = [
+  { bootMicros: 6_000_000, operations: 960, maxRestarts: 1 },
+  { bootMicros: 2_000_000, operations: 480, maxRestarts: 2 },
+] as const;
 
 /** Set if the faults of a test occur one at a time: on request, or since it has a cluster of real servers. */
 export function turnsOf(test: ServiceTest): Turns | undefined {
@@ -89,29 +91,28 @@ export function fitTiming(test: ServiceTest, survey: () => Survey, isColdStart: 
     const healMicros = maxStartupMicros(first.micros) + first.micros + afterFaultsMillis * MICROS_PER_MILLI;
     return { healMicros, startMicros: first.micros };
   }
-  const stretch = stretchOf(survey());
+  const long = longRunFor(survey());
   // Further operations make a run both longer and denser, since idle services cost CPU time too.
-  const factor = Math.sqrt(Math.max(1, Math.min(stretch, operations / TEST_OPERATIONS)));
+  const factor = Math.sqrt(Math.max(1, Math.min(long?.operations ?? 0, operations) / TEST_OPERATIONS));
   const seconds = (factor * DEFAULT_DURATION_MICROS + STARTS_PER_RUN * restart.micros) / MICROS_PER_SECOND;
   return {
     healMicros: test.timeLimitMillis === undefined ? Math.floor(seconds) * MICROS_PER_SECOND : requestedMicros(test),
     startMicros: restart.micros,
-    ...(stretch > 1 && { maxRestarts: Math.ceil(RESTART_BUDGET / stretch) }),
+    ...(long && {
+      maxRestarts: long.maxRestarts,
+      isLong: operations >= long.operations && test.timeLimitMillis === undefined,
+    }),
   };
 }
 
 /** The number of operations that pays for the boots of a run, unless the test sets its length. */
 export function fitOperations(test: ServiceTest, survey: () => Survey): number {
   const isFixed = test.timeLimitMillis !== undefined || turnsOf(test) !== undefined;
-  return test.operations ?? TEST_OPERATIONS * (isFixed ? 1 : stretchOf(survey()));
+  return test.operations ?? (isFixed ? undefined : longRunFor(survey())?.operations) ?? TEST_OPERATIONS;
 }
 
-/** The cost of the slowest boot in cheap boots. It is a power of two, so that most edits of a service change no plan. */
-function stretchOf({ restart }: Survey): number {
-  const micros = Math.max(...Object.values(restart.work));
-  let stretch = 1;
-  while (stretch < MAX_STRETCH && stretch * CHEAP_BOOT_MICROS < micros) stretch *= 2;
-  return stretch;
+function longRunFor({ restart }: Survey): (typeof LONG_RUNS)[number] | undefined {
+  return LONG_RUNS.find(({ bootMicros }) => Object.values(restart.work).some((micros) => micros > bootMicros));
 }
 
 /** The time at which `setup` is called after a cold start. */

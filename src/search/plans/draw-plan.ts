@@ -19,7 +19,7 @@ import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
 import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
-import { limitRestarts } from '../../nemesis/limit-restarts.ts';
+import { isRestart, limitRestarts } from '../../nemesis/limit-restarts.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
 import type { Topology } from '../../simulation/topology.ts';
@@ -98,7 +98,7 @@ function fitOperations(
   random: Random,
   operations: readonly PlannedOperation[],
   faults: readonly Fault[],
-  { healMicros, startMicros, turns }: Timing,
+  { healMicros, startMicros, turns, isLong }: Timing,
   isColdStart = false,
 ): readonly PlannedOperation[] {
   if (isColdStart) return scheduleBursts(random, operations, [], [healMicros, healMicros + AFTER_COLD_START_MICROS]);
@@ -116,7 +116,10 @@ function fitOperations(
       durationMicros:
         Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
     }));
-  return scheduleBursts(random, operations, outages, [0, healMicros]);
+  // The few restarts of a long run should interrupt some work.
+  const restarts =
+    isLong === true ? faults.filter(isRestart).map(({ atMicros }) => ({ atMicros, durationMicros: 0 })) : [];
+  return scheduleBursts(random, operations, [...outages, ...restarts], [0, healMicros]);
 }
 
 function drawFaultsFor(

@@ -12,8 +12,8 @@ import { SocketBridge } from './socket-bridge.ts';
 const TICK_MICROS = 1_000;
 /** A shell reports the death by a signal as this plus the signal's number. */
 const SIGNALED = 128;
-/** The typical CPU time between two stops while Django, Rails or Spring starts. */
-const STOP_WORK_MICROS = 100;
+/** The CPU time between two stops in a boot, roughly: Rails takes half of it, and Spring four times as much. */
+const STOP_WORK_MICROS = 200;
 
 interface Command extends ManagedProcess {
   end(code?: number): void;
