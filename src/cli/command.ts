@@ -44,6 +44,7 @@ export function forSystems<Input extends CommandInput>(
   const isSlow = systems.some(({ runner }) => runner?.capabilities?.isSlow === true);
   const flags = { ...input.flags, ...(isSlow && input.slowFlags) };
   // A command without `slowDefaults` for its seeds, such as `campaign`, is meant to run many.
-  if (sufficientSeeds === undefined || input.slowFlags.seeds === undefined) return { ...input, flags };
+  const isDefault = input.given.seeds === undefined && input.slowFlags.seeds !== undefined;
+  if (sufficientSeeds === undefined || !isDefault) return { ...input, flags };
   return { ...input, flags: { ...flags, seeds: { first: 1, last: sufficientSeeds } } };
 }
