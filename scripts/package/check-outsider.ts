@@ -60,7 +60,7 @@ type Capcheck = (line: string, exitCode: number) => string;
 
 /** Finds a variant's bug and shrinks its first case. Returns the path of the shrunk case, without extension. */
 function findAndShrink(project: Project, capcheck: Capcheck, options: string, out: string): string {
-  capcheck(`run ${options} --seeds 1..10 --ops 60 --out ${out}`, 1);
+  capcheck(`run ${options} --seeds 1..10 --ops 60 --no-shrink --out ${out}`, 1);
   const found = `${out}/cases/${readdirSync(join(project.folder, out, 'cases')).sort()[0]}`;
   capcheck(`shrink ${found}`, 1);
   return found.replace(/\.json$/, '.shrunk');

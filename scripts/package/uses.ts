@@ -120,7 +120,14 @@ export function useRunner(project: Project): void {
     // The progress on standard error follows the document.
     return JSON.parse(output.slice(0, output.indexOf('\n}\n') + 2));
   };
-  const { runs, failures } = capcheck('run', '--faults', 'chaos-monkey', '--seeds', '1..10') as RunDocument;
+  const { runs, failures } = capcheck(
+    'run',
+    '--no-shrink',
+    '--faults',
+    'chaos-monkey',
+    '--seeds',
+    '1..10',
+  ) as RunDocument;
   assert.equal(runs.finished, 10);
   const { caseFile, after, page } = capcheck('shrink', failures[0]!.caseFile!) as ShrinkDocument;
   // The bug needs a write, a crash and a read.
@@ -160,7 +167,11 @@ export async function useQueue(project: Project): Promise<void> {
 export function useEmbeddedRedis(project: Project): void {
   project.write({ 'redis-ids.ts': readFileSync(packageFile('test/fixtures/services/redis-ids.ts'), 'utf8') });
   const run = (exitCode: number): string =>
-    project.run(project.bin('capcheck'), ['run', 'redis-ids.ts', '--seeds', '1..4', '--workers', '1'], exitCode);
+    project.run(
+      project.bin('capcheck'),
+      ['run', 'redis-ids.ts', '--no-shrink', '--seeds', '1..4', '--workers', '1'],
+      exitCode,
+    );
   const commands = run(EXIT_BAD_INPUT).match(/^ +npm .*/gm);
   assert.ok(commands !== null, 'the error has no install command');
   for (const command of commands) project.run('sh', ['-c', command]);

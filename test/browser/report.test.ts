@@ -107,7 +107,7 @@ describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMI
     await page.locator('.plot a[data-cited="B"]').first().click();
     const row = page.locator('tr:target');
     expect(await row.getAttribute('id')).toBe('near-64');
-    expect(await row.innerText()).toContain('[3 41]');
+    expect(await row.innerText()).toContain('[3, 41]');
   });
 
   test('from the index to a case and back to its system', async () => {

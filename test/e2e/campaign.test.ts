@@ -11,7 +11,7 @@ describe('campaign usage errors', () => {
   const cwd = temporaryFolder(afterAll);
 
   beforeAll(async () => {
-    await runCliIn(cwd, ['campaign', ...FAILING, '--seeds', '1']);
+    await runCliIn(cwd, ['campaign', ...FAILING, '--no-shrink', '--seeds', '1']);
   });
 
   test('existing results, unless --resume is given', async () => {

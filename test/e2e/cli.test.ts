@@ -37,18 +37,20 @@ describe('capcheck run', () => {
     const { code, out } = await runCliIn(cwd, ['run', ...FAILING, '--out', 'found']);
     expect(code).toBe(1);
     expect(out).toMatch(/^dynamo\S+ \(AP\): 4 of 4 runs failed .*\n +bounded-siblings violated in 4 runs\n/);
-    expect(out).toMatch(/; this seed also shows it without faults\.\n +sibling-explosion: c\d's read of register-[xy]/);
+    expect(out).toMatch(/; no fault was required\.\n +sibling-explosion: c\d's read of register-[xy]/);
     expect(out).not.toContain('availability:');
     expect(existsSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!))).toBe(true);
     const cases = readdirSync(join(cwd, 'found/cases'));
-    const reproduced = cases.map((name) => `reproduce: npx capcheck replay found/cases/${name}`);
+    const reproduced = cases
+      .filter((name) => name.endsWith('.shrunk.json'))
+      .map((name) => `reproduce: npx capcheck replay found/cases/${name}`);
     expect(out.split('\n').filter((line) => line.startsWith('reproduce: '))).toEqual(reproduced);
     expect(existsSync(join(cwd, 'found/index.html'))).toBe(true);
   });
 
   test('the fastest run of a kind of failure is kept, the others have a line that reproduces them', async () => {
     const cwd = temporaryFolder();
-    const { out } = await runCliIn(cwd, ['run', ...FAILING, '--json']);
+    const { out } = await runCliIn(cwd, ['run', ...FAILING, '--no-shrink', '--json']);
     const { results, failures } = JSON.parse(out) as RunDocument;
     const [group, ...others] = failures;
     expect(others.map(({ guarantee }) => guarantee)).toEqual(['invariants']);
@@ -66,7 +68,17 @@ describe('capcheck run', () => {
 
   test('a violation outside the fault model also exits with 1, and the document names the fault', async () => {
     const cwd = temporaryFolder();
-    const args = ['run', 'spanner', '--outside-fault-model', '--seeds', '1..3', '--json', '--workers', '1'];
+    const args = [
+      'run',
+      'spanner',
+      '--outside-fault-model',
+      '--no-shrink',
+      '--seeds',
+      '1..3',
+      '--json',
+      '--workers',
+      '1',
+    ];
     const { code, out } = await runCliIn(cwd, args);
     expect(code).toBe(1);
     const [result] = (JSON.parse(out) as RunDocument).results;
@@ -90,7 +102,7 @@ describe('capcheck replay', () => {
   let recorded: Required<CaseFile>;
 
   beforeAll(async () => {
-    await runCliIn(cwd, ['run', ...seedOne]);
+    await runCliIn(cwd, ['run', '--no-shrink', ...seedOne]);
     recorded = JSON.parse(readFileSync(join(cwd, caseFile), 'utf8')) as Required<CaseFile>;
   });
 
@@ -238,7 +250,7 @@ test('capcheck list shows systems, claims, variants and presets', async () => {
 test('capcheck run --verbose prints the scorecard, and the headline of the page that it writes', async () => {
   const cwd = temporaryFolder();
   const args = ['run', 'dynamo', '--variant', 'last-writer-wins', '--seeds', '1..3', '--workers', '1'];
-  const { out } = await runCliIn(cwd, [...args, '--verbose']);
+  const { out } = await runCliIn(cwd, [...args, '--no-shrink', '--verbose']);
   expect(out).toContain('availability:');
   const [, name] = /reproduce: .*cases\/(.*)\.json/.exec(out) ?? [];
   const [, headline] = /<h1.*?>(.*?)<\/h1>/.exec(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8')) ?? [];

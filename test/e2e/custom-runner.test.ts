@@ -49,6 +49,19 @@ test('a runner that drops or changes planned operations does not pass', async ()
   expect([code, out.match(/the runner did not perform/g)?.length]).toEqual([2, 3]);
 });
 
+test.each([
+  ['--ops 4', /^shrunk to 0 faults and 2 operations/m, 2],
+  ['--ops 200', /to continue: npx capcheck shrink \S+shrunk\.json/, 40],
+])('run %s shrinks within its budget, and repeats only the plan of the page', async (flags, outcome, needed) => {
+  const run = project(`export default define('store', (plan) => {
+    console.error('plan', JSON.stringify([plan.operations, plan.topology]));
+    return reading(plan, plan.operations.length >= ${needed} ? -1 : 1);
+  }, { capabilities: { mayDiverge: true, isSlow: true } });`);
+  const { out, err } = await run(`--seed 1 ${flags}`);
+  const plans = err.match(/^plan .*/gm)!;
+  expect([out, plans.length - new Set(plans).size]).toEqual([expect.stringMatching(outcome), 1]);
+});
+
 test.each([false, true])(
   'no run starts after --max-time, but a failure keeps its case (mayDiverge: %s)',
   async (mayDiverge) => {

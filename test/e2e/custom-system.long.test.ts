@@ -11,7 +11,7 @@ test('a missing sync is found, and the printed commands lead to its cause: only 
   const capcheck = (line: string) => runBuiltCli(line.split(' '), { cwd });
   const follow = (out: string, command: string, more = '') =>
     capcheck(`${new RegExp(`npx capcheck (${command} .*)`).exec(out)?.[1]}${more}`);
-  const found = await capcheck('run --module unsynced.ts --faults power-flicker --seeds 1..20 --workers 1');
+  const found = await capcheck('run --no-shrink --module unsynced.ts --faults power-flicker --seeds 1..20 --workers 1');
   const replayed = await follow(found.out, 'replay', ' --history run.jsonl');
   expect(replayed.code).toBe(1);
   expect((await follow(replayed.out, 'shrink', ' --workers 2')).out).toContain('triggered by a power loss');

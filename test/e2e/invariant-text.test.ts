@@ -40,10 +40,13 @@ function lineAt(source: string): string {
 test("a user's broken invariant has its values, its file and line, and its name once", async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'leases.ts'), SYSTEM);
-  const { out } = await runBuiltCli(['run', '--module', 'leases.ts', '--faults', 'none', '--seed', '1'], { cwd });
+  const { out } = await runBuiltCli(
+    ['run', '--no-shrink', '--module', 'leases.ts', '--faults', 'none', '--seed', '1'],
+    { cwd },
+  );
   const line = SYSTEM.split('\n').findIndex((text) => text.includes('a lease has one holder')) + 1;
   expect(out.match(/a.lease.has.one.holder/g)).toHaveLength(1);
-  expect(out).toContain('with {lease: {until: 2.000000 s}, waitMicros: 1.5 ms, holder: nil}');
+  expect(out).toContain('with {lease: {until: 2.000000 s}, waitMicros: 1.5 ms, holder: null}');
   expect(out).toContain(`Asserted at leases.ts:${line}\n`);
   const [caseFile] = readdirSync(join(cwd, 'reports/cases'));
   expect(readFileSync(join(cwd, 'reports/cases', caseFile!), 'utf8')).not.toContain('leases.ts');
@@ -52,7 +55,10 @@ test("a user's broken invariant has its values, its file and line, and its name 
 test('an invariant is reported although its details throw', async () => {
   const cwd = temporaryFolder();
   writeFileSync(join(cwd, 'leases.ts'), SYSTEM.replace('holder: undefined', 'holder: host.missing.field'));
-  const { code, out } = await runBuiltCli(['run', '--module', 'leases.ts', '--faults', 'none', '--seed', '1'], { cwd });
+  const { code, out } = await runBuiltCli(
+    ['run', '--no-shrink', '--module', 'leases.ts', '--faults', 'none', '--seed', '1'],
+    { cwd },
+  );
   expect(out).toMatch(/"a lease has one holder" with \{errorInDetails: "TypeError/);
   expect(code).toBe(1);
 });

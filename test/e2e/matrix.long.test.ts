@@ -49,7 +49,21 @@ describe.each(RUNNERS)('$runner', ({ runner, file, mode }) => {
     const reporters = ['console', 'json=run.json', 'junit=junit.xml', 'github=github.txt'];
     const { out } = await capcheck(
       1,
-      ...['run', module, ...mode, '--faults', 'kill', '--seeds', '1..4', '--bail', '--workers', '1', '--out', 'out'],
+      ...[
+        'run',
+        '--no-shrink',
+        module,
+        ...mode,
+        '--faults',
+        'kill',
+        '--seeds',
+        '1..4',
+        '--bail',
+        '--workers',
+        '1',
+        '--out',
+        'out',
+      ],
       ...reporters.flatMap((reporter) => ['--reporter', reporter]),
     );
     const { results, failures } = parseResult('run', read('run.json')) as RunDocument;

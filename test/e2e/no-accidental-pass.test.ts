@@ -25,7 +25,7 @@ function project(fields: string): string {
 async function run(fields: string, command = 'run') {
   const cwd = project(fields);
   const reporters = ['console', 'json=result.json', 'junit=result.xml'].flatMap((name) => ['--reporter', name]);
-  const flags = ['--seeds', '1..2', '--workers', '1', '--out', 'out', ...reporters];
+  const flags = ['--no-shrink', '--seeds', '1..2', '--workers', '1', '--out', 'out', ...reporters];
   const { code, out } = await runBuiltCli([command, 'ids.ts', ...flags], { cwd });
   const read = (file: string): string => readFileSync(join(cwd, file), 'utf8');
   return { cwd, code, out, read, json: JSON.parse(read('result.json')) as RunDocument, junit: read('result.xml') };

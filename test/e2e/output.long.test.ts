@@ -48,14 +48,38 @@ describe('unwritable output', () => {
   });
 
   test('a campaign continues after its progress stream is closed', async () => {
-    const args = ['campaign', 'dynamo', '--faults', 'none', '--seeds', '1..12', '--ops', '20', '--out', 'kept'];
+    const args = [
+      'campaign',
+      '--no-shrink',
+      'dynamo',
+      '--faults',
+      'none',
+      '--seeds',
+      '1..12',
+      '--ops',
+      '20',
+      '--out',
+      'kept',
+    ];
     const { code, out } = await runInShell('"$@" 2> >(true)', args);
     expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('12 runs') });
   });
 });
 
 test("if a case cannot be written, the results and the file's name are still reported", async () => {
-  const args = ['run', 'dynamo', '--variant', 'last-writer-wins', '--seeds', '1..2', '--ops', '60', '--out', 'kept'];
+  const args = [
+    'run',
+    '--no-shrink',
+    'dynamo',
+    '--variant',
+    'last-writer-wins',
+    '--seeds',
+    '1..2',
+    '--ops',
+    '60',
+    '--out',
+    'kept',
+  ];
   const { code, out, err } = await runInShell('ulimit -f 1; "$@"', args);
   expect(code).toBe(254);
   expect(out).toContain('violated');
@@ -65,7 +89,7 @@ test("if a case cannot be written, the results and the file's name are still rep
 
 test('a lock or merged results that cannot be written are named, and leave no partial file', async () => {
   const cwd = temporaryFolder();
-  const campaign = ['campaign', 'dynamo', '--faults', 'none', '--seeds', '1..1', '--ops', '20'];
+  const campaign = ['campaign', '--no-shrink', 'dynamo', '--faults', 'none', '--seeds', '1..1', '--ops', '20'];
   await runInShell('"$@"', [...campaign, '--out', 'part'], cwd);
   const locked = await runInShell('ulimit -f 0; "$@"', [...campaign, '--out', 'kept'], cwd);
   expect(locked).toMatchObject({ code: 254, err: expect.stringMatching(/cannot write .*campaign\.jsonl\.lock/) });
@@ -122,7 +146,7 @@ test('with colours on, a verdict is coloured, but a file name that looks like on
 });
 
 test('a deleted working directory causes an error, not a hang', async () => {
-  const args = ['run', 'dynamo', '--variant', 'equal-clocks-concurrent', '--seed', '1', '--ops', '60'];
+  const args = ['run', '--no-shrink', 'dynamo', '--variant', 'equal-clocks-concurrent', '--seed', '1', '--ops', '60'];
   const script = 'mkdir gone && cd gone && rmdir ../gone && timeout --signal KILL 600 "$@"';
   const { code, out, err } = await runInShell(script, args);
   expect(out).toMatch(/bounded-siblings violated/);

@@ -42,8 +42,27 @@ test('the page of a case shows file operations, and the changes that a power los
       export default defineTest({ nodes: { api: node('./app.cjs') }, workload: workloads.set(), faults: ['power-loss'], operations: 30, clients: 1,
         client: () => ({ add: async (n) => void (await http.get('http://api/' + n)), read: () => http.get('http://api/') }) });`,
   });
-  const { out } = await runBuiltCli(['run', './test.mjs', '--seeds', '1..3', '--workers', '1'], { cwd });
+  const { out } = await runBuiltCli(['run', './test.mjs', '--seeds', '1..3', '--no-shrink', '--workers', '1'], { cwd });
   const page = readFileSync(join(cwd, /^page: (.*)/m.exec(out)![1]!), 'utf8');
   expect(page).toMatch(/<code>write data: \d bytes at 0<\/code>/);
   expect(page).toContain('Unsynced changes were lost: data ');
+});
+
+test('a service that fails every request is shown with its first error, and its whole log is saved', async () => {
+  const cwd = writeProject({
+    'app.cjs': `for (let i = 0; i < 50; i++) console.log('banner', i);
+      require('http').createServer((_, response) => {
+        console.error('Error: no such table');
+        response.writeHead(500).end();
+      }).listen(80);`,
+    'test.mjs': `import { defineTest, defineWorkload, http, node } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.cjs') }, workload: defineWorkload({ ask: {} }), operations: 4,
+        client: () => ({ ask: () => http.get('http://api/') }) });`,
+  });
+  const { code, err } = await runBuiltCli(['run', './test.mjs', '--out', 'out'], { cwd });
+  expect([code, err]).toEqual([
+    254,
+    expect.stringMatching(/:\n +api \| Error: no such table\n.*logs: out.logs.api\.log/s),
+  ]);
+  expect(readFileSync(join(cwd, 'out/logs/api.log'), 'utf8')).toMatch(/banner 0\n.*no such table/s);
 });

@@ -9,7 +9,10 @@ const TEST = resolve('test/fixtures/services/redis-ids.ts');
 
 test('a case records the engine of each store, and a replay on another is refused or flagged', async () => {
   const cwd = temporaryFolder();
-  const run = await runBuiltCli(['campaign', '--module', TEST, '--seeds', '1..4', '--workers', '1', '--json'], { cwd });
+  const run = await runBuiltCli(
+    ['campaign', '--no-shrink', '--module', TEST, '--seeds', '1..4', '--workers', '1', '--json'],
+    { cwd },
+  );
   const { failures } = JSON.parse(run.out) as { failures: [{ caseFile: string }] };
   const recorded = JSON.parse(readFileSync(resolve(cwd, failures[0].caseFile), 'utf8')) as CaseFile;
   expect(recorded.engines).toEqual({ cache: 'js-redis-server 0.3.0' });
@@ -33,7 +36,7 @@ test('every report of a violation names the substitute, and advises the real ser
   const advice = /js-redis-server, a substitute.*engine: (.{1,6})server\1/;
   const outputOf = async (...args: readonly string[]): Promise<string> =>
     (await runBuiltCli([...args, '--module', TEST], { cwd })).out;
-  const search = ['campaign', '--seeds', '1..4', '--workers', '1'];
+  const search = ['campaign', '--no-shrink', '--seeds', '1..4', '--workers', '1'];
   for (const reporter of ['console', 'json', 'junit', 'github'])
     expect(await outputOf(...search, '--reporter', reporter, '--out', reporter), reporter).toMatch(advice);
   const caseFile = join('json', 'cases', readdirSync(join(cwd, 'json', 'cases'))[0]!);

@@ -68,7 +68,7 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   const cwd = project(GENERATE);
   const capcheck = (...args: readonly string[]): Promise<Finished> =>
     runBuiltCli([...args, '--module', 'test.ts'], { cwd });
-  const campaign = await capcheck('campaign', '--seeds', '1..4', '--workers', '1', '--json');
+  const campaign = await capcheck('campaign', '--no-shrink', '--seeds', '1..4', '--workers', '1', '--json');
   const [{ caseFile }] = (JSON.parse(campaign.out) as { failures: [{ caseFile: string }] }).failures;
 
   expect(await capcheck('shrink', caseFile, '--case', 'small.json', '--workers', '1')).toMatchObject({ code: 1 });

@@ -34,7 +34,7 @@ const STUCK = resolve('test/fixtures/services/stuck.ts');
 
 test('a service that does not recover is shown with what it waits for, also on the page', async () => {
   const cwd = temporaryFolder();
-  const { code, out } = await runBuiltCli(['run', STUCK, '--seeds', '1..2', '--workers', '1'], { cwd });
+  const { code, out } = await runBuiltCli(['run', STUCK, '--no-shrink', '--seeds', '1..2', '--workers', '1'], { cwd });
   const waits = /api waits for cache: .*BLPOP lock 0.* connections\. Clients wait for api: .*GET \/job/;
   expect([code, out]).toEqual([1, expect.stringMatching(waits)]);
   const page = readFileSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!), 'utf8');

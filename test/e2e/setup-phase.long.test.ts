@@ -8,7 +8,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 const NOTES = resolve('test/fixtures/services/notes.ts');
 
 function run(args: string, cwd = temporaryFolder(), env = {}): Promise<Finished> {
-  return runBuiltCli(['run', NOTES, '--workers', '1', ...args.split(' ')], { cwd, env });
+  return runBuiltCli(['run', '--no-shrink', NOTES, '--workers', '1', ...args.split(' ')], { cwd, env });
 }
 
 /** The history of the last of some seeds, all of which must hold. */

@@ -24,7 +24,7 @@ describe('capcheck shrink', () => {
   let shrunkText: string;
 
   beforeAll(async () => {
-    await runBuiltCli(['run', 'spanner', '--variant', 'no-read-locks', '--seed', '4'], { cwd });
+    await runBuiltCli(['run', '--no-shrink', 'spanner', '--variant', 'no-read-locks', '--seed', '4'], { cwd });
     const { out } = await runBuiltCli(['shrink', CASE, '--json', '--workers', '2'], { cwd });
     document = JSON.parse(out) as ShrinkDocument;
     shrunkText = readFileSync(join(cwd, SHRUNK), 'utf8');

@@ -43,7 +43,7 @@ test.each([
 ])('%s keeps the first history of every seed', async (line, difference) => {
   const { fail, historyOf } = project();
   const { caveats, failures } = await fail(`${line} --seeds 1..2`);
-  expect(caveats).toEqual([expect.stringMatching(new RegExp(`^${NOTE}.*${difference.source}`))]);
+  expect(caveats).toEqual([expect.stringMatching(new RegExp(`^seed 1: ${NOTE}.*${difference.source}`))]);
   expect(failures.map(({ caseFile }) => historyOf(caseFile).includes('777'))).toEqual([true, true]);
 });
 

@@ -30,7 +30,19 @@ export async function runScript(file: string, variant: string, ...steps: Step[])
   const scenario = { format: 'capcheck-scenario/1', name: 'script', description: 'a script', steps };
   writeFileSync(join(cwd, 'script.json'), JSON.stringify(scenario));
   const faults = steps.length === 0 ? ['--faults', 'none'] : ['--scenario', 'script.json'];
-  const args = ['run', file, '--variant', variant, '--seed', '1', '--time-limit', '6s', '--save', ...faults];
+  const args = [
+    'run',
+    '--no-shrink',
+    file,
+    '--variant',
+    variant,
+    '--seed',
+    '1',
+    '--time-limit',
+    '6s',
+    '--save',
+    ...faults,
+  ];
   const { code, out, err } = await runBuiltCli(args, { cwd });
   const read = (suffix: string): string => {
     const name = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).find((one) => one.endsWith(suffix));

@@ -34,7 +34,7 @@ export async function runVariant(
   skip(!needs.every((name) => hasProgram(name)), `requires ${needs.join(', ')}`);
   if (needs.length > 0 && command === 'run') skip(whyNoHosts() !== undefined, whyNoHosts());
   const path = fileURLToPath(new URL(`../../${file}`, import.meta.url));
-  const args = [command, path, '--variant', variant, '--seed', String(seed), ...flags];
+  const args = [command, path, '--variant', variant, '--seed', String(seed), '--no-shrink', ...flags];
   const { code, out, err } = await runBuiltCli(args, { cwd: temporaryFolder(onTestFinished), env, signal });
   return `${err}${out}exit ${code}`;
 }

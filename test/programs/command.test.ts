@@ -7,7 +7,7 @@ import { requireSupervisor } from '../helpers/programs.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const ECHO = 'maelstrom test -w echo --node-count 1 --time-limit 2 --recovery 0 --bin ./echo.sh';
+const ECHO = 'maelstrom test -w echo --node-count 1 --time-limit 2 --recovery 0 --no-shrink --bin ./echo.sh';
 const CASE = 'reports/cases/maelstrom-echo-none-1';
 
 /** A folder with the fixture, and a function that runs a command line there. Only single quotes group words. */

@@ -35,7 +35,7 @@ test.for(EXAMPLES)('$file violates $broken, replays, and holds when fixed', asyn
     return JSON.parse(out);
   };
 
-  const run = `run --faults ${faults} --time-limit 5s --workers 1`;
+  const run = `run --no-shrink --faults ${faults} --time-limit 5s --workers 1`;
   const { failures } = (await cli(`${run} --seeds 1..30 --bail --guarantee ${broken}`, 1)) as RunDocument;
   const { caseFile, seed } = failures[0]!;
   expect(await cli(`replay ${caseFile}`, 1)).toMatchObject({ isSameRun: true });

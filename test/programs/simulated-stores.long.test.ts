@@ -24,7 +24,7 @@ test.for([
 ] as const)('%s violates %s in a partition, and replays', async ([store, guarantee, program], context) => {
   requireHosts(context, program);
   const options = { cwd: temporaryFolder(), signal: context.signal };
-  const run = `run ${store} --faults partition --guarantee ${guarantee} --seeds 1..20 --bail --workers 1 --json`;
+  const run = `run ${store} --faults partition --guarantee ${guarantee} --seeds 1..20 --bail --no-shrink --workers 1 --json`;
   const { failures } = JSON.parse((await runBuiltCli(run.split(' '), options)).out) as RunDocument;
   const { code, out, err } = await runBuiltCli(['replay', failures[0]!.caseFile!, '--json'], options);
   expect(code, err).toBe(1);

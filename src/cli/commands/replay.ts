@@ -129,7 +129,7 @@ function formatText(
   const shrunk = opened?.recorded.shrunk;
   const failure = { ...shown, ...(shrunk && { shrunk }), ...(opened && explanationBeside(opened.path)) };
   const caseFile = written ?? opened?.path;
-  const next = shrunk === undefined && !capabilitiesOf(system).runsExperiments ? 'shrink' : 'explain';
+  const next = shrunk?.end !== 'minimal' && !capabilitiesOf(system).runsExperiments ? 'shrink' : 'explain';
   const hasNext = isViolated(result) && caseFile !== undefined && (next === 'shrink' || canExplain(system, shown.run));
   return [
     formatScore(`${nameSetting(result)}, seed ${result.seed}`, score),

@@ -55,6 +55,7 @@ export function explainViolation(name: string, failure: Failure): Anomaly {
     history,
     sources,
     counterexamples,
+    failure.fields,
     assertion ? assertedValues(assertion) : [],
   );
   const fields = new Set([...failure.fields, ...links.map(({ field }) => field)]);

@@ -20,11 +20,13 @@ export interface Producers {
  * Finds the writes behind the items of counterexamples or, without any, behind the values of an assertion.
  *
  * @param sources everything that the check has read
+ * @param fields the names of the fields that it has read
  */
 export function findProducers(
   history: History,
   sources: readonly Source[],
   counterexamples: readonly Counterexample[],
+  fields: readonly string[],
   asserted: readonly Scalar[],
 ): Producers {
   const writes = indexWrites(history);
@@ -38,11 +40,13 @@ export function findProducers(
   for (const { source, positions } of counterexamples) {
     const values = valuesOf(source);
     const peers = new Mentions([...values.keys()], (position) => values[position]);
-    for (const position of positions) {
-      const link = identify(values[position], peers, writes);
-      if (link === undefined) continue;
+    const linked = positions.flatMap((position) => {
+      const link = identify(values[position], fields, peers, writes);
+      return link === undefined ? [] : [{ position, link, all: writes.of(link) }];
+    });
+    // The item with the fewest candidates chooses first.
+    for (const { position, link, all } of linked.sort((a, b) => a.all.length - b.all.length)) {
       links.push(link);
-      const all = writes.of(link);
       const entry = isListOfEntries(source) ? source.entries[position] : undefined;
       // A stored item comes from the first write with its id, and an effect from the last one before it.
       const likely =
@@ -82,8 +86,14 @@ function valuesOf(source: Source): readonly unknown[] {
 }
 
 /** The scalar of a write that best distinguishes a value from the others of its list. */
-function identify(value: unknown, peers: Mentions<number>, writes: Mentions<Invocation>): Scalar | undefined {
-  const rank = (scalar: Scalar): number => (isId(scalar) ? 0 : Number.isNaN(Number(scalar.text)) ? 1 : 2);
+function identify(
+  value: unknown,
+  fields: readonly string[],
+  peers: Mentions<number>,
+  writes: Mentions<Invocation>,
+): Scalar | undefined {
+  const rank = (scalar: Scalar): number =>
+    [isId(scalar), fields.includes(scalar.field), Number.isNaN(Number(scalar.text)), true].indexOf(true);
   const [best] = scalarsOf(value)
     .filter((scalar) => writes.of(scalar).length > 0)
     .map((scalar) => ({ scalar, cost: peers.of(scalar).length + rank(scalar) }))

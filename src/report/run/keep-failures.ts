@@ -12,7 +12,7 @@ import { causeFile } from '../../search/cases/cause-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { confirmFailure, keepsOriginal, unpackRun } from '../../search/cases/confirm-failure.ts';
 import { findDivergence } from '../../search/cases/replay.ts';
-import { CASE_FILE, readSavedRun, saveRun } from '../../search/cases/saved-run.ts';
+import { CASE_FILE, readSavedRun, removeRun, saveRun } from '../../search/cases/saved-run.ts';
 import type { BrokenRun, SeedResult } from '../../search/engine/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
@@ -178,9 +178,10 @@ async function recoverCase(
   const original = result.original && unpackRun(system, result.original);
   if (runsExperiments || hasPassed(deadline)) return original && keep(original);
   const first = original ?? (await runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
+  let saved: SavedCase | undefined;
   if (budget?.isSpent === false && first.run.digest === result.digest) {
     // The case must survive if the command is killed while it shrinks.
-    const saved = await keep(first);
+    saved = await keep(first);
     const smallest = await budget.shrink(first.run, { guarantee: signature.guarantee, kind: signature.anomaly });
     if (smallest !== undefined) {
       const { shown } = savedAs(shrunkFile(saved.caseFile), smallest);
@@ -189,7 +190,10 @@ async function recoverCase(
     }
   }
   if (isSlow) terminal.err(`tracing seed ${result.seed} for its page\n`);
-  return keep(await confirmFailure(system, first, { trace: true }));
+  const confirmed = await keep(await confirmFailure(system, first, { trace: true }));
+  // A run that cannot be replayed has got another name.
+  if (saved !== undefined && saved.caseFile !== confirmed.caseFile) removeRun(saved.caseFile);
+  return confirmed;
 }
 
 /** Writes the case of an exact run that there was no time to repeat. */

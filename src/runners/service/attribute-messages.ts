@@ -49,6 +49,9 @@ export function attributeMessages(
   const arrived = new Map<string, Arrival>();
   const services = new Map<string, readonly Service[]>();
 
+  /** The client of each operation, and the time of the reply to its latest request. */
+  const clients = new Map<number, { readonly host: string; readonly untilMicros: number }>();
+
   const chainOfCommand = ({ from: host, sentMicros, connection }: Exchange, trigger: Arrival | undefined): Chain => {
     const unanswered = services.get(host)!.filter(({ toMicros }) => toMicros > sentMicros);
     services.set(host, unanswered);
@@ -69,7 +72,10 @@ export function attributeMessages(
     const trigger = arrived.get(`${from} ${sentMicros} ${operation}`);
     const request = ofCalls.get(answers?.[0]);
     if (request !== undefined && trigger?.chain.start?.host === from) conclude(trigger.chain, request);
-    if (request !== undefined) return request;
+    // The reply to a worker's blocking call belongs to the operation that provides the work.
+    const isAwaited = (chain: Chain): boolean =>
+      chain.start !== undefined || sentMicros <= (clients.get(chain.operation)?.untilMicros ?? -1);
+    if (request !== undefined && isAwaited(request)) return request;
     // Without requests in a known protocol, nothing more is known about a command.
     if (services.has(from) && (kind === 'request' || kind === 'connect')) return chainOfCommand(message, trigger);
     const earlier = kind === 'retransmission' || kind === 'response' ? ofConnections.get(connection) : undefined;
@@ -78,13 +84,16 @@ export function attributeMessages(
   };
 
   const chains = messages.map((message) => {
-    const { to, arrivals, operation, connection, calls = [] } = message;
+    const { from, to, arrivals, operation, connection, calls = [] } = message;
     const chain = chainOf(message);
     ofConnections.set(connection, chain);
     for (const { micros, isLost } of arrivals) if (!isLost) arrived.set(`${to} ${micros} ${operation}`, { chain });
     for (const call of calls) {
       ofCalls.set(call, chain);
-      if (!isCommand(to) || chain.operation < 0) continue;
+      if (chain.operation < 0) continue;
+      const host = clients.get(chain.operation)?.host ?? from;
+      if (host === from) clients.set(chain.operation, { host, untilMicros: answeredAt.get(call) ?? Infinity });
+      if (!isCommand(to)) continue;
       const fromMicros = arrivals[0]?.micros ?? message.sentMicros;
       const toMicros = answeredAt.get(call) ?? fromMicros + MAX_UNANSWERED_MICROS;
       services.set(to, [...(services.get(to) ?? []), { operation: chain.operation, fromMicros, toMicros }]);

@@ -194,6 +194,12 @@ export async function saveRun(
   if (checked.run.plan.experiments === undefined) writeCauses(caseFile, checked);
 }
 
+/** Removes the files of `saveRun`. */
+export function removeRun(caseFile: string): void {
+  for (const file of [caseFile, fileBeside(caseFile, 'history.jsonl'), fileBeside(caseFile, 'run.json')])
+    rmSync(file, { force: true });
+}
+
 /** The evidence of a cause is one trial. */
 function writeCauses(caseFile: string, { run: { plan, history }, result }: CheckedRun): void {
   for (const [i, { guarantee, anomaly }] of violationsOf(result).entries()) {

@@ -12,7 +12,16 @@ export function testRedisVerdicts(engine: 'embedded' | ''): void {
     ['long-ids', 'holds'],
     ['no-rollback', 'violated'],
   ])('the verdict on %s is %s', async (name, verdict) => {
-    const args = ['run', resolve(`test/fixtures/services/redis/${name}.ts`), '--seed', '1', '--workers', '1', '--json'];
+    const args = [
+      'run',
+      '--no-shrink',
+      resolve(`test/fixtures/services/redis/${name}.ts`),
+      '--seed',
+      '1',
+      '--workers',
+      '1',
+      '--json',
+    ];
     const { out } = await runBuiltCli(args, { cwd: temporaryFolder(), env: { CAPCHECK_REDIS: engine } });
     const [result] = (JSON.parse(out) as RunDocument).results;
     expect(result?.verdict).toBe(verdict);

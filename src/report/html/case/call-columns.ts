@@ -35,7 +35,7 @@ export function callColumnsOf(view: CaseView): readonly CallColumn[] {
     (message.calls ?? []).map((call) => ({ ...call, message })),
   );
   const byOperation = groupBy(sent, ({ message }) => message.operation);
-  const all = causesOf(view).flatMap((cited) => {
+  const all = withNeeded(view).flatMap((cited) => {
     // A timer that an operation has started may poll for the rest of the run. Work goes on after a timeout, though.
     const endNanos = cited.invocation?.outcome === 'info' ? Infinity : cited.toNanos;
     const own = (byOperation.get(cited.first.index) ?? []).filter(
@@ -58,6 +58,18 @@ export function callColumnsOf(view: CaseView): readonly CallColumn[] {
     }));
 }
 
+/** The causes and, without letters, the other operations of a minimal case, since it needs them all. */
+function withNeeded(view: CaseView): readonly Cited[] {
+  const { failure, history, citations, endNanos } = view;
+  const others = (failure?.shrunk?.end === 'minimal' ? history.invocations : [])
+    .filter(({ invoke }) => citations.of(invoke) === undefined && invoke['final?'] !== true)
+    .map((invocation) => {
+      const { invoke: first, completion } = invocation;
+      return { letter: '', first, invocation, fromNanos: first.time, toNanos: completion?.time ?? endNanos };
+    });
+  return [...causesOf(view), ...others];
+}
+
 /** Writes, failures, the bounds of transactions, and the reads of written tables; of those, the ones with the input if any. */
 function relevantCalls(
   { first }: Cited,
@@ -75,6 +87,7 @@ function relevantCalls(
       (call) =>
         ['write', 'begin', 'commit', 'rollback'].includes(call.kind) ||
         shownReads.includes(call) ||
+        call.reply === undefined ||
         call.reply?.isError === true,
     )
     .slice(0, MAX_RELEVANT_CALLS);

@@ -50,7 +50,7 @@ function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }
     (isWhole ? column.calls : column.relevant).map((call): Row => ({
       nanos: call.message.sentMicros * NANOS_PER_MICRO,
       cells: columns.map((one) => (
-        <td key={one.cited.letter}>{one === column && <CallCell call={call} isWhole={isWhole} />}</td>
+        <td key={one.cited.first.index}>{one === column && <CallCell call={call} isWhole={isWhole} />}</td>
       )),
     })),
   );
@@ -63,8 +63,8 @@ function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }
             time (ms)
           </th>
           {columns.map(({ cited: { letter, first }, requests: [request] }) => (
-            <th key={letter} scope="col">
-              <span class="letter">{letter}</span>
+            <th key={first.index} scope="col">
+              {letter !== '' && <span class="letter">{letter}</span>}
               <b>{words(first.f)}</b> by {view.wording.client(first.process)} at {instantText(first.time)}
               {request && ` on ${request.message.to}`}
               <br />
@@ -84,8 +84,8 @@ function Table({ view, columns, isWhole }: Props & { readonly isWhole: boolean }
       <tfoot>
         <tr>
           <td class="time">result</td>
-          {columns.map(({ cited: { letter, invocation }, requests }) => (
-            <td key={letter}>
+          {columns.map(({ cited: { first, invocation }, requests }) => (
+            <td key={first.index}>
               <b>{invocation!.outcome === 'info' ? 'unknown' : invocation!.outcome}</b>{' '}
               <code>
                 {printable(

@@ -5,6 +5,7 @@ import { DISK_MEBIBYTES } from '../../../definition/nodes/live-role.ts';
 import { READY_MILLIS, startOrderOf } from '../../../definition/nodes/role-life.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, type Test } from '../../../definition/tests/test.ts';
+import { excerptOf } from '../../../history/text/last-output.ts';
 import { HOST_FOLDER, type Session, type StepListener } from '../../../hosts/linux/session.ts';
 import { EPOCH_MICROS } from '../../../simulation/clock.ts';
 import { type Image, readImage } from '../../../support/folder-image.ts';
@@ -19,7 +20,6 @@ const TIMEOUT_MICROS = READY_MILLIS * MICROS_PER_MILLI;
 const LOAD_MICROS = MICROS_PER_SECOND;
 const ENVIRONMENT_FILE = `${HOST_FOLDER}/environment.json`;
 const CACHES = ['__pycache__', 'node_modules'];
-const SHOWN_OUTPUT = 2_000;
 
 /**
  * Calls the `prepare` hooks of some roles, and returns the data folders of their hosts; none if no role has that hook. The
@@ -72,9 +72,10 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
 
 function runToExit(session: Session, who: string): void {
   const state = { output: '', hasExited: false };
-  const failure = (problem: string): Error => new ServiceError(`${who}: ${problem}.\n${state.output}`.trimEnd());
+  const failure = (problem: string): Error =>
+    new ServiceError(`${who}: ${problem}.\n${excerptOf(state.output).join('\n')}`.trimEnd());
   const listener: StepListener = {
-    onOutput: (_, text) => (state.output = (state.output + text).slice(-SHOWN_OUTPUT)),
+    onOutput: (_, text) => (state.output += text),
     onReport({ type, values }) {
       if (type === 'connect') throw failure('"prepare" has no network; use "afterReady" to reach the hosts');
       if (type === 'exit' && values.some((value) => value !== 0)) throw failure('"prepare" failed');

@@ -12,7 +12,7 @@ it('draws a box per transaction and an edge per dependency', () => {
     '  node [shape=box, fontname=monospace];',
     String.raw`  T7 [label="T7 (client 103)\lr x [1]\l"];`,
     String.raw`  T2 [label="T2 (client 7, outcome unknown)\lappend x 2\l"];`,
-    String.raw`  T5 [label="T5 (client 102)\lr x [1 2]\l"];`,
+    String.raw`  T5 [label="T5 (client 102)\lr x [1, 2]\l"];`,
     expect.stringMatching(
       /^ {2}T7 -> T2 \[label="rw x", tooltip="T7 read key .*", color=royalblue, fontcolor=royalblue\];$/,
     ),

@@ -205,8 +205,8 @@ describe('reads are quoted as they were recorded', () => {
     const { message } = violation(history, 'read-committed').anomalies.find(
       ({ kind }) => kind === 'incompatible-order',
     )!;
-    expect(message).toContain('[… 13 14 15 16 17 18 19 21 20 22 …]');
-    expect(message).toContain('[… 13 14 15 16 17 18 19 20 21 22 …]');
+    expect(message).toContain('[…, 13, 14, 15, 16, 17, 18, 19, 21, 20, 22, …]');
+    expect(message).toContain('[…, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, …]');
   });
 
   it('a value of another type than was written', () => {

@@ -128,7 +128,7 @@ describe('list-append anomalies', () => {
       kind: 'G-single',
       message:
         "T4 must come before T3, because T4 read key y as empty and missed T3's append of 1 to key y; " +
-        'but T3 must come before T4, because T5 read key x as [1 2], in which 1 from T3 precedes 2 from T4: a contradiction',
+        'but T3 must come before T4, because T5 read key x as [1, 2], in which 1 from T3 precedes 2 from T4: a contradiction',
       operations: [4, 3],
       cycle: [
         { from: 4, to: 3, type: 'rw', key: 'y', value: [], nextValue: 1 },

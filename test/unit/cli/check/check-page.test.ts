@@ -39,13 +39,13 @@ const FRESH = new HistoryBuilder()
   .build();
 
 describe('capcheck check --out', () => {
-  test('describes a violation as a case page does: headline, steps with the active fault, order, operations, downloads', async () => {
+  test('describes a violation as a case page does: headline, steps, the active fault, order, operations, downloads', async () => {
     const { html, code } = await pageOf(STALE, '--spec', 'register');
     expect(code).toBe(1);
     expect(headlineOf(html)).toBe('A read returned a value that had already been overwritten when the read began.');
     const story = textOf(between(html, 'id="story"', '</section>'));
     expect(story).toMatch(
-      /0\.004 sFault 1 Partition \(majorities ring\)\..*client 0: write of 1.*client 0: write of 2.*client 1: read returned 1/,
+      /client 0: write of 1.*client 0: write of 2.*client 1: read returned 1.*may not matter.*0\.004 sFault 1 Partition \(majorities ring\)/,
     );
     expect(html).toContain('<svg class="linearization"');
     for (const part of ['timeline-place', 'history-place', 'downloads-place']) expect(html).toContain(`id="${part}"`);

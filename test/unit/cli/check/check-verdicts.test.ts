@@ -87,7 +87,7 @@ describe('the first line', () => {
     const appends = elements.map((element) => `0 txn [['append','x',${element}]]`).join('; ');
     const read = `1 txn [['r','x',null]] [['r','x',[${elements.filter((element) => element !== 17).join()}]]]`;
     const { out } = await check('--isolation strict-serializable', `${appends}; ${read}`);
-    expect(out.split('\n')[0]).toMatch(/append of 17 to key x was acknowledged and then lost: .* 15 16 18 19 /);
+    expect(out.split('\n')[0]).toMatch(/append of 17 to key x was acknowledged and then lost: .* 15, 16, 18, 19, /);
     expect(out).not.toContain('warning');
   });
 });

@@ -43,10 +43,10 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     /client 0 and client 1, once each: acquire succeeded/,
   ],
   [
-    'a fault is reported before what follows it',
+    'an untested fault is named, but is no step',
     '--spec mutex',
     `0|acquire; ${SPLIT}; 1|acquire`,
-    /0: acquire.*Fault 1.*1: acquire/,
+    /active fault: Partition.*What happened(?!.*Fault 1)/s,
   ],
   ['a number that is a key says so', '--workload lin-kv', '0|write|[0 1]; 1|read|[0 nil]', /write of 1 to key 0/],
   [

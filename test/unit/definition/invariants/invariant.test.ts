@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { expect, test } from 'vitest';
-import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
+import type { Verdict, Violated } from '../../../../src/checkers/core/verdict.ts';
 import { invariant } from '../../../../src/definition/invariants/invariant.ts';
 import type { InvariantContext } from '../../../../src/definition/invariants/invariant-context.ts';
 import { InvalidTestError } from '../../../../src/support/module-error.ts';
@@ -93,10 +93,8 @@ test('a violation names the operations of unknown outcome that the check left ou
 
 test('a failed assertion shows its line and its values', () => {
   const byNode = messageOf(decide(({ final }) => assert.deepEqual(final('list'), [7]), [list(8)]));
-  expect(byNode).toMatch(/invariant\.test\.ts:\d+.*\+ +8\n- +7/s);
-  expect(messageOf(decide(({ final }) => expect(final('list')).toEqual([7]), [list(8)]))).toContain(
-    'actual: [8], expected: [7]',
-  );
+  expect(byNode).toMatch(/invariant\.test\.ts:\d+.*- \[7\]\n +\+ \[8\]/s);
+  expect(messageOf(decide(({ final }) => expect(final('list')).toEqual([7]), [list(8)]))).toContain('- [7]\n  + [8]');
 });
 
 test('the rows are those of its own query', () => {
@@ -128,5 +126,45 @@ test('a violation without any effect of its name lists the other names', () => {
 
 test('a violation cites the last item of a long list if that one decides', () => {
   const steps = [1, 2, 3, 4, 5, 6, 7].flatMap((item) => [add(item), observed('a', 'effect:sent', item)]);
-  expect(messageOf(decide(allSent, [...steps, add(99)]))).toMatch(/8 operations, ending with .* of 99/);
+  expect(messageOf(decide(allSent, [...steps, add(99)]))).toMatch(/It fails for [^.]* of 99/);
+});
+
+/** The inputs of the additions that a violation cites. */
+function citedInputs(check: Check, steps: Steps): readonly unknown[] {
+  const { anomalies } = decide(check, steps) as Violated;
+  return serviceHistory(WORKLOAD, ...steps)
+    .invocations.filter(({ invoke }) => invoke.f === 'add' && anomalies[0].operations.includes(invoke.index))
+    .map(({ invoke }) => invoke.value);
+}
+
+test('a plain false cites the two writes that created a duplicate, and not those that updated it', () => {
+  const names = ['a', 'b', 'c', 'b', 'd', 'd'];
+  const items = names.map((name, i) => ({ name, id: 100 + i, state: 'new' }));
+  const writes = [...items, ...items].map((item, step) => succeeded('add', { name: item.name, step }, item));
+  const isUnique: Check = ({ final }) => {
+    const stored: typeof items = final('list')['items'];
+    return new Set(stored.map(({ name }) => name)).size === stored.length;
+  };
+  expect(citedInputs(isUnique, [...writes, finalRead('list', { items })])).toMatchObject([{ step: 1 }, { step: 3 }]);
+});
+
+test('a value that only one side of a comparison has leads to its write', () => {
+  const all = [11, 12, 13, 14, 15, 16, 17, 18];
+  const areEqual: Check = ({ ok, final }) =>
+    assert.deepEqual(
+      final('list'),
+      ok('add').map(({ input }) => input),
+    );
+  expect(citedInputs(areEqual, [...all.map(add), list(...all.filter((item) => item !== 15))])).toEqual([15]);
+});
+
+test('a diff is JSON, and ignores the order of fields; other values keep their message', () => {
+  const text = 'x'.repeat(80);
+  const compare = (actual: unknown, expected: unknown) =>
+    messageOf(decide(() => assert.deepEqual(actual, expected), []));
+  expect(compare({ text, paid: null }, { paid: 1, text }).match(/[-+] +".*/g)).toEqual([
+    '-   "paid": 1,',
+    '+   "paid": null,',
+  ]);
+  expect(compare(new Set([1]), new Set([2]))).toContain('Set(1)');
 });

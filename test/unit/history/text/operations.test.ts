@@ -28,13 +28,13 @@ describe('without a vocabulary', () => {
     ['read of key 3 failed', 'read 3', call('read', [3, null], [3, 17], 'fail')],
     ['read returned 1 and 2', 'read → 1 and 2', call('read', null, [1, 2])],
     ['write of 17 to x ended with an unknown outcome', 'write x = 17', call('write', ['x', 17], null, 'info')],
-    ['write of [1 2] to x succeeded', 'write x = [1 2]', call('write', [1, 2], [1, 2], 'ok', { key: 'x' })],
-    ['compare-and-set of x from 1 to 2 succeeded', 'cas x [1 2]', call('cas', ['x', [1, 2]])],
-    ['compare-and-set from a to b succeeded', 'cas ["a" "b"]', call('cas', ['a', 'b'])],
+    ['write of [1, 2] to x succeeded', 'write x = [1, 2]', call('write', [1, 2], [1, 2], 'ok', { key: 'x' })],
+    ['compare-and-set of x from 1 to 2 succeeded', 'cas x [1, 2]', call('cas', ['x', [1, 2]])],
+    ['compare-and-set from a to b succeeded', 'cas ["a", "b"]', call('cas', ['a', 'b'])],
     ['transfer of 5 from 1 to 2 succeeded', 'transfer 1 2 5', call('transfer', { from: 1, to: 2, amount: 5 })],
     [
-      'transaction (read key 1 → [5 6], append 7 to key 2) succeeded',
-      'r 1 → [5 6], append 2 7',
+      'transaction (read key 1 → [5, 6], append 7 to key 2) succeeded',
+      'r 1 → [5, 6], append 2 7',
       call('txn', TRANSACTION, steps('[["r", 1, [5, 6]], ["append", 2, 7]]')),
     ],
     [
@@ -58,8 +58,8 @@ describe('without a vocabulary', () => {
   });
 
   test.each<[string, Invocation]>([
-    ['swap of ["a" "b"] succeeded', call('swap', ['a', 'b'])],
-    ['get of ["a" "b"] returned 1 and 2', call('get', ['a', 'b'], [1, 2])],
+    ['swap of ["a", "b"] succeeded', call('swap', ['a', 'b'])],
+    ['get of ["a", "b"] returned 1 and 2', call('get', ['a', 'b'], [1, 2])],
     [
       'quote with from EUR, to USD, amount 5 returned {rate: 2}',
       call('quote', { from: 'EUR', to: 'USD', amount: 5 }, { rate: 2 }),
@@ -73,7 +73,7 @@ describe('without a vocabulary', () => {
 
   test('a pair is a value, not a key and a value, if reads name no key', () => {
     const { invoke } = call('write', [1, 2]);
-    expect(new Wording([call('read', null).invoke]).noun(invoke)).toBe('write of [1 2]');
+    expect(new Wording([call('read', null).invoke]).noun(invoke)).toBe('write of [1, 2]');
     expect(new Wording([call('read', [1, null]).invoke]).noun(invoke)).toBe('write of 2 to key 1');
   });
 

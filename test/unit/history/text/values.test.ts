@@ -6,14 +6,14 @@ import { cite } from '../../../../src/history/text/sentence.ts';
 import { phrase, plainValue, valueText } from '../../../../src/history/text/values.ts';
 
 test.each<[unknown, string]>([
-  [null, 'nil'],
-  [undefined, 'nil'],
+  [null, 'null'],
+  [undefined, 'null'],
   [17, '17'],
   [-0.5, '-0.5'],
   [true, 'true'],
   ['x "y"', String.raw`"x \"y\""`],
-  [[3, null], '[3 nil]'],
-  [['r', 'x', [1, 2]], '["r" "x" [1 2]]'],
+  [[3, null], '[3, null]'],
+  [['r', 'x', [1, 2]], '["r", "x", [1, 2]]'],
   [{ cart: 'c1', items: ['a'] }, '{cart: "c1", items: ["a"]}'],
   [{ 'two words': 1 }, '{"two words": 1}'],
   [[], '[]'],

@@ -42,7 +42,7 @@ describe.each(SYSTEMS.map((system) => [system.name, system] as const))('runs of 
   test('every fault has a description with nothing undefined', () => {
     for (const { html } of cases) {
       const faults = textOf(between(html, '<h2 id="faults">', '</section>'));
-      expect(faults).not.toMatch(/undefined|NaN|nil|\{fault:/);
+      expect(faults).not.toMatch(/undefined|NaN|null|\{fault:/);
     }
   });
 

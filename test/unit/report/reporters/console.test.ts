@@ -82,8 +82,8 @@ test("groups the failures of one run, and shows a detected canary and the report
     "spanner under everything, seed 7:
       external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%
       external-consistency violated, missing-commit in 1 run: transaction 7 <after> "8" & before 9, 100%
-      external-consistency violated, stale-order in 3 runs (this seed still shows it with only clock offsets and crashes): transaction 7 <after> "8" & before 9, 100%
-      external-consistency violated, stale-order in 3 runs (this seed also shows it without faults): transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, stale-order in 3 runs (the shrunk case needs clock offsets and crashes): transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, stale-order in 3 runs (the shrunk case needs no fault): transaction 7 <after> "8" & before 9, 100%
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json
     canary spanner/no-commit-wait under everything: detected, external-consistency violated in 5 of 30 runs (out/cases/c.json).
     report: out/index.html

@@ -74,3 +74,10 @@ test('moves the clients of a region to one server, if that saves operations', as
   const topology = { ...PLAN.topology, clients: [first, { ...first, name: 'c1', home: 'n2' }] };
   expect((await shrink({ ...PLAN, topology }, fewAtFirstServer))?.plan.operations).toHaveLength(3);
 });
+
+test('a search that ends early has tested its faults, and calls only those needed that are', async () => {
+  const plan = { ...PLAN, faults: [crashOf(1, 'n1', 0), crashOf(2, 'n1', 5_000_000)] };
+  const options = { onlyRemoves: true, budget: 6 };
+  const shrunk = await shrink(plan, ({ faults }) => (faults.some(({ id }) => id === 2) ? 2 : Infinity), options);
+  expect(shrunk).toMatchObject({ end: 'budget', needed: [2], plan: { faults: [{ id: 2 }] } });
+});

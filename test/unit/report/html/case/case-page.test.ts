@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { faultIntervals } from '../../../../../src/history/fault-intervals.ts';
 import { sentence } from '../../../../../src/history/text/sentence.ts';
 import { failureHeadline } from '../../../../../src/report/html/case/headline.ts';
 import { type PageData, unpackSubject } from '../../../../../src/report/html/page-data.ts';
@@ -84,8 +85,17 @@ test('only faults in the zoomed window are drawn there, with their numbers from 
   );
 });
 
-test('the story lists faults and cited operations in time order, then the violation', () => {
-  const story = textOf(between(STALE_READ, 'What happened', '</ol>'));
+test('the story lists needed faults and cited operations in time order, then the violation', () => {
+  expect(textOf(between(STALE_READ, 'What happened', '</ol>'))).not.toContain('Fault');
+  const failure = staleReadCase();
+  const plan = drawPlan({ system: 'spanner', seed: 1, preset: 'everything' });
+  const needed = faultIntervals(failure.run.history)
+    .slice(1, 3)
+    .map(({ id }) => id!);
+  const shrunk = shrunkFrom(plan, { plan, runs: 1, end: 'budget', needed }, { guarantee: '', kind: '' });
+  const page = casePage({ ...failure, run: { ...failure.run, plan }, shrunk }, systemNamed('spanner'));
+  const story = textOf(between(page, 'What happened', '</ol>'));
+  expect(story).not.toContain('Fault 1');
   const reported = [
     'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other.',
     'Ac3 (at n3): write of 17 to key 3 succeeded after 22 ms. During fault 2',

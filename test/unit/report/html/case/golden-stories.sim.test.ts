@@ -31,7 +31,7 @@ const GOLDEN = ALL_SYSTEMS.flatMap(({ name }) => {
  * Raw data that a newcomer cannot interpret: process ids, line numbers, null values, microsecond counts, code objects.
  */
 const RAW =
-  /\bprocess \d|\boperations? \d|\bobservations? \d|\d µs from|\bnil\b|undefined|\[object|[{}]|\b1\d{9}\b|\bafter the heal\b/;
+  /\bprocess \d|\boperations? \d|\bobservations? \d|\d µs from|\bnull\b|undefined|\[object|[{}]|\b1\d{9}\b|\bafter the heal\b/;
 
 /** Kinds of garbled sentences, each of which templates produce easily. */
 const GARBLED: Readonly<Record<string, RegExp>> = {
@@ -104,9 +104,9 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
   for (const sentence of said) sentences.add(sentence);
 
   test('has no sentence with something undefined', () => {
-    // The values of a broken invariant are shown as they were given, so they may be nil.
+    // The values of a broken invariant are shown as they were given, so they may be null.
     const prose = said.map((sentence) => sentence.replace(/(broke the invariant .*?) with \{.*?\}#/g, '$1#'));
-    expect(prose.filter((sentence) => /\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
+    expect(prose.filter((sentence) => /\[object|undefined|NaN|\bnull\b|\bprocess \d/.test(sentence))).toEqual([]);
   });
 
   test('has no garbled headline, step or anomaly', () => {
