@@ -1,11 +1,11 @@
-// Combines what the compose file, the Dockerfile, the Procfile and the environment files say about one application.
+// Combines the compose file, the Dockerfile, the Procfile and the environment files of one application.
 import { basename, posix } from 'node:path';
 import { UsageError } from '../../support/usage-error.ts';
 import { storeNamed } from './environment/store-kinds.ts';
 import { fact, type Fact, type Variables, variablesOf, type Words } from './fact.ts';
 import { best, type Folder } from './folder.ts';
 import { COMPOSE_FILE, type ComposeService, readCompose } from './sources/compose.ts';
-import { findDockerfile, type Image, readDockerfile } from './sources/dockerfile.ts';
+import { findDockerfile, type Image, missingAssets, readDockerfile } from './sources/dockerfile.ts';
 import { readEnvFile } from './sources/env-files.ts';
 import { readGeneratedSecrets, readProcfile } from './sources/procfile.ts';
 
@@ -43,6 +43,10 @@ export function readDeclarations(app: Folder): Declarations {
   const main = mainOf(app, all);
   const build = main?.build ?? findDockerfile(app);
   const image = build && readDockerfile(root, build);
+  for (const path of image ? missingAssets(app, image) : [])
+    notes.push(
+      `${image!.source} builds ${app.pathOf(path)}. If the service needs that, build it, or try an empty folder.`,
+    );
   const commandOf = (service?: ComposeService): Fact<Words> => {
     const { entrypoint, command } = service ?? {};
     // As in Docker, another entry point also discards the command of the image.

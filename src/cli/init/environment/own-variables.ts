@@ -57,7 +57,7 @@ function adapt(
   if (/(FORCE_(SSL|HTTPS)|SSL_REDIRECT)$/.test(name) && (value !== '' || name.includes('SECURE_')))
     return guess(name.includes('SECURE_') ? 'False' : 'false', 'the test has no TLS');
   if (/^(WEB_CONCURRENCY|(GUNICORN_|NUM_)?WORKERS)$/.test(name)) return guess('1', 'one process boots faster');
-  if (/SENTRY_DSN$/.test(name) && declared !== undefined)
+  if (name.endsWith('SENTRY_DSN') && declared !== undefined)
     return guess('', 'the errors of a test are not to be reported');
   const path = relocate(name, declared ?? (/^\/|sqlite.*:/.test(value) ? value : ''), surroundings);
   if (path !== undefined) return path;

@@ -85,7 +85,7 @@ function storeOf(stores: readonly Store[], name: string, value: string, part: Pa
   if (kind !== undefined) return stores.find((store) => store.value === kind);
   const named = stores.find(({ service }) => service?.name === value.replace(/:\d+$/, ''));
   if (named !== undefined && /url|host|address/.test(part ?? '')) return named;
-  if (/BROKER_URL$/.test(name) || value.endsWith(String(REDIS.port)))
+  if (name.endsWith('BROKER_URL') || value.endsWith(String(REDIS.port)))
     return stores.find((store) => store.value === REDIS);
   return GENERAL.test(name) ? databaseOf(stores) : undefined;
 }

@@ -15,6 +15,8 @@ export interface Image {
   healthCheck: string;
   /** Paths in the image, each with the path from the root of the repository that was copied there. */
   copies: readonly (readonly [inImage: string, inRepository: string])[];
+  /** Paths in the image that another stage has built. */
+  built: readonly string[];
 }
 
 export interface Build {
@@ -53,6 +55,7 @@ export function readDockerfile(root: Folder, { file, context, target, args: give
     ports: [],
     healthCheck: '',
     copies: [],
+    built: [],
   };
   const stages = new Map<string | null | undefined, Image>();
   const args: Record<string, string> = { ...given };
@@ -82,9 +85,10 @@ function apply(image: Image, instruction: Instruction, expand: (text: string) =>
   else if (keyword === 'ENTRYPOINT') image.entrypoint = listOf(text) ?? ['sh', '-c', text];
   else if (keyword === 'EXPOSE') image.ports = [...image.ports, ...words.map((word) => Number.parseInt(word, 10))];
   else if (keyword === 'HEALTHCHECK') image.healthCheck = text;
-  else if ((keyword === 'COPY' || keyword === 'ADD') && !instruction.getTextContent().includes('--from=')) {
+  else if (keyword === 'COPY' || keyword === 'ADD') {
     const to = posix.resolve(image.workdir, words.pop() ?? '.');
-    image.copies = [...image.copies, ...words.map((from) => [to, posix.join(context, from)] as const)];
+    if (instruction.getTextContent().includes('--from=')) image.built = [...image.built, to];
+    else image.copies = [...image.copies, ...words.map((from) => [to, posix.join(context, from)] as const)];
   }
 }
 
@@ -95,6 +99,12 @@ function listOf(text: string): Words | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** The front ends that the image has and the checkout lacks, as paths from the application's folder. */
+export function missingAssets(app: Folder, { built, workdir }: Image): readonly string[] {
+  const paths = built.map((path) => posix.relative(workdir, path));
+  return paths.filter((path) => /^(?!\.\.).*(front|static|public|assets|client|\bui\b)/.test(path) && !app.has(path));
 }
 
 /** The file that a command means by a path, as a path from the application's folder; undefined if the repository lacks it. */

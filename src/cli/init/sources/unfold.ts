@@ -20,7 +20,7 @@ const WRAPPER = new RegExp(
     String.raw`(gosu|su-exec|s6-setuidgid|newrelic-admin) \S+`,
     String.raw`(poetry|pipenv|uv|pdm|hatch) run( -\S+)*`,
     '(bundle|pnpm|npm) exec',
-    String.raw`(\S*wait\S*|dotenvx?) (\S+ )*?--`,
+    String.raw`(\S*wait\S*|dotenvx?|env-cmd) (\S+ )*?--`,
     String.raw`(env-cmd|dotenv|dockerize)( -\S+ \S+)*`,
   ].join('|')})(?= )`,
 );
@@ -56,7 +56,7 @@ export function unfold(app: Folder, image: Image | undefined, outer: Texts, star
     if (key !== undefined) return next(args, { [key]: text });
     const wrapper = WRAPPER.exec([name, ...args].join(' '))?.[0];
     if (wrapper !== undefined) return next(value.slice(wrapper.split(' ').length));
-    if (/^wait/.test(name)) return [];
+    if (name.startsWith('wait')) return [];
     if (SHELL.test(name)) {
       const at = args.findIndex((arg) => /^-\w*c\w*$/.test(arg));
       return at < 0
@@ -65,7 +65,7 @@ export function unfold(app: Folder, image: Image | undefined, outer: Texts, star
     }
     if (/^(p?npm|yarn|bun)$/.test(name)) {
       const [script = '', ...rest] = args.filter(
-        (arg, i) => !/^(--|-s|--silent)$/.test(arg) && !(i === 0 && /^run/.test(arg)),
+        (arg, i) => !/^(--|-s|--silent)$/.test(arg) && !(i === 0 && arg.startsWith('run')),
       );
       const lines = [scripts[`pre${script}`] ?? '', `${scripts[script]} "$@"`].join('\n');
       if (Object.hasOwn(scripts, script)) return follow(lines, rest, app.pathOf('package.json'));

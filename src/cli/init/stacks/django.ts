@@ -38,7 +38,10 @@ export const DJANGO: Stack = {
     const daemons = [...app.read(ini).matchAll(/^attach-daemon *= *(.*)/gm)].map(([, line]) => line);
     // Pages cannot be rendered without the manifest of the static files.
     const needsStatic = health === undefined && app.search(SETTINGS, /Manifest\w*Storage/) !== undefined;
+    // Unlike the application's own pages, this one needs no data and no build of a front end.
+    const admin = app.search(/urls\.py$/, /["']\^?([\w-]+)\/["'], admin\.site\.urls/);
     return {
+      health: health ?? (admin && guess(`/${admin.value}/login/`, `${admin.source} has Django's admin site`)),
       server: findServer(situation),
       migrate: [guess([...manage, 'migrate'], 'as usual for Django')],
       ...overrideSettings(situation, findSettings(app, situation.env, ini), needsStatic),

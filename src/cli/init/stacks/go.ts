@@ -50,30 +50,51 @@ export const GO: Stack = {
     const { app, entry, server, stores } = situation;
     const program = programOf(app, entry);
     const { folder, tags, binary } = program;
-    const subcommand = (names: string): string | undefined =>
-      app.search(CODE, new RegExp(`\\b(?:Use: +|Command\\{\\s*Name: +)"(${names})["\\s]`))?.value;
     const declared = server && argumentsOf(program, server.value);
-    const migration = subcommand('migrate');
-    const ownPackages = [...app.matches(CODE, MIGRATES_ITSELF)].filter(
-      ({ file }) => posix.dirname(file) === folder.value || !mainFolders(app).includes(posix.dirname(file)),
-    );
-    const up = subcommand('up') ?? [];
+    const migration = findMigration(app, program);
     return {
       server:
         declared === undefined
-          ? { ...folder, value: [binary, subcommand('serve|server|web|start') ?? [], flagsFor(situation)].flat() }
+          ? { ...folder, value: [binary, subcommandOf(app, 'serve|server|web|start'), flagsFor(situation)].flat() }
           : fact([binary, ...declared], server!.source),
-      migrate:
-        ownPackages.length === 0
-          ? undefined
-          : [migration ?? []].flat().map((name) => guess([binary, name, up].flat(), 'the program has this command')),
+      migrate: migration?.steps,
       // The driver lib/pq requires TLS by default.
       env:
         databaseOf(stores)?.value.factory === 'postgres' ? { PGSSLMODE: guess('disable', 'the test has no TLS') } : {},
-      prerequisites: app.hasFile(binary) ? [] : [['go build', ...tags, '-o', binary, withDot(folder.value)].join(' ')],
+      prerequisites: [...buildCommands(app, binary, folder.value, tags), ...(migration?.prerequisites ?? [])],
     };
   },
 };
+
+function buildCommands(app: Folder, binary: string, folder: string, tags: Words): readonly string[] {
+  return app.hasFile(binary) ? [] : [['go build', ...tags, '-o', binary, withDot(folder)].join(' ')];
+}
+
+/** The command of Cobra or urfave/cli that has one of some names, as a list of at most one. */
+function subcommandOf(app: Folder, names: string): Words {
+  return [app.search(CODE, new RegExp(`\\b(?:Use: +|Command\\{\\s*Name: +)"(${names})["\\s]`))?.value ?? []].flat();
+}
+
+/** Undefined if the tables are left to SQL files. */
+function findMigration(
+  app: Folder,
+  { folder, binary, tags }: Program,
+): { readonly steps: readonly Fact<Words>[]; readonly prerequisites?: readonly string[] } | undefined {
+  const others = mainFolders(app).filter((one) => one !== folder.value);
+  const tool = others.find((one) => one.includes('migrat'));
+  if (tool !== undefined && app.find(/\.sql$/).length === 0)
+    return {
+      steps: [guess(['./bin/migrate'], `./${tool} creates the tables`)],
+      prerequisites: buildCommands(app, './bin/migrate', tool, tags),
+    };
+  if ([...app.matches(CODE, MIGRATES_ITSELF)].every(({ file }) => others.includes(posix.dirname(file))))
+    return undefined;
+  return {
+    steps: subcommandOf(app, 'migrate').map((name) =>
+      guess([binary, name, ...subcommandOf(app, 'up')], 'the program has this command'),
+    ),
+  };
+}
 
 function mainFolders(app: Folder): readonly string[] {
   const files = app

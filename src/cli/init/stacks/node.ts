@@ -125,6 +125,11 @@ function obstacleToPlatform({ app, stores }: Situation, { preloads }: NodeProgra
   if (addOn !== undefined) return `${addOn} is a native add-on`;
   if (prismaOf(app) && !dependencies.some((name) => name.startsWith('@prisma/adapter-')))
     return 'Prisma without a driver adapter is a native add-on';
+  const parallel = app.search(
+    CODE,
+    /(?:from |require\()["'](?:node:)?(?:worker_threads|cluster)["']|target: *["']pino-/,
+  );
+  if (parallel !== undefined) return `${parallel.source} starts threads or processes`;
   const preload = preloads.find(
     (name) => !TYPESCRIPT_HOOK.test(name) && !/^(tsconfig-paths|tsx|dotenv|source-map-support)\b/.test(name),
   );

@@ -90,7 +90,7 @@ function findTarget({ app, server, entry }: Situation): Fact | undefined {
       8 * Number(file === named) +
       2 * Number(/\b(main|app|[aw]sgi|server)\.py$/.test(file)) +
       Number(call === '') +
-      Number(/^app/.test(groups[0]!)),
+      Number(groups[0]!.startsWith('app')),
   );
   if (found === undefined) return undefined;
   // A folder is a package only if the code imports it as one.
