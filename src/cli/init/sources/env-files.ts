@@ -14,7 +14,7 @@ const PLAIN =
   /^(\d{0,4}|true|false|dev(elopment)?|local(host)?|prod(uction)?|debug|info|postgres(ql)?|mysql|sqlite3?|HS256)$/i;
 
 /** The template of an environment file, such as `.env.example` for `.env`. */
-export function templateOf(folder: Folder, file: string): string | undefined {
+function templateOf(folder: Folder, file: string): string | undefined {
   const { dir, base } = posix.parse(file);
   const names = folder.list(dir).filter((name) => TEMPLATE.test(name) && (base === '.env' || name.includes(base)));
   const score = (name: string): number => (/postgres|relational/.test(name) ? 0 : -name.length);
