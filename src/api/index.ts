@@ -26,6 +26,7 @@ export type {
 export type { LibraryNode, NodeDefinition } from '../definition/nodes/node-definition.ts';
 export { command, type CommandOptions } from '../definition/nodes/command.ts';
 export { library } from '../definition/nodes/library.ts';
+export type { MigrationOptions } from '../definition/nodes/migrations.ts';
 export { node, type NodeOptions } from '../definition/nodes/node.ts';
 export { paymentProvider, type PaymentProviderOptions } from '../definition/nodes/payment-provider.ts';
 export { maelstromNode, type MaelstromNodeOptions } from '../definition/nodes/maelstrom-node.ts';

@@ -53,7 +53,7 @@ export interface MariadbOptions extends Pick<StoreOptions, 'settings'> {
 export function mariadb(options: MariadbOptions = {}): NodeDefinition {
   checkOptions('mariadb', options, { settings: undefined, schema: undefined });
   const { schema = [], settings = {} } = options;
-  const storePort = Number(settings['port'] ?? 3306);
+  const storePort = Number(options.settings?.['port'] ?? 3306);
   const store = commandStore(
     'mariadb',
     { settings },
