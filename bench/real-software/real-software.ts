@@ -1,7 +1,7 @@
 // Searches for publicly reported bugs in the last version that has each and in the first that does not, and tests current
 // releases. Exits with 1 if a verdict differs from the recorded one; --write records the results instead.
 // Needs Linux, perf, a build, Redis, PostgreSQL and the installers that the entries name. The temporary folders keep the reports.
-// Run: npm run bench -- real-software [PROJECT[/ENTRY]…] [--only bad|good|release] [--capcheck CHECKOUT] [--install-only] [--write]
+// Run: npm run bench -- real-software [PROJECT[/ENTRY]…] [--only bad|good|release] [--capcheck CHECKOUT] [--install-only] [--no-shrink] [--write]
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
@@ -17,6 +17,7 @@ const { values, positionals } = parseArgs({
     only: { type: 'string' },
     capcheck: { type: 'string', default: '.' },
     'install-only': { type: 'boolean', default: false },
+    'no-shrink': { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
@@ -35,9 +36,11 @@ async function measure(entry: Entry, version: string): Promise<void> {
   const installation = install(entry, version, capcheck);
   console.log(`  in ${installation.cwd}`);
   if (values['install-only']) return;
-  const result = await search(entry, installation, capcheck);
+  const result = await search(entry, installation, capcheck, !values['no-shrink']);
   console.log(`  ${result.verdict}: ${result.runs} runs, ${result.cpuSeconds} CPU seconds`);
-  if (values.write) writeResult(entry, version, result);
+  // Without shrinking, the size of the recorded case stays.
+  const shrunk = result.verdict === 'violated' && readResult(entry, version)?.shrunk;
+  if (values.write) writeResult(entry, version, { ...result, ...(shrunk && !result.shrunk && { shrunk }) });
   const recorded = readResult(entry, version)?.verdict ?? 'none';
   if (result.verdict !== recorded) throw new Error(`the recorded verdict is ${recorded}`);
 }

@@ -11,19 +11,24 @@ export interface Result {
   /** `untested` if a run was broken, or if some guarantee was decided in no run. */
   readonly verdict: 'violated' | 'holds' | 'untested';
   readonly runs: number;
-  /** The time of the whole command, which starts the stores, and repeats and reports a failure. */
-  readonly cpuSeconds: number;
+  /** The time of the whole command, which starts the stores, and repeats and reports a failure. Absent if unknown. */
+  readonly cpuSeconds?: number;
   readonly guarantee?: string;
   readonly shrunk?: { readonly faults: number; readonly operations: number };
 }
 
 /**
- * Runs seeds from 1 on under the default faults, until a violation or the end of the budget, and shrinks the violation.
+ * Runs seeds from 1 on under the default faults, until a violation or the end of the budget, and may shrink the violation.
  *
  * @param capcheck the absolute path of a built checkout
  * @throws Error with capcheck's message if it cannot run the test
  */
-export async function search(entry: Entry, installation: Installation, capcheck: string): Promise<Result> {
+export async function search(
+  entry: Entry,
+  installation: Installation,
+  capcheck: string,
+  shrinks: boolean,
+): Promise<Result> {
   const command = async (args: readonly string[], maxSeconds: number): Promise<[unknown, number]> => {
     const { document, cpuSeconds } = await runCapcheck(capcheck, args, { ...installation, maxSeconds });
     return [document, Math.ceil(cpuSeconds)];
@@ -48,6 +53,7 @@ export async function search(entry: Entry, installation: Installation, capcheck:
   }
 
   console.log(`  seed ${failure.seed}: ${failure.message}`);
+  if (!shrinks) return { verdict: 'violated', ...cost, guarantee: failure.guarantee };
   const [shrunk] = await command(['shrink', failure.caseFile!, '--module', entry.test], SHRINK_SECONDS);
   const { after, scenario, caseFile } = shrunk as ShrinkDocument;
   console.log([...scenario, caseFile].map((line) => `  ${line}`).join('\n'));

@@ -23,7 +23,7 @@ export function formatMeasurements(): Readonly<Record<string, string>> {
 function formatScore(bugs: readonly KnownBug[]): string {
   const first = bugs.filter(({ firstScore }) => firstScore === 'found').length;
   const found = bugs.flatMap((bug) => readResult(bug, bug.bad) ?? []).filter(({ verdict }) => verdict === 'violated');
-  const inTime = found.filter(({ cpuSeconds }) => cpuSeconds <= SEARCH_SECONDS).length;
+  const inTime = found.filter(({ cpuSeconds = Infinity }) => cpuSeconds <= SEARCH_SECONDS).length;
   const projects = new Set(bugs.map(({ project }) => project)).size;
   const recent = bugs.filter(({ fixed }) => fixed >= '2023').length;
   return [
@@ -63,7 +63,7 @@ function formatSearch(result: Result | undefined, outcome = ''): string[] {
   if (result === undefined) return ['not measured', '', '', ''];
   const { runs, cpuSeconds, shrunk } = result;
   const size = shrunk && `${countOf(shrunk.faults, 'fault')}, ${countOf(shrunk.operations, 'operation')}`;
-  return [outcome, String(runs), String(cpuSeconds), size ?? ''];
+  return [outcome, String(runs), String(cpuSeconds ?? ''), size ?? ''];
 }
 
 function formatTable(heading: readonly string[], rows: readonly (readonly string[])[]): string {

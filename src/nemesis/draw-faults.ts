@@ -20,6 +20,9 @@ const UPGRADE_PERCENT = 60;
 /** Share of the swarm runs in which all faults are in one region, if each region is a separate quorum. */
 const ONE_REGION_PERCENT = 40;
 
+/** Share of a run's time before its lost calls, if they follow another kind. */
+const FIRST_PART_PERCENT = 60;
+
 /** Draws the faults of a run from a preset, within the fault model. */
 export function drawFaults(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
   if (preset.steps !== undefined) return followScript(random, preset.steps, field);
@@ -45,9 +48,18 @@ function drawInRotation(random: Random, preset: Preset, field: FaultField): read
     const kinds = possible.filter((kind) => !isCallFault(kind) || selection.leading.includes(kind));
     return drawWithin(random, { ...preset, kinds }, field, selection.leading);
   }
-  const { only } = selection;
-  if (!isCallFault(only)) return drawWithin(random, { ...preset, kinds: [only] }, field);
-  return [drawFault(random, only, { id: 1, atMicros: 0, durationMicros: field.healMicros }, preset, field)];
+  const { only, thenLosesCalls } = selection;
+  const sweep = (kind: FaultKind, atMicros: number): Fault =>
+    drawFault(random, kind, { id: 1, atMicros, durationMicros: field.healMicros - atMicros }, preset, field);
+  if (isCallFault(only)) return [sweep(only, 0)];
+  const healMicros = Math.floor((field.healMicros * (thenLosesCalls ? FIRST_PART_PERCENT : 100)) / 100);
+  const faults = drawWithin(random, { ...preset, kinds: [only] }, { ...field, healMicros });
+  if (!thenLosesCalls) return faults;
+  const ended = faults.map((one) => ({
+    ...one,
+    durationMicros: Math.min(one.durationMicros, healMicros - one.atMicros),
+  }));
+  return [...ended, sweep('lost-call', healMicros)];
 }
 
 /**

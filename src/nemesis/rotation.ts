@@ -1,17 +1,19 @@
-// Faults can repair each other: a crash frees the work that a lost reply has stranded. So most runs of services have one kind.
+// Faults can repair each other: a crash frees the work that a lost reply has stranded. So most runs of services have one
+// kind at a time.
 import { type FaultKind, isCallFault } from './faults/catalogue.ts';
 
 /** The kinds of faults in one run of services. */
 export type Selection =
-  | { readonly only: FaultKind }
+  /** `thenLosesCalls`: lost calls follow in the last part of the run, where no restart can repair their damage. */
+  | { readonly only: FaultKind; readonly thenLosesCalls?: true }
   /** These occur first, in a mix with a random half of the others. */
   | { readonly leading: readonly FaultKind[] };
 
 /**
- * The runs of ten consecutive seeds, from 1. Deployments and failed calls are the most frequent faults in production. The
- * numbered mixes divide the other kinds among them, so that each occurs.
+ * The runs of ten consecutive seeds, from 1. Deployments and failed calls are the most frequent faults in production, so
+ * two runs have `both`. The numbered mixes divide the other kinds among them, so that each occurs.
  */
-const ROUND = ['mix', 'lost-call', 'shutdown', 0, 'stalled-call', 'lost-call', 1, 'shutdown', 'any', 2] as const;
+const ROUND = ['mix', 'lost-call', 'shutdown', 0, 'stalled-call', 'both', 1, 'both', 'any', 2] as const;
 const NUMBERED_MIXES = 3;
 
 /** Chooses among the possible kinds. A run whose own kind is not among them is a mix. */
@@ -24,6 +26,10 @@ export function selectKinds(seed: number, kinds: readonly FaultKind[]): Selectio
     // The layer of calls hides back pressure, so few mixes have it.
     const atCalls = slot === NUMBERED_MIXES - 1 ? kinds.filter(isCallFault) : [];
     return { leading: [...others.filter((_, i) => i % NUMBERED_MIXES === slot), ...atCalls] };
+  }
+  if (slot === 'both') {
+    const [only, second] = (['shutdown', 'lost-call'] as const).filter((kind) => kinds.includes(kind));
+    if (only !== undefined) return { only, ...(second && { thenLosesCalls: true }) };
   }
   const only = slot === 'any' ? others.at(round % others.length) : kinds.find((kind) => kind === slot);
   return only === undefined ? { leading: [] } : { only };

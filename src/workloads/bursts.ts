@@ -5,6 +5,8 @@ import type { Random } from './random.ts';
 interface Outage {
   readonly atMicros: number;
   readonly durationMicros: number;
+  /** Whether only the work at its beginning is of interest, as for a graceful shutdown. */
+  readonly drains?: boolean;
 }
 
 /** The mean number of operations in a burst. */
@@ -63,11 +65,11 @@ function drawSizes(random: Random, count: number, clients: number): readonly num
 /** Four times for each outage, in random order: two before its beginning, one within it, and one before its end. */
 function drawAims(random: Random, outages: readonly Outage[]): readonly number[] {
   const lead = (): number => random.between(1_000, 2_000) << random.below(LEAD_DOUBLINGS);
-  const aims = outages.flatMap(({ atMicros, durationMicros }) => [
+  const aims = outages.flatMap(({ atMicros, durationMicros, drains }) => [
     atMicros - lead(),
     atMicros - lead(),
-    atMicros + random.below(durationMicros + 1),
-    atMicros + durationMicros - lead(),
+    atMicros + (drains ? lead() : random.below(durationMicros + 1)),
+    atMicros + (drains ? 0 : durationMicros) - lead(),
   ]);
   return random.shuffle(aims);
 }

@@ -23,7 +23,7 @@ test('the default faults lose the reply that carries a job, and the case shrinks
 test('a pass names the call that never failed', async () => {
   const cwd = temporaryFolder();
   const flags = ['--variant', 'fixed', '--faults', 'lost-call,stalled-call', '--seeds', '1..4', '--workers', '1'];
-  const { code, out } = await runBuiltCli(['run', JOBS, ...flags], { cwd });
+  const { code, out } = await runBuiltCli(['run', JOBS, ...flags, '--out', 'reports'], { cwd });
   expect([code, out]).toEqual([0, expect.stringContaining('1 of 3 distinct calls never failed: "POST /metrics"')]);
   expect(readFileSync(join(cwd, 'reports/index.html'), 'utf8')).toContain('<code>POST /metrics</code>');
 });

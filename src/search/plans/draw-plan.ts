@@ -109,13 +109,14 @@ function fitOperations(
     return scheduleBursts(random, operations, instants, [0, healMicros]);
   }
   // A fault at calls waits for operations, so they need no aim.
-  const outages = faults
-    .filter(({ kind }) => !isCallFault(kind))
-    .map(({ kind, atMicros, durationMicros }) => ({
-      atMicros,
-      durationMicros:
-        Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
-    }));
+  const timed = faults.filter(({ kind }) => !isCallFault(kind));
+  const drains = timed.every(({ kind }) => kind === 'shutdown');
+  const outages = timed.map(({ kind, atMicros, durationMicros }) => ({
+    atMicros,
+    drains,
+    durationMicros:
+      Math.min(durationMicros, healMicros - atMicros) + (definitionOf(kind).serverState === 'down' ? startMicros : 0),
+  }));
   // The few restarts of a long run should interrupt some work.
   const restarts =
     isLong === true ? faults.filter(isRestart).map(({ atMicros }) => ({ atMicros, durationMicros: 0 })) : [];

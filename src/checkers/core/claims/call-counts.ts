@@ -28,6 +28,7 @@ export function describeNeverFailed(calls: readonly CallCount[] = []): readonly 
   const never = calls.filter(({ failed }) => failed === 0);
   if (never.length === 0) return [];
   const shown = never.slice(0, CALLS_SHOWN).map(({ from, call }) => `"${clipped(call, MAX_SHOWN_LENGTH)}" of ${from}`);
-  const rest = never.length > CALLS_SHOWN ? `, and ${never.length - CALLS_SHOWN} more in the report` : '';
+  const rest =
+    never.length > CALLS_SHOWN ? `, and ${never.length - CALLS_SHOWN} more (see --json, or the report of --out)` : '';
   return [`${never.length} of ${countOf(calls.length, 'distinct call')} never failed: ${shown.join(', ')}${rest}`];
 }
