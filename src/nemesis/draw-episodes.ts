@@ -8,6 +8,9 @@ import type { Preset } from './preset.ts';
 const EPISODE_SIZES: readonly number[] = [1, 1, 1, 2, 2, 3];
 /** A start costs more CPU time than hundreds of operations, so servers work longer after one. */
 const WORK_AFTER_START_MICROS = 2_000_000;
+/** The ranges of the times for which a deployment keeps a host down, and then waits. */
+const DOWN_MICROS = [50_000, 300_000] as const;
+const DEPLOYED_MICROS = [400_000, 1_000_000] as const;
 const MAX_STARTUP_FAULTS = 3;
 const MAX_STARTUP_FAULT_MICROS = 1_500_000;
 /** Leaves room for the ids of the faults of a swizzle. */
@@ -44,6 +47,20 @@ export function drawEpisodes(
     beginMicros = endMicros + startMicros + Math.ceil(calmMicros / servers);
   }
   return schedule.faults;
+}
+
+/** Draws the shutdowns of deployments: the hosts take turns, and each is back before the next one stops. */
+export function drawDeployments(random: Random, field: FaultField): readonly Fault[] {
+  const { healMicros, startMicros = 0 } = field;
+  const hosts = random.shuffle(field.targetsOf('shutdown'));
+  const faults: Fault[] = [];
+  let atMicros = Math.min(random.between(...DEPLOYED_MICROS), Math.floor(healMicros / 2));
+  while (atMicros < healMicros) {
+    const interval = { id: ID_STEP * (faults.length + 1), atMicros, durationMicros: random.between(...DOWN_MICROS) };
+    faults.push({ kind: 'shutdown', ...interval, targets: [hosts[faults.length % hosts.length]!] });
+    atMicros += interval.durationMicros + 2 * startMicros + random.between(...DEPLOYED_MICROS);
+  }
+  return faults;
 }
 
 /** Draws up to three faults, each within the start that follows the previous one. They end by `maxStartupMicros`. */

@@ -1,5 +1,5 @@
 import type { Random } from '../workloads/random.ts';
-import { drawDuringStartup, drawEpisodes } from './draw-episodes.ts';
+import { drawDeployments, drawDuringStartup, drawEpisodes } from './draw-episodes.ts';
 import { drawDuration, drawFault, expandSwizzle, type FaultField, maxFaults, whyNotDrawable } from './draw-fault.ts';
 import { drawInTurn } from './draw-in-turn.ts';
 import { definitionOf, type Fault, type FaultKind, isCallFault } from './faults/catalogue.ts';
@@ -20,7 +20,7 @@ const UPGRADE_PERCENT = 60;
 /** Share of the swarm runs in which all faults are in one region, if each region is a separate quorum. */
 const ONE_REGION_PERCENT = 40;
 
-/** Share of a run's time before its lost calls, if they follow another kind. */
+/** Share of a run's time before its lost calls, if they follow shutdowns. */
 const FIRST_PART_PERCENT = 60;
 
 /** Draws the faults of a run from a preset, within the fault model. */
@@ -52,14 +52,10 @@ function drawInRotation(random: Random, preset: Preset, field: FaultField): read
   const sweep = (kind: FaultKind, atMicros: number): Fault =>
     drawFault(random, kind, { id: 1, atMicros, durationMicros: field.healMicros - atMicros }, preset, field);
   if (isCallFault(only)) return [sweep(only, 0)];
-  const healMicros = Math.floor((field.healMicros * (thenLosesCalls ? FIRST_PART_PERCENT : 100)) / 100);
-  const faults = drawWithin(random, { ...preset, kinds: [only] }, { ...field, healMicros });
-  if (!thenLosesCalls) return faults;
-  const ended = faults.map((one) => ({
-    ...one,
-    durationMicros: Math.min(one.durationMicros, healMicros - one.atMicros),
-  }));
-  return [...ended, sweep('lost-call', healMicros)];
+  if (only !== 'shutdown') return drawWithin(random, { ...preset, kinds: [only] }, field);
+  if (!thenLosesCalls) return drawDeployments(random, field);
+  const healMicros = Math.floor((field.healMicros * FIRST_PART_PERCENT) / 100);
+  return [...drawDeployments(random, { ...field, healMicros }), sweep('lost-call', healMicros)];
 }
 
 /**

@@ -11,9 +11,9 @@ export type Selection =
 
 /**
  * The runs of ten consecutive seeds, from 1. Deployments and failed calls are the most frequent faults in production, so
- * two runs have `both`. The numbered mixes divide the other kinds among them, so that each occurs.
+ * three runs have `both`. The numbered mixes divide the other kinds among them, so that each occurs.
  */
-const ROUND = ['mix', 'lost-call', 'shutdown', 0, 'stalled-call', 'both', 1, 'both', 'any', 2] as const;
+const ROUND = ['mix', 'lost-call', 'both', 0, 'stalled-call', 'both', 1, 'both', 'any', 2] as const;
 const NUMBERED_MIXES = 3;
 
 /** Chooses among the possible kinds. A run whose own kind is not among them is a mix. */
@@ -21,7 +21,7 @@ export function selectKinds(seed: number, kinds: readonly FaultKind[]): Selectio
   const slot = ROUND.at((seed - 1) % ROUND.length)!;
   const round = Math.floor((seed - 1) / ROUND.length);
   if (kinds.length > 0 && kinds.every(isCallFault)) return { only: kinds.at((seed - 1) % kinds.length)! };
-  const others = kinds.filter((kind) => !ROUND.some((named) => named === kind));
+  const others = kinds.filter((kind) => kind !== 'shutdown' && !isCallFault(kind));
   if (typeof slot === 'number') {
     // The layer of calls hides back pressure, so few mixes have it.
     const atCalls = slot === NUMBERED_MIXES - 1 ? kinds.filter(isCallFault) : [];

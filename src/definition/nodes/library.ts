@@ -49,13 +49,24 @@ export function libraryClient(
     );
 }
 
+/** With `fetch`, loading and running it in each client process would take a fifth of a simulated run. */
+function post(url: string, body: string | undefined): Promise<{ readonly status: number; readonly text: string }> {
+  return new Promise((resolve, reject) => {
+    const request = process.getBuiltinModule('node:http').request(url, { method: 'POST' }, (response) => {
+      let text = '';
+      response.setEncoding('utf8').on('data', (part: string) => (text += part));
+      response.on('error', reject).on('end', () => resolve({ status: response.statusCode!, text }));
+    });
+    request.on('error', reject).end(body);
+  });
+}
+
 async function call(host: string, name: string, input: unknown): Promise<unknown> {
-  const response = await fetch(`http://${host}:${PORT}/${name}`, { method: 'POST', body: JSON.stringify(input) });
-  const text = await response.text();
+  const { status, text } = await post(`http://${host}:${PORT}/${name}`, JSON.stringify(input));
   const output: unknown = text === '' ? undefined : JSON.parse(text);
-  if (response.ok) return output;
-  if (response.status === 409) throw new Refused(String(output));
-  if (response.status === 422) throw new InvalidResultError(String(output));
+  if (status === 200) return output;
+  if (status === 409) throw new Refused(String(output));
+  if (status === 422) throw new InvalidResultError(String(output));
   // A TypeError marks a bug of the test.
-  throw response.status === 404 ? new TypeError(String(output)) : new Error(String(output));
+  throw status === 404 ? new TypeError(String(output)) : new Error(String(output));
 }

@@ -66,7 +66,7 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
-  if (isOneLongRun) tuneV8ForFewRuns();
+  if (isOneLongRun || systems.some(({ runner }) => runner?.name === 'service')) tuneV8ForFewRuns();
   else tuneV8();
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);

@@ -45,7 +45,7 @@ export function tuneV8(): void {
   setFlagsFromString('--no-parallel-scavenge');
 }
 
-/** Makes V8 optimize less code. With a few runs each of many systems, or one of a large service, optimizing costs more than it saves. */
+/** Makes V8 optimize less code. With a few runs each of many systems, or services that each run loads anew, optimizing costs more than it saves. */
 export function tuneV8ForFewRuns(): void {
   tuneV8();
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');

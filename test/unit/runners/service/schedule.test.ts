@@ -91,8 +91,14 @@ test.each([{}, { faultMillis: 5_000 }])('any ten consecutive seeds have all 13 d
 
 test('some runs have one kind, and others several', () => {
   const kinds = drawPlans(WITH_STORE).map((plan) => kindsOf([plan]));
-  for (const kind of ['lost-call', 'stalled-call', 'shutdown', 'crash', 'pause']) expect(kinds).toContainEqual([kind]);
+  for (const kind of ['lost-call', 'stalled-call', 'crash', 'pause']) expect(kinds).toContainEqual([kind]);
   expect(shareOf(kinds.map(({ length }) => length > 1))).toBeGreaterThan(1 / 3);
+});
+
+test('in three of ten runs, lost calls begin after the last shutdown', () => {
+  const plans = drawPlans(WITH_STORE).filter((plan) => kindsOf([plan]).join() === 'lost-call,shutdown');
+  expect(plans).toHaveLength(12);
+  for (const { faults } of plans) expect(faults.findIndex(({ kind }) => kind === 'lost-call')).toBe(faults.length - 1);
 });
 
 test.each([[['crash', 'delay']], [['crash', 'lost-call']], [['lost-call', 'stalled-call']]] as const)(
