@@ -66,3 +66,14 @@ test('a service that fails every request is shown with its first error, and its 
   ]);
   expect(readFileSync(join(cwd, 'out/logs/api.log'), 'utf8')).toMatch(/banner 0\n.*no such table/s);
 });
+
+test('compiling the test file during a run does not change the stacks of errors', async () => {
+  const cwd = writeProject({
+    'app.cjs': `require('http').createServer((_, response) => response.end(String(Error.stackTraceLimit))).listen(80);`,
+    'test.ts': `import { defineTest, defineWorkload, http, node } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.cjs') }, workload: defineWorkload({ ask: {} }), operations: 4,
+        client: () => ({ ask: () => http.get('http://api/') }) });`,
+  });
+  const { err } = await runBuiltCli(['run', './test.ts', '--seed', '1', '--faults', 'none', '--log-net-send'], { cwd });
+  expect(err).toContain('200 OK 10\n');
+});

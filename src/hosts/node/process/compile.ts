@@ -159,7 +159,10 @@ function formatOf(source: string, file: string, rules: CompileOptions['rules']):
 }
 
 function translateWithJiti(source: string, file: string, loader: Loader, ts: boolean): Translation {
+  // Babel changes both at its first use. A run with an empty cache would then have other stacks than its replay.
+  const { prepareStackTrace, stackTraceLimit } = Error;
   const script = jiti().transform({ source, filename: file, ts, async: true });
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   const failure = /^exports\.__JITI_ERROR__ = (.*)/.exec(script)?.[1];
   if (ts && DECORATED_PROPERTY.test(script))
     throw new SyntaxError(
