@@ -104,7 +104,7 @@ test('the test of init does not pass if the chosen path is not found', async () 
   await runBuiltCli(['init', '--path', '/helth'], { cwd });
   expect(await runBuiltCli(['run', 'capcheck.ts', '--seed', '1'], { cwd })).toMatchObject({
     code: 254,
-    err: expect.stringMatching(/check never succeeded; .*: status 404/),
+    err: expect.stringMatching(/check never succeeded; .*GET \/helth returned 404/),
   });
 });
 

@@ -20,7 +20,10 @@ test.each(['in-postgres', 'in-pglite', 'with-settings', 'in-mariadb', 'in-durabl
       return (JSON.parse(out) as { failures: { digest: string }[] }).failures[0]!.digest;
     };
     expect(await fail()).toBe(await fail());
-    expect(await run('a', `--variant=${variant}`)).toMatchObject({ code: 0, out: expect.not.stringContaining(REPEATED) });
+    expect(await run('a', `--variant=${variant}`)).toMatchObject({
+      code: 0,
+      out: expect.not.stringContaining(REPEATED),
+    });
   },
 );
 
@@ -39,13 +42,37 @@ test('a changed schema, a changed link and a removed migration replace the cache
 });
 
 test('migrations whose store cannot be kept run each time, with a note', async () => {
-  expect(await migratedProject().run('a', '--variant=not-kept')).toMatchObject({ code: 0, out: expect.stringContaining(REPEATED) });
+  expect(await migratedProject().run('a', '--variant=not-kept')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining(REPEATED),
+  });
 });
 
 test('files for a simulated node() are refused', async () => {
-  expect((await migratedProject().run('a', '--variant=files-for-node')).err).toContain('a migration has changed data.db');
+  expect((await migratedProject().run('a', '--variant=files-for-node')).err).toContain(
+    'a migration has changed data.db',
+  );
 });
 
-test.each(['--variant=in-postgres', '--variant=for-node', '--proxies'])('migrations run live, with %s', async (flag) => {
-  expect(await migratedProject().run('a', '--live', flag)).toMatchObject({ code: 0 });
+test.each(['--variant=in-postgres', '--variant=for-node', '--proxies'])(
+  'migrations run live, with %s',
+  async (flag) => {
+    expect(await migratedProject().run('a', '--live', flag)).toMatchObject({ code: 0 });
+  },
+);
+
+test.each([
+  ['the files that migrations write, link and remove', 'everywhere', 'aanew'],
+  ['bytecode', 'bytecode', 'kept'],
+])('a run begins with %s', async (_, variant, expected) => {
+  expect(await migratedProject().run(expected, `--variant=${variant}`)).toMatchObject({ code: 0 });
 });
+
+test.each([[[]], [['--live', '--proxies']]])(
+  'a failed migration is reported with its output, with the flags %j',
+  async (flags) => {
+    const { code, err } = await migratedProject().run('', '--variant=failing', ...flags);
+    expect(code).toBe(254);
+    expect(err).toMatch(/api: the migration "sh -c echo .*" exited with code 3\.[^]*error: no table 42/);
+  },
+);

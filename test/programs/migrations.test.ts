@@ -13,16 +13,3 @@ test('a new and a changed migration replace the cached state', async () => {
   writeProject({ 'steps/1': 'c' }, folder);
   expect(await run('cb', '--variant=in-redis')).toMatchObject({ code: 0 });
 });
-
-test.each([
-  ['the files that migrations write, link and remove', 'everywhere', 'aanew'],
-  ['bytecode', 'bytecode', 'kept'],
-])('a run begins with %s', async (_, variant, expected) => {
-  expect(await migratedProject().run(expected, `--variant=${variant}`)).toMatchObject({ code: 0 });
-});
-
-test.each([[[]], [['--live', '--proxies']]])('a failed migration is reported with its output, with the flags %j', async (flags) => {
-  const { code, err } = await migratedProject().run('', '--variant=failing', ...flags);
-  expect(code).toBe(254);
-  expect(err).toMatch(/api: the migration "sh -c echo .*" exited with code 3\.[^]*error: no table 42/);
-});

@@ -1,6 +1,6 @@
 // Healthchecks 29b5ec25 (Python, Django). APP is its source folder, with a virtual environment `.venv` that has its
 // requirements and gunicorn. The database of its dump has one project, whose API key is 32 times the letter k.
-import { command, defineTest, defineWorkload, postgres } from 'capcheck';
+import { command, defineTest, defineWorkload, invariant, postgres } from 'capcheck';
 import { request } from './request.ts';
 
 type Check = { readonly uuid: string; readonly n_pings: number };
@@ -23,9 +23,9 @@ export default defineTest({
     ping: ({ uuid }) => request('GET', `http://web:8000/ping/${uuid}`),
     list: async () => (await request<{ checks: Check[] }>('GET', checks, undefined, key)).checks,
   }),
-  guarantees: ({ invariant }) => [
+  guarantees: [
     invariant('no ping is lost', ({ ok, final }) =>
-      final('list').every(
+      (final('list') as unknown as Check[]).every(
         ({ uuid, n_pings }) => n_pings >= ok('ping').filter(({ input }) => input.uuid === uuid).length,
       ),
     ),

@@ -1,6 +1,6 @@
 // Redmine 5.0.4 (Ruby, Rails). APP is its folder, as for bench/atomicity. The database of its dump has the default data,
 // the REST API enabled, and no forced change of password.
-import { command, defineTest, defineWorkload, postgres } from 'capcheck';
+import { command, defineTest, defineWorkload, invariant, postgres } from 'capcheck';
 import { request } from './request.ts';
 
 type Reply = { readonly issue: { readonly id: number; readonly journals: readonly { readonly notes: string }[] } };
@@ -33,9 +33,9 @@ export default defineTest({
     list: async () =>
       (await call('GET', `/issues/${setup}.json?include=journals`)).issue.journals.map(({ notes }) => notes),
   }),
-  guarantees: ({ invariant }) => [
+  guarantees: [
     invariant('no comment is lost', ({ ok, final }) =>
-      ok('comment').every(({ input }) => final('list').includes(input.notes)),
+      ok('comment').every(({ input }) => (final('list') as unknown as string[]).includes(input.notes)),
     ),
   ],
 });

@@ -84,6 +84,12 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     if (results instanceof ResultsFile) await confirmResults(catalog, results);
     if (!systemsOf(catalog, results.head.settings).every((system) => capabilitiesOf(system).usesKernelNetwork))
       refuseFlags(given, ['logNetSend', 'logNetRecv'], 'applies only to simulated runs');
+    if (systemsOf(catalog, results.head.settings).some((system) => capabilitiesOf(system).runsExperiments))
+      refuseFlags(
+        given,
+        ['logNetSend', 'logNetRecv'],
+        'does not apply to an atomicity test, whose page shows its calls',
+      );
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
     const finished = await performRuns(catalog, results, { ...flags, save, deadline }, terminal);
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));

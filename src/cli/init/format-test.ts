@@ -45,8 +45,9 @@ export function formatTest(test: FirstTest): string {
       ];
     }),
   ];
-  // A guessed path may be missing or need a login, but 400 usually means that the service rejects its host name.
-  const isFailure = health.isGuess ? 'status >= 500 || status === 400' : 'status >= 400';
+  // A guessed route may need a login. If none was found, the root may be missing too.
+  const tolerated = health.isGuess ? [401, 403, ...(health.value === '/' ? [404, 405] : [])] : [];
+  const isFailure = `status >= 400${health.isGuess ? ` && ![${tolerated.join(', ')}].includes(status)` : ''}`;
   return `// Written by capcheck init. Check each line that is marked as a guess.
 ${notes
   .flatMap((note) => fill(note.split(' ')))
@@ -64,10 +65,14 @@ const healthPath = ${quote(health.value.replace(/^\/?/, '/'))};
 // As behind a proxy that ends TLS.
 const headers = { 'x-forwarded-proto': 'https' };
 
-async function check() {
+async function probe() {
   const response = await fetch(baseUrl + healthPath, { headers, redirect: 'manual' });
-  const [status, body] = [response.status, await response.text()];
-  if (${isFailure}) throw new Error(\`status \${status}: \${body.slice(0, 200)}\`);
+  return { status: response.status, body: await response.text() };
+}
+
+async function check() {
+  const { status, body } = await probe();
+  if (${isFailure}) throw new Error(\`GET \${healthPath} returned \${status}: \${body.slice(0, 200)}\`);
   return status;
 }
 
@@ -119,7 +124,7 @@ function formatServer(test: FirstTest): Lines {
     'env,',
     ...(replace.length > 0 ? [`replace: { ${replace.join(', ')} },`] : []),
     ...(steps.length > 0 ? ['migrate: [', ...indent(steps), '],'] : []),
-    ...(module ? [] : ['ready: check,']),
+    ...(module ? [] : ['ready: async () => (await probe()).status !== 503,']),
   ];
   const start = module ? `node(${quote(withDot(posix.join(cwd, main)))}` : `command(${formatArgv(server.value)}`;
   return [comment(server), `api: ${start}, {`, ...indent(options), '}),'];

@@ -47,8 +47,8 @@ export interface NodeImplementation {
 export interface SupervisedRole extends Partial<Pick<LiveRole, 'processes'>> {
   /** A C file of this package to preload into the processes, but not into the programs that they execute. */
   readonly extension?: string;
-  /** Set for a store that has all its data in its folder after SIGTERM. Returns the data that `afterReady` adds. */
-  initialData?(directory: string): unknown;
+  /** Set for a store that has all its data in its folder after SIGTERM. Returns a hash of what `afterReady` adds. */
+  initialData?(directory: string): string;
   /** Called at each boot, to serve a port in place of a helper process, which would be costly to supervise. */
   front?(machine: Machine): BootedStore;
 }

@@ -77,7 +77,7 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
   return defineNode({
     ...node,
     save: saveTables,
-    supervised: { initialData: () => undefined },
+    supervised: { initialData: () => '' },
     live: { ...live!, storePort, noSyncFlags: NO_SYNC },
   });
 }

@@ -2,7 +2,7 @@ import { defineNode, type NodeDefinition } from '../../definition/nodes/node-def
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
-import { readSqlFiles } from '../sql/files.ts';
+import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
 import type { PostgresEngine, Query } from './engine.ts';
 import { queryPostgres } from './final-query.ts';
 import { livePostgres, supervisedPostgres } from './live.ts';
@@ -59,7 +59,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     live: livePostgres(schema, options),
   };
   if (needsCommand('postgres', options)) {
-    const initialData = (directory: string): unknown => readSqlFiles('postgres', schema, directory);
+    const initialData = (directory: string): string => hashSqlFiles(readSqlFiles('postgres', schema, directory));
     const isKept = keepMigrated && store.count === 1;
     return defineNode({ ...store, supervised: { ...supervisedPostgres(options), ...(isKept && { initialData }) } });
   }
@@ -78,7 +78,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
         engine: engine.name,
         reset: (_seed, kept) => engine.reset(kept),
         ...(keepMigrated && { keep: () => engine.keep() }),
-        fingerprint: () => JSON.stringify([files, keepMigrated]),
+        fingerprint: () => JSON.stringify([hashSqlFiles(files), keepMigrated]),
         boot(machine) {
           machine.noteLimit(isReal ? 'postgres-statements' : 'pglite');
           return serve(machine, engine.start(machine), roles, isReal ? 0 : PGLITE_KEEP_ALIVE_MICROS);

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { ServiceError } from '../../definition/tests/service-error.ts';
+import { hashOf } from '../../support/disk-cache.ts';
 
 export interface SqlFile {
   readonly path: string;
@@ -27,6 +28,11 @@ const HEADER_BYTES = 2_000;
  */
 export function readSqlFiles(store: string, paths: readonly string[], directory: string): readonly SqlFile[] {
   return paths.flatMap((path) => filesAt(store, resolve(directory, path))).map(readSqlFile);
+}
+
+/** Changes with the content or the order of the files. */
+export function hashSqlFiles(files: readonly SqlFile[]): string {
+  return hashOf(files.map(({ content }) => content.toString('latin1')));
 }
 
 function filesAt(store: string, path: string): readonly string[] {

@@ -15,6 +15,7 @@ import { CODE_ROOT } from '../../../support/package-files.ts';
 const MAX_ENTRIES = 100;
 /** A host has its own version of these. */
 const SIMULATED = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|tmp|var\/tmp)$/;
+const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|.*\.html)$/;
 /** The times of files lag behind the clock by up to a tick of the kernel. */
 const TICK_MILLIS = 10;
 
@@ -61,7 +62,17 @@ function fingerprintOf(path: string, isListed: boolean): string {
   const status = statusOf(path);
   if (status === undefined) return 'missing';
   if (!status.isDirectory()) return [status.ino, status.size, status.mtimeNs, status.ctimeNs].join();
-  return `folder ${status.ino} ${isListed ? hashOf(attempt(() => readdirSync(path).sort()) ?? []) : ''}`;
+  return `folder ${status.ino} ${isListed ? hashOf(attempt(() => listingOf(path)) ?? []) : ''}`;
+}
+
+/** Omits capcheck's own report, which appears beside the sources after the first command. */
+function listingOf(folder: string): readonly string[] {
+  const isReport = (name: string): boolean =>
+    name === 'reports' &&
+    attempt(() => readdirSync(join(folder, name)).every((entry) => REPORT_ENTRY.test(entry))) === true;
+  return readdirSync(folder)
+    .filter((name) => !isReport(name))
+    .sort();
 }
 
 function hasChangedSince(millis: number, [path, isListed]: Input): boolean {

@@ -28,6 +28,8 @@ test.each([
   ['missing', 2],
   ['listed/2', 2],
   ['listed/1', 1],
+  ['listed/reports/index.html', 1],
+  ['listed/reports/models.py', 2],
   ['unread', 1],
   ['new', 1],
 ])('after a write to the path %s, there have been %i computations', (path, count) => {
