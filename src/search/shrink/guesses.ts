@@ -10,6 +10,9 @@ import { type Best, type Pass, type Trial, tryEach } from './pass.ts';
 /** Operations and faults this close to a cited entry may have affected it. */
 const NEAR_OPERATION_MICROS = 250_000;
 const NEAR_FAULT_MICROS = 2_000_000;
+/** They differ in their phase against timers with round periods. */
+const OTHER_STARTS_MICROS = [0, 670_000, 1_330_000];
+const MAX_SHIFTED = 12;
 const MAX_SIMULTANEOUS = 5;
 
 /** Tries the cited operations alone, and then with more and more of their surroundings, until one plan fails. */
@@ -40,6 +43,35 @@ export const dropDelaying: Pass = {
       .map((dropped) => ({ ...best.plan, operations: together.filter(({ id }) => id !== dropped.id) }));
   }),
 };
+
+/**
+ * Tries a few operations without faults at other times. A fault may only have shifted the timers of a service into a
+ * race, and would then be reported as its cause.
+ */
+export const dropShiftingFaults: Pass = {
+  name: 'faults',
+  begin: tryEach((best) => {
+    const { plan, timing } = best;
+    const starts = plan.operations
+      .filter(({ id, phase }) => phase === 'chaos' && timing.has(id))
+      .map((one) => startOf(best, one));
+    if (plan.faults.length === 0 || plan.isColdStart === true || starts.length === 0 || starts.length > MAX_SHIFTED)
+      return [];
+    return OTHER_STARTS_MICROS.map((firstMicros) => {
+      const shiftMicros = firstMicros - Math.min(...starts);
+      const operations = plan.operations
+        .filter(({ id }) => timing.has(id))
+        .map((one) =>
+          one.phase === 'chaos' ? { ...one, thinkMicros: 0, earliestMicros: startOf(best, one) + shiftMicros } : one,
+        );
+      return { ...plan, faults: [], operations, durationMicros: secondAfter(Math.max(...starts) + shiftMicros) };
+    });
+  }),
+};
+
+function secondAfter(micros: number): number {
+  return (Math.floor(micros / MICROS_PER_SECOND) + 1) * MICROS_PER_SECOND;
+}
 
 /** Whether a plan has so few operations, all of them cited, that dropping one is very unlikely to succeed. */
 export function hasOnlyCause(best: Best): boolean {
@@ -72,8 +104,7 @@ function guessesOf(best: Best): readonly Plan[] {
   const guess = (isKept: (operation: PlannedOperation) => boolean, faults: Plan['faults']): Plan => {
     const kept = keepOperations(best, (one) => isCited(one) || (one.phase === 'final' ? needsAllFinals : isKept(one)));
     const endMicros = Math.max(lastMicros, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
-    const durationMicros = (Math.floor(endMicros / MICROS_PER_SECOND) + 1) * MICROS_PER_SECOND;
-    return { ...kept, faults, durationMicros: Math.min(plan.durationMicros!, durationMicros) };
+    return { ...kept, faults, durationMicros: Math.min(plan.durationMicros!, secondAfter(endMicros)) };
   };
   // A fault at a call acts at one moment, which may move a little in a smaller run.
   const named = withNamedMessages(best).faults;

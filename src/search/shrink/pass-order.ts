@@ -11,7 +11,7 @@ import {
   shortenFaults,
   weakenFaults,
 } from './faults.ts';
-import { dropDelaying, hasOnlyCause } from './guesses.ts';
+import { dropDelaying, dropShiftingFaults, hasOnlyCause } from './guesses.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
 import type { Best, Pass } from './pass.ts';
@@ -45,6 +45,7 @@ export const REMOVING_PASSES: readonly Pass[] = [dropFaults, dropUnneeded, dropC
 
 /** Services and real servers are costly even while they are idle, so a shorter run speeds up all later passes. */
 const SERVICE_PASSES: readonly Pass[] = [
+  dropShiftingFaults,
   dropLatest,
   healEarlier,
   dropEarliest,
@@ -60,6 +61,7 @@ export function quickPasses({ durationMicros }: Plan, system: System): readonly 
   if (durationMicros === undefined)
     return [dropAllFaults, dropPriorities, dropUnneeded, dropFaults, dropClients, dropOperations];
   return [
+    dropShiftingFaults,
     ...[dropLatest, healEarlier, dropEarliest].map((pass) => onlyIf(({ plan }) => isLarge(plan), pass)),
     dropFaults,
     onlyIf((best) => !(capabilitiesOf(system).isSlow && hasOnlyCause(best)), dropOperations),

@@ -1,3 +1,4 @@
+import { causesOf } from '../case/case-view.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import type { OperationRow } from '../case/rows.ts';
 import type { Window } from '../timeline/layout.ts';
@@ -19,7 +20,7 @@ export class PageState {
   constructor(model: PageModel) {
     this.model = model;
     this.window = model.start;
-    const [cited] = model.view.citations.cited.slice(-1);
+    const [cited] = causesOf(model.view).slice(-1);
     this.cursorNanos = cited?.toNanos ?? model.view.endNanos;
   }
 
