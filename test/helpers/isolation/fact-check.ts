@@ -96,7 +96,7 @@ export function findFalseClaim(history: History, text: string, anomaly?: Anomaly
     [
       String.raw`as \[([^\]]*)\], but .* as \[([^\]]*)\]: they first differ in (\d+) and (\d+)`,
       (a, b, x, y) => {
-        const [first, second] = [a!.split(' '), b!.split(' ')];
+        const [first, second] = [a!.split(', '), b!.split(', ')];
         const at = first.findIndex((one, i) => one !== second[i]);
         return first[at] === x && second[at] === y;
       },
@@ -122,7 +122,7 @@ export function findFalseClaim(history: History, text: string, anomaly?: Anomaly
         const writer = history.invocations.find(({ invoke }) =>
           (invoke.value as readonly Step[]).some(writes(key, later)),
         )!;
-        const shown = list!.split(' ');
+        const shown = list!.split(', ');
         return !shown.includes(value!) && shown.includes(later!) && precedes(t, String(writer.invoke.index));
       },
     ],
@@ -180,6 +180,6 @@ function elementsOf(list: unknown): readonly string[] {
 function isShownAs(value: unknown, text: string | undefined): boolean {
   if (text === 'empty') return value === null || (Array.isArray(value) && value.length === 0);
   if (!Array.isArray(value)) return JSON.stringify(value ?? null).replaceAll('"', '') === text;
-  const pattern = text!.slice(1, -1).replace(/^… /, '.+ ').replace(/ …$/, ' .+');
-  return new RegExp(`^${pattern}$`).test(value.join(' '));
+  const pattern = text!.slice(1, -1).replace(/^…,/, '.+,').replace(/ …$/, ' .+');
+  return new RegExp(`^${pattern}$`).test(value.join(', '));
 }

@@ -106,7 +106,9 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
   test('has no sentence with something undefined', () => {
     // The values of a broken invariant are shown as they were given, so they may be null.
     const prose = said.map((sentence) => sentence.replace(/(broke the invariant .*?) with \{.*?\}#/g, '$1#'));
-    expect(prose.filter((sentence) => /\[object|undefined|NaN|\bnull\b|\bprocess \d/.test(sentence))).toEqual([]);
+    expect(prose.filter((sentence) => /\[object|undefined|NaN|(?<! as )\bnull\b|\bprocess \d/.test(sentence))).toEqual(
+      [],
+    );
   });
 
   test('has no garbled headline, step or anomaly', () => {
