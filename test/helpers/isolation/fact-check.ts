@@ -86,12 +86,12 @@ export function findFalseClaim(history: History, text: string, anomaly?: Anomaly
       (value, a, b) => did(a ?? b, (step) => step[0] === 'inc' || writes(undefined, value)(step)),
     ],
     [
-      String.raw`key (\w+) as [^,]*, but no transaction (?:appended|wrote) (\d+) to that key`,
+      String.raw`key (\w+) as (?:\[[^\]]*\]|[^,]*), but no transaction (?:appended|wrote) (\d+) to that key`,
       (key, value) => !all.some(writes(key, value)),
     ],
     [
       String.raw`(\[[^\]]*\]), which contains (\d+) more than once`,
-      (list, value) => list!.split(/[ [\]]/).filter((one) => one === value).length > 1 || list!.includes('…'),
+      (list, value) => list!.split(/[, [\]]/).filter((one) => one === value).length > 1 || list!.includes('…'),
     ],
     [
       String.raw`as \[([^\]]*)\], but .* as \[([^\]]*)\]: they first differ in (\d+) and (\d+)`,
