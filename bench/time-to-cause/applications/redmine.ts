@@ -25,7 +25,7 @@ export default defineTest({
     return (await call('POST', '/issues.json', { issue: { project_id: 'p', subject: 's' } })).issue.id;
   },
   workload: defineWorkload({
-    comment: ({ id }) => ({ notes: `note ${id}` }),
+    comment: { input: ({ id }) => ({ notes: `note ${id}` }), rejections: ['conflict'] },
     list: { access: 'read', final: true, weight: 0 },
   }),
   client: ({ setup }) => ({

@@ -82,7 +82,7 @@ export interface PreparedNode {
   reset?(seed: number, kept?: unknown): void;
   /** Called after `reset` if `keep` may follow this run. */
   record?(onPath?: PathListener): void;
-  /** Returns the data that the last run has left, for later runs. It may be cached on disk, unless it is a function. */
+  /** Returns the data that the last run has left, if it can. That may be cached on disk, unless it is a function. */
   keep?(): unknown;
   /** Changes with the data on which a run begins without `keep`, such as with the schema. */
   fingerprint?(): string;

@@ -78,8 +78,9 @@ export class LockstepServer {
     };
   }
 
-  /** Asks the server to shut down cleanly, and waits for that. */
+  /** Asks the server to shut down cleanly, and waits for that. Clients are not notified. */
   shutDown(signal: NodeJS.Signals): void {
+    this.#closeLinks();
     this.#scheduler.signal(signal);
     this.#scheduler.waitUntil(() => {
       this.#settle();
@@ -90,6 +91,10 @@ export class LockstepServer {
   /** Ends the server as a crash does, and releases its resources. Clients are not notified. */
   kill(): void {
     this.#scheduler.kill();
+    this.#closeLinks();
+  }
+
+  #closeLinks(): void {
     for (const { socket } of this.#links) socket.close();
     this.#links.clear();
   }

@@ -19,6 +19,8 @@ export interface PostgresEngine<Kept = unknown> {
   readonly name: string;
   /** Returns to the initial state, or to a result of `keep`. */
   reset(kept?: Kept): void;
+  /** Ends the coming run with a clean shutdown. A crash would empty unlogged tables, and advance sequences. */
+  record?(): void;
   /** Returns the committed data of the last run. */
   keep(): Kept;
   /** Starts a server that lives until the machine stops. It has the data that earlier ones have committed. */

@@ -77,7 +77,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
       return {
         engine: engine.name,
         reset: (_seed, kept) => engine.reset(kept),
-        ...(keepMigrated && { keep: () => engine.keep() }),
+        ...(keepMigrated && { record: () => engine.record?.(), keep: () => engine.keep() }),
         fingerprint: () => JSON.stringify([hashSqlFiles(files), keepMigrated]),
         boot(machine) {
           machine.noteLimit(isReal ? 'postgres-statements' : 'pglite');

@@ -86,6 +86,7 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
   for (const [oid] of templates) rmSync(join(data, 'base', String(oid)), { recursive: true });
   renameSync(data, initial);
   let current: Image | undefined;
+  let isRecorded = false;
 
   return {
     name: `PostgreSQL ${version}`,
@@ -94,17 +95,20 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
         for (const folder of [data, migrated]) rmSync(folder, { recursive: true, force: true });
         if (kept !== undefined) writeImage(migrated, kept);
       }
-      current = kept;
+      [current, isRecorded] = [kept, false];
       restoreFolder(kept === undefined ? initial : migrated, data, statSync(initial));
     },
-    keep() {
-      // A run ends as a crash does. Recovering now saves that work in each later run.
-      withServer(() => undefined);
-      return readImage(data);
-    },
+    record: () => void (isRecorded = true),
+    keep: () => readImage(data),
     start(machine) {
       const server = new LockstepServer(workspace, machine, { ...options, seed: machine.host.randomBelow(2 ** 30) });
-      machine.onStop(() => server.kill());
+      machine.onStop(() => {
+        try {
+          if (isRecorded) server.shutDown('SIGINT');
+        } finally {
+          server.kill();
+        }
+      });
       server.start(isReady);
       return {
         open(peer, parameters) {

@@ -62,10 +62,12 @@ function simulate(deployment: Deployment, dependencies: readonly string[], onPat
     }
     return roles;
   });
-  const volatile = used.find((role) => !canKeep(role));
-  if (volatile !== undefined) return repeated(`they use ${volatile}, whose data cannot be kept`);
-  const changed = [...used, ...migratingRolesOf(test).filter((role) => isSupervised(test.nodes[role]!))];
-  return { kept: new Map(changed.map((role) => [role, nodes.get(role)!.keep!()])), isMigrated: true, id: randomUUID() };
+  const kept = new Map(used.map((role) => [role, canKeep(role) ? nodes.get(role)!.keep!() : undefined]));
+  const volatile = used.find((role) => kept.get(role) === undefined);
+  if (volatile !== undefined) return repeated(`their changes to ${volatile} cannot be kept`);
+  for (const role of migratingRolesOf(test))
+    if (isSupervised(test.nodes[role]!)) kept.set(role, nodes.get(role)!.keep!());
+  return { kept, isMigrated: true, id: randomUUID() };
 }
 
 function repeated(reason: string): Migrated {

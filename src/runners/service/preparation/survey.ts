@@ -1,5 +1,5 @@
 // Starts the services without clients, to fit plans to their speed and to keep what makes later starts faster.
-import type { PathListener } from '../../../definition/nodes/node-implementation.ts';
+import type { PathListener, PreparedNode } from '../../../definition/nodes/node-implementation.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { allHosts, isSupervised } from '../../../definition/tests/test.ts';
 import { Simulation } from '../../../simulation/simulation.ts';
@@ -83,11 +83,15 @@ function startCommands(deployment: Deployment, state: InitialState, onPath?: Pat
  */
 function surveyNodes(deployment: Deployment): Surveyed {
   const { test, nodes } = deployment;
-  const first = startNodes(deployment, EMPTY_STATE);
-  const unprepared = { survey: { first, restart: first }, state: EMPTY_STATE };
   const databases = [...nodes].filter(
     ([role, node]) => test.nodes[role]!.query !== undefined && node.keep !== undefined,
   );
+  const first = startNodes(
+    deployment,
+    EMPTY_STATE,
+    databases.map(([, node]) => node),
+  );
+  const unprepared = { survey: { first, restart: first }, state: EMPTY_STATE };
   if (databases.length === 0 || first.micros < MIN_MIGRATION_MICROS) return unprepared;
   const state = { kept: new Map(databases.map(([role, node]) => [role, node.keep!()])), isMigrated: true };
   try {
@@ -101,9 +105,14 @@ function surveyNodes(deployment: Deployment): Surveyed {
   }
 }
 
-function startNodes(deployment: Deployment, state: InitialState): MeasuredStart {
+function startNodes(
+  deployment: Deployment,
+  state: InitialState,
+  recorded: readonly PreparedNode[] = [],
+): MeasuredStart {
   const simulation = new Simulation(0);
   const { cluster } = deployment.assemble(simulation, state);
+  for (const node of recorded) node.record?.();
   const hosts = allHosts(deployment.test);
   const start = cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, hosts, true)));
   return { ...start, work: cluster.work() };
