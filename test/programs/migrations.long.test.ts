@@ -64,7 +64,7 @@ test.each(['--variant=in-postgres', '--variant=for-node', '--proxies'])(
 test.each([
   ['the files that migrations write, link and remove', 'everywhere', 'aanew'],
   ['unlogged tables and unchanged sequences', 'unlogged', 'a2'],
-  ['the settings of Redis', 'configured', '7'],
+  ['the settings of Redis', 'configured', 'hz 7'],
   ['bytecode', 'bytecode', 'kept'],
 ])('a run begins with %s', async (_, variant, expected) => {
   expect(await migratedProject().run(expected, `--variant=${variant}`)).toMatchObject({ code: 0 });
