@@ -1,4 +1,4 @@
-import { rmSync, symlinkSync } from 'node:fs';
+import { chmodSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { migratedProject } from '../helpers/migrated-project.ts';
@@ -46,6 +46,14 @@ test('migrations whose store cannot be kept run each time, with a note', async (
     code: 0,
     out: expect.stringContaining(REPEATED),
   });
+});
+
+test('a file that the server reads for a migration is read again', async () => {
+  const { folder, run } = migratedProject();
+  chmodSync(folder, 0o755);
+  expect(await run('a', '--variant=copied')).toMatchObject({ code: 0 });
+  writeProject({ 'steps/1': 'b' }, folder);
+  expect(await run('b', '--variant=copied')).toMatchObject({ code: 0 });
 });
 
 test('files for a simulated node() are refused', async () => {

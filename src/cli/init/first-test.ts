@@ -106,15 +106,15 @@ export function planFirstTest(folder: string, choices: Choices = {}): FirstTest 
     ([name, { value }]) => name.includes('BROKER') && value.includes(NOWHERE),
   );
   const unmapped = services.filter((one) => !stores.some((store) => store.service === one));
+  const needsTables = !isMigrated && service.migrate === undefined;
+  const filled = stores.map((store) => withSchema(app, store, needsTables));
+  const route = declaredHealth ?? service.health ?? health;
   return {
     ...service,
     name: roleOf((service.module && readManifest(app).name) ?? basename(app.root.absolute)),
     stack: stack.name,
     cwd: app.path,
-    stores: [
-      ...stores.map((store) => withSchema(app, store, !isMigrated && service.migrate === undefined)),
-      ...(service.extraStores ?? []),
-    ],
+    stores: [...filled, ...(service.extraStores ?? [])],
     usesStripe: /\bstripe\b/.test(packages),
     migrate: (isMigrated
       ? steps
@@ -126,7 +126,7 @@ export function planFirstTest(folder: string, choices: Choices = {}): FirstTest 
     })),
     env,
     port,
-    health: declaredHealth ?? service.health ?? health ?? guess('/', 'nothing declares a health check'),
+    health: route ?? guess('/', 'nothing declares a health check'),
     prerequisites: [...service.prerequisites, ...(needsEnvFile(app, stack) ? ['touch .env'] : [])],
     notes: [
       ...declarations.notes,
@@ -149,6 +149,14 @@ export function planFirstTest(folder: string, choices: Choices = {}): FirstTest 
         : [
             'The test has no database server. A test of atomicity cannot see an embedded database, and a live run may change its files in this folder.',
           ]),
+      ...(needsTables && databaseOf(stores) && filled.every(({ schema }) => schema === undefined)
+        ? ['No migrations were found. Unless the service creates its tables itself, add the option "migrate".']
+        : []),
+      ...(route === undefined
+        ? [
+            'No health check was found, so even a 404 counts as an answer. Set healthPath to a route that reads the database.',
+          ]
+        : []),
       ...notesOnFiles(app),
       ...(others.length === 0
         ? []

@@ -46,8 +46,11 @@ export function formatTest(test: FirstTest): string {
     }),
   ];
   // A guessed route may need a login. If none was found, the root may be missing too.
-  const tolerated = health.isGuess ? [401, 403, ...(health.value === '/' ? [404, 405] : [])] : [];
-  const isFailure = `status >= 400${health.isGuess ? ` && ![${tolerated.join(', ')}].includes(status)` : ''}`;
+  const isAnswer = [
+    'status < 400',
+    ...(health.isGuess ? ['status === 401 || status === 403'] : []),
+    ...(health.isGuess && health.value === '/' ? ["(status === 404 && healthPath === '/')"] : []),
+  ].join(' || ');
   return `// Written by capcheck init. Check each line that is marked as a guess.
 ${notes
   .flatMap((note) => fill(note.split(' ')))
@@ -61,7 +64,7 @@ ${isFunction ? '})' : '}'};
 ${comment(port)}
 const baseUrl = 'http://api:${port.value}';
 ${comment(health)}
-const healthPath = ${quote(health.value.replace(/^\/?/, '/'))};
+const healthPath: string = ${quote(health.value.replace(/^\/?/, '/'))};
 // As behind a proxy that ends TLS.
 const headers = { 'x-forwarded-proto': 'https' };
 
@@ -72,8 +75,8 @@ async function probe() {
 
 async function check() {
   const { status, body } = await probe();
-  if (${isFailure}) throw new Error(\`GET \${healthPath} returned \${status}: \${body.slice(0, 200)}\`);
-  return status;
+  if (${isAnswer}) return status;
+  throw new Error(\`GET \${healthPath} returned \${status}: \${body.slice(0, 200)}\`);
 }
 
 const nodes = {

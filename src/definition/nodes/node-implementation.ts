@@ -27,6 +27,8 @@ export interface NodeImplementation {
   readonly protocol?: Protocol;
   /** Set if atomicity tests can restore its data. Called in the process of the experiments, in either runner. */
   readonly save?: (host: string) => Promise<Snapshot>;
+  /** Matches the requests whose effect a restart loses, or that make the server read a file. Such migrations are not cached. */
+  readonly uncacheable?: RegExp;
   /** Set for a store that the faults `terminated-session` and `read-only` can hit. */
   readonly hasSessions?: true;
   /** Set for a program that the fault `shutdown` can hit: the time between SIGTERM and the kill. */
@@ -82,7 +84,7 @@ export interface PreparedNode {
   reset?(seed: number, kept?: unknown): void;
   /** Called after `reset` if `keep` may follow this run. */
   record?(onPath?: PathListener): void;
-  /** Returns the data that the last run has left, if it can. That may be cached on disk, unless it is a function. */
+  /** Returns the data that the last run has left, for later runs. It may be cached on disk, unless it is a function. */
   keep?(): unknown;
   /** Changes with the data on which a run begins without `keep`, such as with the schema. */
   fingerprint?(): string;

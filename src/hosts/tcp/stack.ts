@@ -42,8 +42,7 @@ interface Listener extends Binding {
 export class TcpStack implements EndpointOwner {
   /** The number of packets that this host has sent. */
   sent = 0;
-  /** The hosts to which it has sent them. */
-  readonly peers: Set<string> = new Set();
+  onSend: ((to: string, packet: Packet) => void) | undefined = undefined;
   /** The layer of calls for a connection from a host, if it is to have one. */
   tapFor: (peer: string) => Tap | undefined = () => undefined;
   readonly address: string;
@@ -222,7 +221,7 @@ export class TcpStack implements EndpointOwner {
 
   send(to: string, packet: Packet): void {
     this.sent++;
-    this.peers.add(to);
+    this.onSend?.(to, packet);
     this.#simulation.kernel.network.send(this.#node, this.#simulation.nodeNamed(to), packet);
   }
 

@@ -103,9 +103,12 @@ export class Cluster {
     return this.#stacks.get(server)!.hasAccepted;
   }
 
-  /** The hosts to which a host has sent packets so far. */
-  peersOf(name: string): readonly string[] {
-    return [...this.#stacks.get(name)!.peers];
+  /** The bytes that some hosts send from now on, by their receiver. */
+  capture(hosts: readonly string[]): ReadonlyMap<string, string> {
+    const received = new Map<string, string>();
+    for (const name of hosts)
+      this.#stacks.get(name)!.onSend = (to, { data }) => void received.set(to, (received.get(to) ?? '') + data);
+    return received;
   }
 
   /** The hosts that listen on some port now. */

@@ -14,9 +14,10 @@ import {
   type TestOrigin,
 } from '../../definition/tests/test.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
-import { Simulation } from '../../simulation/simulation.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
-import { prepareSupervised, SupervisedHosts } from './commands/supervised-role.ts';
+import type { SupervisedHosts } from './commands/supervised-role.ts';
+import { prepareSupervised } from './commands/supervised-role.ts';
 import { RoleOperator } from './role-operator.ts';
 import { loadSharedModules } from './test-process.ts';
 

@@ -25,7 +25,7 @@ import { zonePlace } from '../../simulation/topology.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Cluster } from './cluster.ts';
-import { SupervisedHosts } from './commands/supervised-role.ts';
+import type { SupervisedHosts } from './commands/supervised-role.ts';
 import { HookProcess } from './hook-process.ts';
 import { awaitStart, type Start } from './readiness.ts';
 
@@ -208,7 +208,7 @@ export class RoleOperator implements Operator {
     const deadline = this.#host.now() + READY_MILLIS * MICROS_PER_MILLI;
     const failure = (host: string, problem: string, isTimeout: boolean): Failure => ({
       ...{ host, isTimeout },
-      message: `${host} ${problem}.${this.#output.of(host)}`,
+      message: [`${host} ${problem}.`, ...this.#cluster.describeWrongPorts()].join(' ') + this.#output.of(host),
     });
     for (const waiting = [...this.#remaining(role)]; waiting.length > 0;) {
       const reason = yield* this.#whyNotReady(role, waiting[0]!);

@@ -7,7 +7,8 @@ import { onLongComputation } from '../../hosts/node/process/steps.ts';
 import { EventLog } from '../../simulation/digest.ts';
 import { InternalError } from '../../support/internal-error.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
-import { deploy, Deployment } from './deployment.ts';
+import type { Deployment } from './deployment.ts';
+import { deploy } from './deployment.ts';
 import { PreparedTest } from './prepared-test.ts';
 import {
   PROGRESS,

@@ -55,6 +55,8 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
     query: queryPostgres,
     protocol: postgresProtocol,
     save: saveTables,
+    uncacheable:
+      /copy\s[^;]{0,2000}?\sfrom\s+(?:program\b|e?'|%L)|\b(?:pg_read_\w*file|pg_ls_dir|lo_import)\s*\(|\bfile_fdw\b/i,
     hasSessions: true,
     live: livePostgres(schema, options),
   };

@@ -16,9 +16,6 @@ import { redisProtocol } from './protocol.ts';
 import { bootReplica, replicationProtocol, ReplicaLink } from './replication.ts';
 import { hasRealRedis, realRedis } from './server.ts';
 
-/** The commands that change a server without a record. */
-const UNRECORDED = /\b(?:config|script|acl)\s+(?:\$\d+\s+)?(?:set|load|deluser)/i;
-
 export interface RedisOptions extends StoreOptions {
   /**
    * `server` is the installed Redis, version 7 or later, on Linux. `embedded` is the package js-redis-server, which lacks
@@ -69,6 +66,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     isStore: true,
     hasSessions: true,
     protocol: redisProtocol,
+    uncacheable: /\b(?:config|script|acl)\s+(?:\$\d+\s+)?(?:set|load|deluser)/i,
     live: liveRedis(options),
   } as const;
   const isCommand = needsCommand('redis', options);
@@ -83,14 +81,11 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
       const isReal = usesServer(options.engine, 'CAPCHECK_REDIS', hasRealRedis);
       const engine = isReal ? realRedis() : await embeddedRedis(directory);
       let first: FirstBoot = {};
-      let recording: Recording | undefined;
+      let written: string[] = [];
       return {
         engine: engine.name,
         reset: (_seed, kept) => void (first = { kept: kept as FirstBoot['kept'] }),
-        ...(replica === undefined && {
-          record: () => void (first = { recording: (recording = { records: [], requests: '' }) }),
-          keep: () => (UNRECORDED.test(recording!.requests) ? undefined : recording!.records),
-        }),
+        ...(replica === undefined && { record: () => void (first = { written: (written = []) }), keep: () => written }),
         fingerprint: () => JSON.stringify(options),
         boot(machine) {
           if (!isReal) machine.noteLimit('embedded-redis');
@@ -119,20 +114,15 @@ export function redisReplica(): NodeDefinition {
 interface FirstBoot {
   /** The records with which it begins. */
   readonly kept?: readonly string[] | undefined;
-  readonly recording?: Recording;
-}
-
-interface Recording {
-  readonly records: string[];
-  /** All bytes from clients. */
-  requests: string;
+  /** Receives its own records. */
+  readonly written?: string[];
 }
 
 function boot(
   machine: Machine,
   engine: RedisEngine,
   { password, persistence = 'none', replica }: RedisOptions,
-  { kept = [], recording }: FirstBoot,
+  { kept = [], written }: FirstBoot,
 ): BootedStore {
   const sessions = new SessionTable(machine);
   const file = persistence === 'none' ? undefined : new AppendOnlyFile(machine, persistence);
@@ -145,20 +135,12 @@ function boot(
   function serve(records: readonly string[]): void {
     const onRecord = (record: string): void => {
       log?.append(record);
-      recording?.records.push(record);
+      written?.push(record);
     };
-    const open = engine.start(machine, { password, records, onRecord: (log ?? recording) && onRecord });
+    const open = engine.start(machine, { password, records, onRecord: (log ?? written) && onRecord });
     machine.listen(PORT, (connection) => {
       const peer = file?.guard(connection) ?? connection;
-      const handler = handlerFor(peer, sessions.add(peer, open));
-      if (recording === undefined) return handler;
-      return {
-        ...handler,
-        onData(bytes) {
-          recording.requests += bytes.toString('latin1');
-          handler.onData(bytes);
-        },
-      };
+      return handlerFor(peer, sessions.add(peer, open));
     });
   }
 }

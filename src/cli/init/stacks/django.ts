@@ -69,7 +69,10 @@ function findServer({ app, server, port }: Situation): Fact<readonly string[]> {
 function findSettings(app: Folder, env: Variables, ini: string): Fact | undefined {
   const files = [ini, 'manage.py', ...app.find(/wsgi\.py$/)];
   const inFiles = files.map((file) => fact(MODULE.exec(app.read(file))?.[1] ?? '', app.pathOf(file)));
-  return [env['DJANGO_SETTINGS_MODULE'] ?? [], inFiles].flat().find(({ value }) => value !== '');
+  const usual = app
+    .find(/(^|\/)settings(\/(base|dev\w*|local))?\.py$/)
+    .map((file) => guess(moduleOf(file), 'nothing names the module of the settings'));
+  return [env['DJANGO_SETTINGS_MODULE'] ?? [], inFiles, usual].flat().find(({ value }) => value !== '');
 }
 
 /** Settings that no variable controls are changed by a module that imports the project's own. */

@@ -50,8 +50,8 @@ export function callColumnsOf(view: CaseView): readonly CallColumn[] {
   const chosen = all.toSorted((a, b) => isConcurrent(b.cited) - isConcurrent(a.cited)).slice(0, MAX_COLUMNS);
   const calls = chosen.flatMap((column) => column.calls);
   const written = new Set(calls.flatMap(({ writes }) => writes));
-  return all
-    .filter((column) => chosen.includes(column))
+  return chosen
+    .sort((a, b) => a.cited.first.index - b.cited.first.index)
     .map((column) => ({
       ...column,
       relevant: calls.length <= MAX_UNFOLDED_CALLS ? column.calls : relevantCalls(column.cited, column.calls, written),

@@ -26,7 +26,7 @@ interface CaseHeaderProps {
 export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { witness, system } = view;
   const { result } = failure;
-  const standing = standingOf(result, system);
+  const standing = standingOf(result, system, view.faults.length > 0);
   const name = result.system;
   const columns = callColumnsOf(view);
   const remarks = (
@@ -125,7 +125,7 @@ interface Standing {
 }
 
 /** A failure of the correct system within its fault model is a bug; all others are expected. */
-function standingOf(result: RunResult, system: SystemFacts | undefined): Standing {
+function standingOf(result: RunResult, system: SystemFacts | undefined, hasFaults: boolean): Standing {
   if (result.outsideFaultModel !== null) return outsideFaultStanding(result, system);
   const { variant } = result;
   if (variant === null && !isViolated(result))
@@ -140,7 +140,7 @@ function standingOf(result: RunResult, system: SystemFacts | undefined): Standin
     return {
       kind: 'bug',
       title: 'Within the fault model',
-      text: `${result.system} claims to tolerate every fault in this run, so this is a bug.`,
+      text: `${hasFaults ? `${result.system} claims to tolerate every fault in this run` : 'This run has no fault'}, so this is a bug.`,
     };
   const known = system?.variants.find(({ name }) => name === variant);
   return {

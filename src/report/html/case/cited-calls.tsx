@@ -121,6 +121,10 @@ function eventRows({ view, columns }: Props): readonly Row[] {
     .slice(0, MAX_EVENTS);
   return [
     ...needed.map((fault) => row(fault.fromNanos, `Fault ${fault.number}:`, faultText(fault, topology))),
+    // A reply is shown with its request, however long a fault has delayed it.
+    ...needed
+      .filter(({ fromNanos, toNanos }) => toNanos > fromNanos)
+      .map(({ number, toNanos }) => row(toNanos, `Fault ${number} ends.`, '')),
     ...others.map(({ letter, first, invocation }) =>
       row(
         first.time,

@@ -4,7 +4,8 @@ import type { PathListener } from '../../../definition/nodes/node-implementation
 import { startOrderOf } from '../../../definition/nodes/role-life.ts';
 import { hostsOf, isDependency, isSupervised } from '../../../definition/tests/test.ts';
 import { Simulation } from '../../../simulation/simulation.ts';
-import { Deployment, EMPTY_STATE, type InitialState } from '../deployment.ts';
+import type { Deployment } from '../deployment.ts';
+import { EMPTY_STATE, type InitialState } from '../deployment.ts';
 import { cachedByFiles } from './traced-cache.ts';
 
 /** No run has this seed, so none generates the ids that the migrations have stored. */
@@ -46,15 +47,16 @@ function simulate(deployment: Deployment, dependencies: readonly string[], onPat
   const simulation = new Simulation(SEED);
   const { cluster, operator } = deployment.assemble(simulation, EMPTY_STATE);
   for (const node of new Set([...nodes.values(), ...supervised.values()])) node.record?.(onPath);
-  const canKeep = (role: string): boolean =>
-    supervised.has(role)
-      ? test.nodes[role]!.supervised?.initialData !== undefined
-      : nodes.get(role)!.keep !== undefined;
+  const received = cluster.capture(migratingRolesOf(test).flatMap((role) => hostsOf(test, role)));
+  const canKeep = (role: string): boolean => {
+    const node = test.nodes[role]!;
+    if (node.uncacheable?.test(received.get(role) ?? '') === true) return false;
+    return isSupervised(node) ? node.supervised?.initialData !== undefined : nodes.get(role)!.keep !== undefined;
+  };
   const used = cluster.run(() => {
     operator!.start(undefined, dependencies);
     operator!.migrate();
-    const peers = migratingRolesOf(test).flatMap((role) => cluster.peersOf(hostsOf(test, role)[0]!));
-    const roles = dependencies.filter((role) => hostsOf(test, role).some((name) => peers.includes(name)));
+    const roles = dependencies.filter((role) => hostsOf(test, role).some((name) => received.has(name)));
     for (const role of roles.filter((one) => supervised.has(one) && canKeep(one))) {
       operator!.shutDown(role);
       // A host that is down keeps its disk after the simulation.
@@ -62,12 +64,10 @@ function simulate(deployment: Deployment, dependencies: readonly string[], onPat
     }
     return roles;
   });
-  const kept = new Map(used.map((role) => [role, canKeep(role) ? nodes.get(role)!.keep!() : undefined]));
-  const volatile = used.find((role) => kept.get(role) === undefined);
-  if (volatile !== undefined) return repeated(`their changes to ${volatile} cannot be kept`);
-  for (const role of migratingRolesOf(test))
-    if (isSupervised(test.nodes[role]!)) kept.set(role, nodes.get(role)!.keep!());
-  return { kept, isMigrated: true, id: randomUUID() };
+  const volatile = used.find((role) => !canKeep(role));
+  if (volatile !== undefined) return repeated(`their changes to ${volatile} cannot be cached`);
+  const changed = [...used, ...migratingRolesOf(test).filter((role) => isSupervised(test.nodes[role]!))];
+  return { kept: new Map(changed.map((role) => [role, nodes.get(role)!.keep!()])), isMigrated: true, id: randomUUID() };
 }
 
 function repeated(reason: string): Migrated {

@@ -1,5 +1,5 @@
 // Caches results of supervised programs, which depend on the files that those have used, as ccache does for a compiler.
-import { type BigIntStats, readdirSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { type BigIntStats, lstatSync, readdirSync, readlinkSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
@@ -60,7 +60,10 @@ export function cachedByFiles<T>(
 /** Includes the time of the last change of status, which no tool can set back. */
 function fingerprintOf(path: string, isListed: boolean): string {
   const status = statusOf(path);
-  if (status === undefined) return 'missing';
+  if (status === undefined)
+    return attempt(() => lstatSync(path, { throwIfNoEntry: false }))?.isSymbolicLink() === true
+      ? `link to ${readlinkSync(path)}`
+      : 'missing';
   if (!status.isDirectory()) return [status.ino, status.size, status.mtimeNs, status.ctimeNs].join();
   return `folder ${status.ino} ${isListed ? hashOf(attempt(() => listingOf(path)) ?? []) : ''}`;
 }
