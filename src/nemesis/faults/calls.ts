@@ -113,7 +113,7 @@ function sweep(
     if (struck.has(key) || !(targets.includes(from) || targets.includes(to)) || !isDue(message)) return false;
     struck.add(key);
     const value = { fault: id, targets: [from], to, call, part, message: key };
-    strike(message, (verb) => void recorder.observe('nemesis', `${verb}-${kind}`, value));
+    strike(message, (verb) => recorder.observe('nemesis', `${verb}-${kind}`, value));
     return true;
   };
   callListeners.add(listener);
