@@ -116,7 +116,7 @@ function faultsOf(seed: number, hosts: readonly string[]): Fault[] {
 
 /** Returns the client's output, and a digest of the run's events and of all output. */
 async function run(hosts: Hosts, seed: number, faults = faultsOf(seed, Object.keys(hosts))) {
-  for (const host of Object.values(hosts)) host.reset?.(seed, false);
+  for (const host of Object.values(hosts)) host.reset?.(seed);
   const at = { 0: (simulation: Simulation) => void new Nemesis(simulation, faults) };
   const { output, digest } = await runHosts(hosts, { seed, at, untilMs: 120_000, untilLine: 'done' });
   const lines = output['client']!;

@@ -31,7 +31,7 @@ export async function runClient<T>(
         [outcome] = await Promise.allSettled([client(((name) => process.import(name)) as Load)]);
       },
     });
-  for (const store of Object.values(stores)) store.reset?.(options.seed ?? 1, false);
+  for (const store of Object.values(stores)) store.reset?.(options.seed ?? 1);
   const { digest, output, waits, limits } = await runHosts({ ...stores, app: { boot } }, options);
   if (outcome === undefined) throw new Error(`the client did not finish:\n${output['app']?.join('\n')}`);
   if (outcome.status === 'rejected') throw outcome.reason;
