@@ -27,7 +27,10 @@ export function hashOf(inputs: readonly string[]): string {
 export function cacheEntry(file: string, kind: string, inputs: readonly string[]): CacheEntry {
   const installation = /^.*?[\\/]node_modules(?=[\\/])/.exec(file)?.[0] ?? nearestFile(dirname(file), 'node_modules');
   if (installation === undefined) return { read: () => undefined, write: () => undefined };
-  return cacheEntryAt(join(installation, '.cache', 'capcheck', hashOf([file, kind, CODE_ROOT.href, process.version])), inputs);
+  return cacheEntryAt(
+    join(installation, '.cache', 'capcheck', hashOf([file, kind, CODE_ROOT.href, process.version])),
+    inputs,
+  );
 }
 
 /** An entry in the given file. */

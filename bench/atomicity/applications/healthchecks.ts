@@ -26,7 +26,10 @@ const api = http.client({ baseUrl: 'http://api:8000', headers: { 'x-api-key': ke
 const checks = '/api/v3/checks';
 
 const test = defineTest({
-  nodes: { db: postgres(), api: command(shell(serve), { env, migrate: [shell(`python manage.py shell -c '${fixtures}'`)] }) },
+  nodes: {
+    db: postgres(),
+    api: command(shell(serve), { env, migrate: [shell(`python manage.py shell -c '${fixtures}'`)] }),
+  },
   async setup() {
     const { uuid } = await api.post<{ uuid: string }>(`${checks}/`, { name: 'backup' });
     await api.get(`/ping/${uuid}`);

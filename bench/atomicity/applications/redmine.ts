@@ -24,7 +24,10 @@ const create = (issue: object) =>
   api.post<{ issue: { id: number } }>('/issues.json', { issue: { project_id: 'p', ...issue } });
 
 export default defineTest({
-  nodes: { db: postgres(), api: command(['puma', '-b', 'tcp://0.0.0.0:3000'], { env, migrate, cwd: `${process.env['APP']}` }) },
+  nodes: {
+    db: postgres(),
+    api: command(['puma', '-b', 'tcp://0.0.0.0:3000'], { env, migrate, cwd: `${process.env['APP']}` }),
+  },
   async setup() {
     await api.post('/projects.json', { project: { name: 'p', identifier: 'p' } });
     return [(await create({ subject: 'one' })).issue.id, (await create({ subject: 'two' })).issue.id];

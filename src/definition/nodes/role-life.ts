@@ -26,7 +26,8 @@ export function leadingRoleOf({ nodes, targets }: Pick<Test, 'nodes' | 'targets'
 
 /** Why a host that keeps exiting is not ready. */
 export function describeExits(count: number, code: number): string {
-  const advice = code === 0 ? '; a server must stay in the foreground, and a one-shot command belongs in "migrate"' : '';
+  const advice =
+    code === 0 ? '; a server must stay in the foreground, and a one-shot command belongs in "migrate"' : '';
   return `exited ${count} times in a row, last with code ${code}${advice}`;
 }
 

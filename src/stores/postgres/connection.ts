@@ -44,7 +44,10 @@ export async function openSession(host: string): Promise<AdminSession> {
   socket.on('error', fail).on('close', () => fail(new Error('the server closed the connection')));
   // `pauses.c` spares the sessions with this name.
   await send(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: 'capcheck-internal' }));
-  return { query: (sql, copyInput) => send(encodeQuery(sql, copyInput)), close: () => void socket.end(serialize.end()) };
+  return {
+    query: (sql, copyInput) => send(encodeQuery(sql, copyInput)),
+    close: () => void socket.end(serialize.end()),
+  };
 }
 
 /** Runs each text with `AdminSession.query`, on a connection of its own, and returns the last result. */

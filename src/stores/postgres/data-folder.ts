@@ -5,7 +5,11 @@ import { join } from 'node:path';
 const UNCHANGED = 0;
 
 /** Makes `copy` equal to `original`, with the given owner. A run changes few of the files, and only those are copied again. */
-export function restoreFolder(original: string, copy: string, { uid, gid }: { uid: number; gid: number } = statSync(original)): void {
+export function restoreFolder(
+  original: string,
+  copy: string,
+  { uid, gid }: { uid: number; gid: number } = statSync(original),
+): void {
   const { mode } = statSync(original);
   if (mkdirSync(copy, { mode, recursive: true }) !== undefined) chownSync(copy, uid, gid);
   const added = new Set(readdirSync(copy));

@@ -97,7 +97,10 @@ interface Imports {
 }
 
 /** PostgreSQL compiled to WebAssembly, with one session that all connections share. */
-export async function embeddedPostgres(directory: string, initialize: (query: Query) => void): Promise<PostgresEngine<() => void>> {
+export async function embeddedPostgres(
+  directory: string,
+  initialize: (query: Query) => void,
+): Promise<PostgresEngine<() => void>> {
   const require = requireFrom(PGLITE, directory);
   const { PGlite } = require(PGLITE.name) as typeof Library;
   const environment = new Environment();

@@ -35,7 +35,9 @@ it.each(['-- migrate:down', '-- +goose Down', '-- +migrate Down', '-- Down Migra
   'leaves out the part of a migration after "%s"',
   (marker) => {
     const folder = writeProject({ '1.sql': `CREATE TABLE t ();\n${marker}\nDROP TABLE t;\n` });
-    expect(readSqlFiles('postgres', ['1.sql'], folder)).toMatchObject([{ content: Buffer.from('CREATE TABLE t ();\n') }]);
+    expect(readSqlFiles('postgres', ['1.sql'], folder)).toMatchObject([
+      { content: Buffer.from('CREATE TABLE t ();\n') },
+    ]);
   },
 );
 

@@ -153,7 +153,11 @@ export class Host {
   }
 
   /** @param onEnd replaces the restart after an exit */
-  #spawn(position: number, { argv: [program = '', ...args], quitSignal, ...options }: Launch, onEnd?: (code: number) => void): void {
+  #spawn(
+    position: number,
+    { argv: [program = '', ...args], quitSignal, ...options }: Launch,
+    onEnd?: (code: number) => void,
+  ): void {
     const child = spawn(program, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     this.#children.set(position, child);
     if (quitSignal !== undefined) this.#quitSignals.set(child, quitSignal);
