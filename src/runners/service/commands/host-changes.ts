@@ -1,5 +1,5 @@
 // The files that the programs of a host have changed. `c/mounts.c` of the supervisor describes where those are.
-import { chmodSync, lstatSync, readdirSync, readFileSync, rmSync, type Stats } from 'node:fs';
+import { accessSync, chmodSync, constants, lstatSync, readdirSync, readFileSync, rmSync, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HOST_FOLDER } from '../../../hosts/linux/session.ts';
 import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
@@ -18,8 +18,9 @@ export function isFolder([, image]: Change): boolean {
   return image !== undefined && 'entries' in image;
 }
 
-/** The bytecode among some changes, with the folders that lead to it. */
-export function bytecodeIn(changes: readonly Change[]): readonly Change[] {
+/** The bytecode among the changes, with the folders that lead to it. */
+export function readBytecode(root: string): readonly Change[] {
+  const changes = readChanges(root, (file) => isBytecode([file]));
   const needed = new Set<string>();
   for (const [file] of changes.filter(isBytecode))
     for (let path = file; !needed.has(path); path = dirname(path)) needed.add(path);
@@ -27,10 +28,10 @@ export function bytecodeIn(changes: readonly Change[]): readonly Change[] {
 }
 
 /** The changes outside the data folder. @param root the path at which this process finds the host's root folder */
-export function readChanges(root: string): readonly Change[] {
+export function readChanges(root: string, isWanted: (file: string) => boolean = () => true): readonly Change[] {
   const mounts = readMounts(root);
   const changesIn = (folder: string, own: string, hasRealFiles: boolean): readonly Change[] => {
-    const removed = (hasRealFiles && statusOf(folder)?.isDirectory() === true ? readdirSync(folder) : [])
+    const removed = (hasRealFiles ? realEntriesOf(folder) : [])
       .map((name): Change => [join(folder, name)])
       .filter(([path]) => statusOf(root + path) === undefined);
     const written = readdirSync(own)
@@ -41,7 +42,7 @@ export function readChanges(root: string): readonly Change[] {
         if (mounts.has(path)) return [];
         if (status.isDirectory())
           return [[path, { mode: status.mode, entries: new Map() }], ...changesIn(path, copy, hasRealFiles)];
-        return status.isFile() || status.isSymbolicLink() ? [[path, readImage(copy)]] : [];
+        return (status.isFile() || status.isSymbolicLink()) && isWanted(path) ? [[path, readImage(copy)]] : [];
       });
     return [...removed, ...written];
   };
@@ -79,6 +80,16 @@ function readMounts(root: string): ReadonlyMap<string, string | undefined> {
       ];
     }),
   );
+}
+
+/** Empty if there is no such folder, or if neither this user nor the host can list it. */
+function realEntriesOf(folder: string): readonly string[] {
+  try {
+    accessSync(folder, constants.R_OK | constants.X_OK);
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
 }
 
 function statusOf(path: string): Stats | undefined {

@@ -16,7 +16,7 @@ import { hashOf } from '../../../support/disk-cache.ts';
 import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { BootedHost } from './booted-host.ts';
-import { type Change, isBytecode, isFolder, readChanges, writeChanges } from './host-changes.ts';
+import { type Change, isBytecode, isFolder, readBytecode, readChanges, writeChanges } from './host-changes.ts';
 import { launchesOf } from './launches.ts';
 import { openHost, USE_LIVE, withAdvice } from './open-host.ts';
 import { prepareData } from './prepare-data.ts';
@@ -118,7 +118,12 @@ export class SupervisedHosts implements PreparedNode {
     this.#onPath = onPath;
   }
 
-  /** Only for hosts that are running, or were down at the end of the run. */
+  /** The bytecode that each running host has compiled. */
+  bytecode(): readonly { readonly host: string; readonly changes: readonly Change[] }[] {
+    return [...this.#sessions].map(([host, { root }]) => ({ host, changes: readBytecode(root) }));
+  }
+
+  /** Only for hosts that were down at the end of the run. */
   keep(): HostFiles {
     return new Map(
       [...this.#sessions].map(([name, { root }]) => {

@@ -3,7 +3,6 @@ import type { PathListener, PreparedNode } from '../../../definition/nodes/node-
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { allHosts, isSupervised } from '../../../definition/tests/test.ts';
 import { Simulation } from '../../../simulation/simulation.ts';
-import { bytecodeIn } from '../commands/host-changes.ts';
 import type { HostFiles } from '../commands/supervised-role.ts';
 import type { Deployment } from '../deployment.ts';
 import { EMPTY_STATE, type InitialState } from '../deployment.ts';
@@ -71,9 +70,7 @@ function startCommands(deployment: Deployment, state: InitialState, onPath?: Pat
     simulation.kernel.runUntil(simulation.kernel.nowMicros + LOAD_MICROS);
     const bytecode = [...deployment.supervised]
       .filter(([role]) => deployment.test.nodes[role]!.isStore !== true)
-      .flatMap(([role, hosts]) =>
-        [...hosts.keep()].map(([host, { changes }]) => ({ role, host, changes: bytecodeIn(changes) })),
-      );
+      .flatMap(([role, hosts]) => hosts.bytecode().map((files) => ({ role, ...files })));
     return { start: { ...start, work: cluster.work() }, bytecode };
   });
 }
