@@ -19,7 +19,7 @@ const REPORT_USAGE = `data:text/javascript,${encodeURIComponent(`
 
 /**
  * Runs a Node.js script, and stops it after `limit` CPU seconds. Requires a POSIX shell. Child processes are not
- * counted: use `runCapcheck` for a command that has any.
+ * counted: use `runCapcheck` for a command that starts some.
  *
  * @param input a shell command whose output is piped to the script; its resources are not counted
  */
