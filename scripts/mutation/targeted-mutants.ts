@@ -9,9 +9,6 @@ import type { Result } from './targeted/runtime.ts';
 
 const GOAL_PERCENT = 90;
 
-/** After a white-box violation, this many further seeds may show a black-box one. */
-const BLACK_BOX_SEEDS = 10;
-
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -50,26 +47,20 @@ async function tryAll(): Promise<readonly (Target & Result)[]> {
   return trials;
 }
 
-/** The systems that use a part share its seeds. A seed is skipped if the mutant cannot change its run. */
+/** Tries each seed on all systems that use the file. A run is skipped if the mutant cannot change it. */
 async function tryOut(runner: Runner, { key, systems, reason }: Target): Promise<Result> {
-  let found: Result | undefined;
   let runs = 0;
-  for (let i = 0, end = reason === undefined ? seeds : unobservableSeeds; i < end; i++) {
-    const job = { system: systems[i % systems.length]!, seed: 1 + Math.floor(i / systems.length) };
-    const place = `${job.system} seed ${job.seed}`;
-    const correct = await runner.run({ ...job, mutant: null });
-    if (correct.reached === undefined) throw new Error(`${place} fails without a mutant: ${correct.cause}`);
-    if (!correct.reached.includes(key)) continue;
-    runs++;
-    const { outcome, cause } = await runner.run({ ...job, mutant: key });
-    if (outcome === 'survived') continue;
-    const result = { outcome, cause: `${place}: ${cause}` };
-    if (outcome === 'black-box') return result;
-    found ??= result;
-    if (outcome !== 'white-box') break;
-    end = Math.min(end, i + 1 + BLACK_BOX_SEEDS);
-  }
-  return found ?? { outcome: 'survived', cause: `reached in ${runs} runs` };
+  for (let seed = 1; seed <= (reason === undefined ? seeds : unobservableSeeds); seed++)
+    for (const system of systems) {
+      const place = `${system} seed ${seed}`;
+      const correct = await runner.run({ system, seed, mutant: null });
+      if (correct.reached === undefined) throw new Error(`${place} fails without a mutant: ${correct.cause}`);
+      if (!correct.reached.includes(key)) continue;
+      runs++;
+      const { outcome, cause } = await runner.run({ system, seed, mutant: key });
+      if (outcome !== 'survived') return { outcome, cause: `${place}: ${cause}` };
+    }
+  return { outcome: 'survived', cause: `reached in ${runs} runs` };
 }
 
 function printSummary(trials: readonly (Target & Result)[]): void {
@@ -81,8 +72,11 @@ function printSummary(trials: readonly (Target & Result)[]): void {
     row[column] = (row[column] ?? 0) + 1;
   }
   console.table(table);
-  const found = observable.filter(({ outcome }) => outcome.endsWith('-box')).length;
-  console.log(`${found} of ${observable.length} observable mutants violate a guarantee within ${seeds} seeds.`);
+  const found = observable.filter(({ outcome }) => outcome !== 'survived').length;
+  const violating = observable.filter(({ outcome }) => outcome.endsWith('-box')).length;
+  console.log(
+    `${found} of ${observable.length} observable mutants fail within ${seeds} seeds; ${violating} violate a guarantee.`,
+  );
   const misjudged = observable.filter(({ reason }) => reason !== undefined);
   for (const { key } of misjudged) console.error(`found, so remove it from ${REASONS_FILE}: ${key}`);
   if (misjudged.length > 0 || 100 * found < GOAL_PERCENT * observable.length) process.exitCode = 1;

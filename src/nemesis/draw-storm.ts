@@ -3,35 +3,50 @@
 import type { Random } from '../workloads/random.ts';
 import { drawFault, type FaultField, isDrawable } from './draw-fault.ts';
 import { STARTUP_MICROS } from './draw-faults.ts';
+import type { FaultModel } from './fault-model.ts';
 import type { Fault, FaultKind } from './faults/catalogue.ts';
+import { separate } from './faults/partition.ts';
+import type { Grudge } from './partition-shapes.ts';
 import type { Preset } from './preset.ts';
 import { keepWithinFaultModel } from './within-fault-model.ts';
 
 /** Each round of seeds begins with mixes, so that a short campaign meets as many kinds as possible. */
-const SEEDS_PER_ROUND = 25;
 const MIXES_PER_ROUND = 15;
 
-const THEMES = ['roles', 'writes', 'rare writes', 'writes', 'roles'] as const;
+/** The storms of a round. Under `roles for good`, the last servers to fail never return. */
+const THEMES = [
+  ...(['writes', 'messages', 'writes', 'roles', 'roles for good'] as const),
+  ...(['writes', 'messages', 'writes', 'messages', 'roles for good'] as const),
+];
 
 type Aim = Pick<Preset, 'scopes' | 'shapes'>;
 
-const EVERYWHERE: Aim = { scopes: ['all'], shapes: [] };
+const EVERYWHERE: Aim = { scopes: ['all'], shapes: ['random-node'] };
 const AT_ROLES: Aim = {
   scopes: ['primaries', 'node'],
-  shapes: ['primaries', 'primaries', 'random-node', 'halves', 'one-way', 'link', 'primaries'],
+  shapes: ['primaries', 'primaries', 'random-node', 'halves', 'one-way', 'link', 'replicas', 'replicas', 'zone'],
 };
+
+function themeOf(seed: number): (typeof THEMES)[number] | undefined {
+  return THEMES[((seed - 1) % (MIXES_PER_ROUND + THEMES.length)) - MIXES_PER_ROUND];
+}
+
+/** Whether only a core heals after the storm of a seed. A full heal hides a failover that never completes. */
+export function stormHealsCoreOnly(seed: number, { hasPermanentFaults = false }: FaultModel): boolean {
+  return hasPermanentFaults && themeOf(seed) === 'roles for good';
+}
 
 /** The storm of a seed. Empty if the seed has none, or the fault model allows none. */
 export function drawStorm(random: Random, field: FaultField): readonly Fault[] {
   const { seed = 1, faultModel } = field;
-  if ((seed - 1) % SEEDS_PER_ROUND < MIXES_PER_ROUND) return [];
+  const theme = themeOf(seed);
+  if (theme === undefined) return [];
   const storm = new Storm(random, field);
   const mayCutPower = storm.allows('power-loss') && faultModel.powerLossesAtOnce === undefined;
-  const theme = mayCutPower ? THEMES[seed % THEMES.length] : 'roles';
-  if (theme === 'writes') storm.loseWrites();
-  if (theme === 'rare writes') storm.loseRareWrites();
-  if (theme === 'roles' || random.percent(theme === 'writes' ? 25 : 60)) storm.changeRoles();
-  if (storm.faults.length > 0) storm.addBackground();
+  if (theme === 'writes' && mayCutPower) storm.loseWrites();
+  else if (theme === 'writes' || theme === 'messages') storm.loseMessages();
+  if (storm.faults.length === 0 || random.percent(theme === 'writes' ? 30 : 60)) storm.changeRoles();
+  if (storm.faults.length > 0) storm.addBackground(!stormHealsCoreOnly(seed, faultModel));
   return keepWithinFaultModel(
     storm.faults.toSorted((a, b) => a.atMicros - b.atMicros),
     faultModel,
@@ -58,14 +73,18 @@ class Storm {
     const { healMicros } = this.#field;
     for (let at = STARTUP_MICROS + random.below(1_000_000); at < healMicros;) {
       const targets = this.#drawVictims();
-      const micros = Math.min(random.between(300_000, 1_500_000), healMicros - at - 1);
-      // A stall holds a request at its first sync. A slow disk lets it reach the later ones.
-      if (random.percent(55)) this.#add('stalled-disk', at, micros + 1, { targets });
-      else this.#add('slow-disk', at, micros + 1, { targets, micros: random.between(30_000, 250_000) });
+      // A stall holds a request at its first sync. The other faults let it reach the later ones.
+      const kind = random.pick(['stalled-disk', 'slow-disk', 'selective-stall'] as const);
+      const maxStallMicros = kind === 'selective-stall' ? 3_500_000 : 1_500_000;
+      const micros = Math.min(random.between(300_000, maxStallMicros), healMicros - at - 1);
+      const delay = kind === 'slow-disk' && { micros: random.between(30_000, 250_000) };
+      this.#add(kind, at, micros + 1, { targets, ...delay });
       // A restarted process reads records that are not durable yet.
-      if (random.percent(20)) this.#add('crash', at + (micros >> 1), 1_000, { targets });
+      if (random.percent(35)) this.#add('crash', at + (micros >> 1), 1_000, { targets });
       at += micros;
-      for (const target of [targets.slice(0, 1), targets.slice(1)]) {
+      // If all servers restart, one that has lost records is as likely to lead as the others.
+      const victims = random.percent(30) ? random.shuffle(this.#field.targetsOf('power-loss')) : targets;
+      for (const target of [victims.slice(0, 1), victims.slice(1)]) {
         // A server that returns late cannot repair what the others have lost.
         const maxMicros = target.length === 1 && random.percent(30) ? 2_000_000 : 100_000;
         this.#add('power-loss', at, random.between(5_000, maxMicros), { targets: target });
@@ -74,12 +93,18 @@ class Storm {
     }
   }
 
-  loseRareWrites(): void {
-    const fields = {
-      holdMicros: this.#random.pick([100_000, 600_000]),
-      outageMicros: this.#random.pick([100_000, 2_000_000]),
-    };
-    this.#add('mid-write-power-loss', STARTUP_MICROS, this.#field.healMicros - STARTUP_MICROS, fields);
+  /** Some steps of the protocol fail for longer than clients retry. Often a leader then fails before it can repeat them. */
+  loseMessages(): void {
+    if (!this.allows('selective-loss')) return;
+    const random = this.#random;
+    const servers = this.#field.targetsOf('selective-loss');
+    for (let at = STARTUP_MICROS + random.below(1_000_000); at < this.#field.healMicros;) {
+      const micros = random.between(500_000, 3_000_000);
+      this.#add('selective-loss', at, micros + 1, { targets: random.percent(60) ? servers : this.#drawVictims() });
+      at += micros;
+      if (random.percent(60)) this.#depose(at, random.between(500_000, 2_000_000));
+      at += random.below(1_500_000);
+    }
   }
 
   /** Servers are away for about as long as a failover takes. Most keep their memory, and later regain their roles. */
@@ -87,7 +112,7 @@ class Storm {
     const random = this.#random;
     for (let at = STARTUP_MICROS + random.below(1_500_000); at < this.#field.healMicros;) {
       const micros = random.between(500_000, random.percent(15) ? 4_000_000 : 2_000_000);
-      this.#add(random.pick(['partition', 'partition', 'partition', 'pause', 'crash']), at, micros, {}, AT_ROLES);
+      this.#depose(at, micros);
       // A second fault during the failover interrupts it.
       if (random.percent(25))
         this.#add(
@@ -102,13 +127,23 @@ class Storm {
   }
 
   /** Repeated requests meet pending writes, and operators move roles. */
-  addBackground(): void {
+  addBackground(mayRemoveCopies: boolean): void {
     const random = this.#random;
     const { healMicros } = this.#field;
     for (const kind of ['duplication', 'leader-transfer'] as const)
       if (random.percent(60)) this.#add(kind, STARTUP_MICROS, healMicros - STARTUP_MICROS);
-    for (const kind of ['loss', 'reordering', 'slow-disk', 'membership-change', 'disk-loss'] as const)
+    const removals = mayRemoveCopies ? (['membership-change', 'disk-loss'] as const) : [];
+    for (const kind of ['loss', 'reordering', 'slow-disk', ...removals] as const)
       if (random.percent(25)) this.#add(kind, STARTUP_MICROS + random.below(healMicros), healMicros >> 2);
+  }
+
+  #depose(atMicros: number, micros: number): void {
+    const way = this.#random.pick(['partition', 'partition', 'partition', 'pause', 'crash', 'freeze'] as const);
+    if (way !== 'freeze') return this.#add(way, atMicros, micros, {}, AT_ROLES);
+    // A server that wakes up alone meets its clients before it hears of its successor.
+    const [victim = '', ...others] = this.#random.shuffle(this.#field.topology.servers.map(({ name }) => name));
+    this.#add('pause', atMicros, micros, { targets: [victim] });
+    this.#add('partition', atMicros, micros + 200_000, { shape: 'random-node', grudge: separate([[victim], others]) });
   }
 
   #drawVictims(): readonly string[] {
@@ -126,7 +161,12 @@ class Storm {
     kind: FaultKind,
     atMicros: number,
     durationMicros: number,
-    fields: { readonly targets?: readonly string[]; readonly micros?: number; readonly holdMicros?: number } = {},
+    fields: {
+      readonly targets?: readonly string[];
+      readonly micros?: number;
+      readonly shape?: 'random-node';
+      readonly grudge?: Grudge;
+    } = {},
     aim = EVERYWHERE,
   ): void {
     if (!this.allows(kind) || atMicros >= this.#field.healMicros) return;

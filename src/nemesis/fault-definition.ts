@@ -95,9 +95,9 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly family?: FaultFamily;
   /**
    * Frequency in the preset `everything`. `outside-fault-model` kinds appear only on request, since every fault model
-   * excludes them.
+   * excludes them. For `storms`, see `drawStorm`.
    */
-  readonly frequency: 'common' | 'rare' | 'outside-fault-model';
+  readonly frequency: 'common' | 'rare' | 'storms' | 'outside-fault-model';
   /** Style on timelines. `waiting` faults have no effect until their condition occurs. */
   readonly group: 'network' | 'process' | 'clock' | 'messages' | 'waiting';
   /** State of the targets during the fault: down, paused, or running intermittently. Default: running. */

@@ -16,6 +16,8 @@ export interface Preset {
   readonly cuts?: readonly Grudge[];
   /** Whether each run enables a random subset of the kinds (swarm testing, Groce et al., ISSTA 2012). */
   readonly isSwarm: boolean;
+  /** Whether some seeds of a model have a storm instead. See `drawStorm`. */
+  readonly hasStorms?: true;
   /** Whether faults come in episodes with time for work between them. `gapMicros` is then the shortest such time. */
   readonly hasEpisodes?: true;
   /** Whether the faults hit the first start of the services, with their migrations, instead of their operations. */
@@ -275,6 +277,7 @@ export const PRESETS: readonly (Preset & { readonly name: PresetName })[] = [
     scopes: ['node', 'node', 'minority', 'majority', 'zone', 'region', 'primaries', 'all'],
     shapes: ALL_SHAPES,
     isSwarm: true,
+    hasStorms: true,
     gapMicros: 3_000_000,
   },
 ];

@@ -123,6 +123,8 @@ export interface Step {
         | 'lost-call'
         | 'stalled-call'
         | 'truncated-file'
+        | 'selective-loss'
+        | 'selective-stall'
       )
     | (string & {});
   /**

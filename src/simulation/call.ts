@@ -10,8 +10,10 @@ export class Call extends Future<unknown> {
   /** The kind of the request, and the number of its copies that have arrived. */
   kind = '';
   deliveries = 0;
-  /** Assertions of the callee that run when it replies, by the name of a log. */
-  replyChecks: Map<string, () => void> | undefined = undefined;
+  /** Assertions of the callee that run when it replies. */
+  replyChecks: (() => void)[] | undefined = undefined;
+  /** See `Host.assertDurableReply`. */
+  checksNextRecord = false;
 
   constructor(kernel: Scheduler, caller: Node, callee: Node) {
     super(kernel);

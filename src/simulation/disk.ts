@@ -34,8 +34,8 @@ interface Log {
   /** Number of appends ever, and of those for which a sync has reported success. */
   appends: number;
   syncedAppends: number;
-  /** The generation of the disk in which no sync of this log completes. */
-  heldIn: number;
+  /** Number of records that a program may count as durable. It exceeds `durable` after a truncation, or if syncs lie. */
+  synced: number;
 }
 
 /** The reach of a sync: a whole log by its name, or its first records. */
@@ -79,7 +79,8 @@ export class Disk {
   #generation = 0;
   /** The generation in which the periodic write-back runs. */
   #writingBackIn = -1;
-  #stalls = 0;
+  /** The log of each stall; undefined for the whole disk. */
+  readonly #stalls: (string | undefined)[] = [];
   /** Completions of syncs that wait for the end of a stall. */
   #stalled: (() => void)[] = [];
   readonly #label: number;
@@ -113,6 +114,7 @@ export class Disk {
     if (this.#refuse()) return;
     const log = this.#open(name);
     log.shadow ??= { version: log.version, records: log.records.slice(0, log.durable) };
+    log.synced = sharedLength(log.records, records, log.synced);
     log.records = records.map((record) => this.#kernel.share(record));
     log.durable = 0;
     log.version++;
@@ -144,10 +146,9 @@ export class Disk {
     const latency = SYNC_MIN_MICROS + this.#random.exponential(SYNC_MEAN_MICROS, label, SYNC) + this.slowMicros;
     const isLie = this.lyingSyncFaults > 0;
     const finish = (): void => {
-      if (this.#stalls > 0) return void this.#stalled.push(finish);
+      if (this.#isStalled(reached)) return void this.#stalled.push(finish);
       if (generation !== this.#generation) return;
-      if (reached.some(({ log }) => log.heldIn === generation)) return;
-      for (const { log, appends } of reached) log.syncedAppends = Math.max(log.syncedAppends, appends);
+      reached.forEach(markSynced);
       if (!isLie) reached.forEach(markDurable);
       done.resolve(true);
     };
@@ -186,27 +187,27 @@ export class Disk {
     return (bound) => this.#random.below(bound, label, UNSYNCED + position++);
   }
 
-  /** Returns a test of whether a sync has covered all appends to a log so far. */
+  /** Returns a test of whether a sync has covered all appends to a log so far. @throws RangeError for an unknown log */
   watchSync(name: string): () => boolean {
-    const log = this.#open(name);
+    const log = this.#logs.get(name);
+    if (log === undefined) throw new RangeError(`unknown log "${name}". Written: ${[...this.#logs.keys()].join(', ')}`);
     const { appends } = log;
     return () => log.syncedAppends >= appends;
   }
 
-  /** No sync of this log completes before the next power loss. */
-  holdSyncs(name: string): void {
-    this.#open(name).heldIn = this.#generation;
+  /** Number of the first records of a log for which a sync has reported success. */
+  syncedLength(name: string): number {
+    return this.#logs.get(name)?.synced ?? 0;
   }
 
-  /** Stalls the disk: no sync completes. Each `beginStall` needs its own `endStall`. */
-  beginStall(): void {
-    this.#stalls++;
+  /** Stalls one log or the whole disk: no sync of it completes. Each `beginStall` needs its own `endStall`. */
+  beginStall(log?: string): void {
+    this.#stalls.push(log);
   }
 
-  /** Ends one stall. After the last one, the waiting syncs complete. */
-  endStall(): void {
-    this.#stalls = Math.max(0, this.#stalls - 1);
-    if (this.#stalls > 0) return;
+  /** Ends one stall. The syncs that wait for no other one complete. */
+  endStall(log?: string): void {
+    if (this.#stalls.includes(log)) this.#stalls.splice(this.#stalls.indexOf(log), 1);
     const stalled = this.#stalled;
     this.#stalled = [];
     for (const finish of stalled) finish();
@@ -231,25 +232,25 @@ export class Disk {
       this.wipe();
       restoreFiles?.();
       for (const [name, records] of logs)
-        Object.assign(this.#open(name), { records: [...records], durable: records.length });
+        Object.assign(this.#open(name), { records: [...records], durable: records.length, synced: records.length });
     };
   }
 
-  /** Loses power: a random number of each log's unsynced records is kept, the oldest first. */
+  /** Loses power: a random number of each log's unsynced records is kept, the oldest first. A stalled log keeps none. */
   losePower(label: number): void {
     this.files?.losePower(label);
     this.#generation++;
     let position = 0;
-    for (const log of this.#logs.values()) {
+    for (const [name, log] of this.#logs) {
       const isOld = log.shadow !== undefined && this.#random.below(2, label, UNSYNCED + position++) === 0;
       if (log.shadow !== undefined && isOld) log.records = [...log.shadow.records];
       else {
         let kept = log.shadow === undefined ? log.durable : log.replacedLength;
-        while (kept < log.records.length && this.#random.below(3, label, UNSYNCED + position++) === 0) kept++;
+        const written = this.#stalls.includes(name) ? kept : log.records.length;
+        while (kept < written && this.#random.below(3, label, UNSYNCED + position++) === 0) kept++;
         log.records = log.records.slice(0, kept);
       }
-      log.durable = log.records.length;
-      log.shadow = undefined;
+      markRecovered(log);
     }
   }
 
@@ -258,8 +259,7 @@ export class Disk {
     this.#generation++;
     for (const log of this.#logs.values()) {
       log.records = log.shadow === undefined ? log.records.slice(0, log.durable) : [...log.shadow.records];
-      log.durable = log.records.length;
-      log.shadow = undefined;
+      markRecovered(log);
     }
   }
 
@@ -279,7 +279,11 @@ export class Disk {
 
   /** Whether a fault makes syncs slow, or stalls them. */
   get isDelaying(): boolean {
-    return this.slowMicros > 0 || this.#stalls > 0;
+    return this.slowMicros > 0 || this.#stalls.length > 0;
+  }
+
+  #isStalled(extents: readonly Extent[]): boolean {
+    return this.#stalls.some((name) => name === undefined || extents.some(({ log }) => log === this.#logs.get(name)));
   }
 
   #extentOf(scope: SyncScope): Extent {
@@ -307,7 +311,7 @@ export class Disk {
         damagedFrom: Infinity,
         appends: 0,
         syncedAppends: 0,
-        heldIn: -1,
+        synced: 0,
       };
       this.#logs.set(name, log);
     }
@@ -323,6 +327,25 @@ interface Extent extends Pick<Log, 'version' | 'records' | 'appends'> {
 
 function extentOf(log: Log): Extent {
   return { log, version: log.version, records: log.records, length: log.records.length, appends: log.appends };
+}
+
+/** After a power loss, all remaining records are on the disk. */
+function markRecovered(log: Log): void {
+  log.durable = log.synced = log.records.length;
+  log.syncedAppends = log.appends;
+  log.shadow = undefined;
+}
+
+function markSynced({ log, records, length, appends }: Extent): void {
+  log.syncedAppends = Math.max(log.syncedAppends, appends);
+  log.synced = Math.max(log.synced, sharedLength(records, log.records, length));
+}
+
+/** Length of the common prefix of two versions of a log, up to `max`. */
+function sharedLength(one: readonly unknown[], other: readonly unknown[], max: number): number {
+  if (one === other) return max;
+  const differing = one.findIndex((record, i) => record !== other[i]);
+  return differing < 0 ? max : Math.min(max, differing);
 }
 
 /**
@@ -345,6 +368,7 @@ function markDurable({ log, version, records, length }: Extent): void {
 function cutAtDamage(log: Log): void {
   log.records = log.records.slice(0, log.damagedFrom);
   log.durable = Math.min(log.durable, log.records.length);
+  log.synced = Math.min(log.synced, log.records.length);
   log.replacedLength = Math.min(log.replacedLength, log.records.length);
   log.damagedFrom = Infinity;
 }

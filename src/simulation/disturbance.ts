@@ -16,6 +16,8 @@ export interface Disturbance {
   readonly from: ReadonlySet<string>;
   readonly to: ReadonlySet<string>;
   readonly lossPerMillion?: number;
+  /** Selects the messages to disturb. The kind of a reply is that of its request. Default: all. */
+  readonly selects?: (kind: string, isReply: boolean) => boolean;
   /** Whether only replies are disturbed. */
   readonly hitsRepliesOnly?: boolean;
   /** Probability that a TCP connection breaks inside a reply. */
@@ -47,6 +49,7 @@ export interface Disturbance {
 export interface DisturbedMessage {
   readonly link: string;
   readonly label: number;
+  readonly kind: string;
   readonly isReply: boolean;
   readonly nowMicros: number;
   readonly undisturbedMicros: number;
@@ -58,12 +61,13 @@ export interface DisturbedMessage {
 export function disturbedArrivals(
   random: KeyedRandom,
   disturbances: readonly Disturbance[],
-  { link, label, isReply, nowMicros, undisturbedMicros, releaseMicros }: DisturbedMessage,
+  { link, label, kind, isReply, nowMicros, undisturbedMicros, releaseMicros }: DisturbedMessage,
 ): readonly number[] {
   let delay = undisturbedMicros;
   const copyDelays: number[] = [];
   for (const disturbance of disturbances) {
     if (disturbance.hitsRepliesOnly === true && !isReply) continue;
+    if (disturbance.selects?.(kind, isReply) === false) continue;
     const { lossPerMillion = 0, duplicatePerMillion = 0, reorderPerMillion = 0, stretchPerMillion = 0 } = disturbance;
     const { reorderMicros = 0, delayMicros = 0, stretchFactor = 1, occupiesMicros = 0 } = disturbance;
     const { copies = 1, copyMicros = 10 * undisturbedMicros } = disturbance;

@@ -31,7 +31,6 @@ export class Host<in P extends Message = never> {
   readonly #simulation: World;
   readonly #node: Node;
   readonly #broken = new Set<string>();
-  readonly #durableReplies = new Map<string, readonly string[] | 'all'>();
 
   constructor(simulation: World, node: Node) {
     this.name = node.name;
@@ -169,26 +168,40 @@ export class Host<in P extends Message = never> {
 
   append(log: string, record: unknown): void {
     this.#node.disk.append(log, record);
-    const kinds = this.#durableReplies.get(log);
-    const call = this.#simulation.kernel.serving;
-    if (kinds === undefined || !(call instanceof Call) || call.replyChecks?.has(log) === true) return;
-    // A program that starts between two events does not serve the call of the last one.
-    if (call.callee !== this.#node || call.deliveries === 0) return;
-    if (kinds !== 'all' && !kinds.includes(call.kind)) return;
-    const isSynced = this.#node.disk.watchSync(log);
-    (call.replyChecks ??= new Map()).set(log, () =>
-      this.always(isSynced(), 'a reply waits for the sync of its record', () => ({ request: call.kind, log, record })),
-    );
+    const call = this.#servedCall;
+    if (call?.checksNextRecord !== true) return;
+    call.checksNextRecord = false;
+    this.assertDurableReply(log);
   }
 
   /**
-   * Asserts that the first record which a request appends to this log is synced before the request is answered. This
-   * needs no power loss, whose damage replication often hides.
+   * Asserts that the current request is answered only after a sync. This needs no power loss, whose damage replication
+   * often hides. Requests that the network has duplicated are not checked.
    *
-   * @param kinds the kinds of requests to which this applies
+   * @param log the sync must cover all its records so far, which a read or a retry relies on. Default: it must cover the
+   *   next record that the request appends.
+   * @throws RangeError for a log that was never written
    */
-  assertDurableReplies(log: string, kinds: readonly string[] | 'all' = 'all'): void {
-    this.#durableReplies.set(log, kinds);
+  assertDurableReply(log?: string): void {
+    const call = this.#servedCall;
+    if (call === undefined || this.#node.isFailing) return;
+    if (log === undefined) return void (call.checksNextRecord = true);
+    const isSynced = this.#node.disk.watchSync(log);
+    (call.replyChecks ??= []).push(() =>
+      this.always(isSynced(), 'a reply waits for the sync of its record', () => ({ request: call.kind, log })),
+    );
+  }
+
+  /** Asserts that a sync has covered the first `length` records of a log, for code that keeps such a count. */
+  assertSynced(log: string, length: number): void {
+    const synced = this.#node.disk.syncedLength(log);
+    this.always(length <= synced, 'only synced records count as durable', () => ({ log, length, synced }));
+  }
+
+  get #servedCall(): Call | undefined {
+    const call = this.#simulation.kernel.serving;
+    // A program that starts between two events does not serve the call of the last one.
+    return call instanceof Call && call.callee === this.#node && call.deliveries > 0 ? call : undefined;
   }
 
   replace(log: string, records: readonly unknown[]): void {

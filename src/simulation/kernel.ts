@@ -9,7 +9,8 @@ import type { Node } from './node.ts';
 import { freezePlainData } from './plain-data.ts';
 import { describeEvent, EVENT_NAMES, EventKind, QueuedEvent } from './queued-event.ts';
 import type { Message } from './request.ts';
-import { NO_TIMEOUT, type Pending, type Scheduler, type Task, TaskRunner, type WaitTally } from './task.ts';
+import { Tally } from './tally.ts';
+import { NO_TIMEOUT, type Pending, type Scheduler, type Task, TaskRunner } from './task.ts';
 import { Timer } from './timer.ts';
 import type { Trace } from './trace.ts';
 
@@ -36,7 +37,7 @@ export class Kernel implements Scheduler {
   readonly digest: Digest = new Digest();
   readonly ring: EventRing = new EventRing(REMEMBERED_EVENTS);
   readonly coverage: Coverage = new Coverage();
-  readonly tally: WaitTally = { unstarted: 0 };
+  readonly tally: Tally = new Tally();
   readonly trace: Trace | undefined;
   /** Set before the run, to apply planned deviations or to watch its progress. */
   hooks: EventHooks | undefined = undefined;
@@ -243,6 +244,7 @@ export class Kernel implements Scheduler {
     this.#cause = mix(label, kind);
     this.#effects = 0;
     this.#serving = kind === EventKind.Deliver ? (event.value as Pending | undefined) : undefined;
+    this.tally.countStep();
     this.trace?.beginEvent();
     if (isMessage) this.network.deliver(event);
     else if (kind === EventKind.Action) (event.subject as () => void)();

@@ -151,7 +151,7 @@ export class Network {
     const kernel = this.#kernel;
     const packet = to.os === undefined ? undefined : (content as Packet);
     const isReply = packet === undefined ? kind === EventKind.Reply : packet.kind === 'data' && packet.isFromServer;
-    const arrivals = this.arrivals(from, to, identity, kernel.nowMicros, isReply);
+    const arrivals = this.arrivals(from, to, identity, kernel.nowMicros, isReply, call?.kind ?? kindOf(kind, content));
     if (arrivals === CLOGGED) {
       this.#clogged.push(new QueuedEvent(kind, to, identity, content, from, call));
       return;
@@ -183,7 +183,7 @@ export class Network {
    * Decides when the copies of a message arrive. `label` keys the random decisions. The result is valid until the next
    * call.
    */
-  arrivals(from: Node, to: Node, label: number, nowMicros = 0, isReply = false): Arrivals {
+  arrivals(from: Node, to: Node, label: number, nowMicros = 0, isReply = false, kind = ''): Arrivals {
     if (from === to && this.model === undefined) return LOOPED_BACK;
     const { link, latency } = this.#route(from, to);
     if (link.cuts > 0) return LOST;
@@ -193,7 +193,7 @@ export class Network {
     if (this.priorities !== undefined) delay += this.priorities.delayMicros(from, to, nowMicros);
     if (link.disturbances.length > 0) {
       const { releaseMicros } = this;
-      const message = { link: link.name, label, isReply, nowMicros, undisturbedMicros: delay, releaseMicros };
+      const message = { link: link.name, label, kind, isReply, nowMicros, undisturbedMicros: delay, releaseMicros };
       return this.#inOrder(link, nowMicros, disturbedArrivals(random, link.disturbances, message), delay);
     }
     if (this.isOrdered) return this.#inOrder(link, nowMicros, [delay], delay);

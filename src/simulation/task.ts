@@ -1,3 +1,5 @@
+import type { Tally } from './tally.ts';
+
 /** A reply or the result of a task, which may not have arrived yet. Tasks need no more of a `Future`. */
 export interface Pending {
   readonly isDone: boolean;
@@ -11,15 +13,10 @@ interface Owner {
 
 /** The part of the kernel that waits use. Each method ignores a task that is no longer in the given wait. */
 export interface Scheduler {
-  readonly tally: WaitTally;
+  readonly tally: Tally;
   scheduleResume(runner: TaskRunner, waitNumber: number, value: unknown): void;
   scheduleTimeout(runner: TaskRunner, waitNumber: number, micros: number): void;
   resume(runner: TaskRunner, waitNumber: number, value: unknown): void;
-}
-
-/** Number of waits that were created but not yielded, to detect a forgotten `yield*`. */
-export interface WaitTally {
-  unstarted: number;
 }
 
 /** The replies or results that a wait still needs, for the report of blocked tasks. */
@@ -40,12 +37,13 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   done = false;
   /** The wait itself while it is yielded; then its result. */
   value: unknown = undefined;
-  readonly #tally: WaitTally;
+  readonly #tally: Tally;
   #isYielded = false;
 
-  constructor(tally: WaitTally) {
+  constructor(tally: Tally) {
     this.#tally = tally;
     tally.unstarted++;
+    tally.countStep();
   }
 
   [Symbol.iterator](): Iterator<Wait<unknown>, T, unknown> {

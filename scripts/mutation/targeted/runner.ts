@@ -8,9 +8,6 @@ import { CACHE } from '../try-mutant.ts';
 import type { Job, Result } from './runtime.ts';
 import { type Site, withSwitches } from './site.ts';
 
-/** Ends a loop that takes no steps which the thread could count. */
-const TIMEOUT_MILLIS = 30_000;
-
 /** Runs one job at a time. Results are kept on disk for as long as the code is unchanged. */
 export class Runner {
   readonly #path: string;
@@ -46,12 +43,11 @@ export class Runner {
     const resourceLimits = { maxOldGenerationSizeMb: 1_024, maxYoungGenerationSizeMb: 192 };
     this.#worker ??= new Worker(`${this.#path}.mjs`, { resourceLimits });
     this.#worker.postMessage(job, []);
-    const signal = AbortSignal.timeout(TIMEOUT_MILLIS);
     try {
-      return (await once(this.#worker, 'message', { signal }))[0] as Result;
+      return (await once(this.#worker, 'message'))[0] as Result;
     } catch (error) {
       await this.close();
-      return { outcome: signal.aborted ? 'timeout' : 'error', cause: String(error) };
+      return { outcome: 'error', cause: String(error) };
     }
   }
 }

@@ -1,5 +1,6 @@
 // The thread that runs the models with switches. It stays warm, since a new one costs as much as dozens of runs.
 import { parentPort } from 'node:worker_threads';
+import { HistoryError } from '../../../src/history/history-error.ts';
 import { SimulationError } from '../../../src/runners/run-phases.ts';
 import { tuneV8 } from '../../../src/search/engine/engine.ts';
 import { Disk } from '../../../src/simulation/disk.ts';
@@ -16,18 +17,14 @@ export interface Job {
 }
 
 export interface Result {
-  readonly outcome: 'black-box' | 'white-box' | 'error' | 'timeout' | 'survived';
+  readonly outcome: 'black-box' | 'white-box' | 'livelock' | 'error' | 'timeout' | 'survived';
   /** The violated guarantee or the error. */
   readonly cause?: string;
   /** For the correct system: the mutants that could have changed the run. */
   readonly reached?: readonly string[];
 }
 
-/** Steps of tasks and passed switches. Correct runs take a small fraction of this. */
-const MAX_STEPS = 500_000;
-
 let active: string | null = null;
-let steps = 0;
 let kernel: Kernel;
 let node: Node;
 const reached = new Set<string>();
@@ -37,7 +34,6 @@ const mutation = {
   hasWritten: false,
 
   isOn(key: string): boolean {
-    countStep();
     if (active === null) reached.add(key);
     return key === active;
   },
@@ -54,10 +50,6 @@ const mutation = {
   },
 };
 
-function countStep(): void {
-  if (++steps > MAX_STEPS) throw new RangeError('too many steps');
-}
-
 /** Calls a listener before each call of a method. Not every site has a host in scope that could supply the same facts. */
 function watch<T extends object>(prototype: T, method: keyof T, listener: (self: T) => void): void {
   const original = prototype[method] as (...args: unknown[]) => unknown;
@@ -70,7 +62,7 @@ function watch<T extends object>(prototype: T, method: keyof T, listener: (self:
 }
 
 function run({ system, seed, mutant }: Job): Result {
-  [active, steps] = [mutant, 0];
+  active = mutant;
   reached.clear();
   try {
     const { guarantees } = simulatePlan(drawPlan({ system, seed })).result.claimResult;
@@ -79,17 +71,21 @@ function run({ system, seed, mutant }: Job): Result {
     if (found === undefined) return { outcome: 'survived', reached: [...reached] };
     return { outcome: found.evidence === 'black-box' ? 'black-box' : 'white-box', cause: found.name };
   } catch (error) {
-    if (!(error instanceof SimulationError)) throw error;
-    return { outcome: steps > MAX_STEPS ? 'timeout' : 'error', cause: error.message.split('\n')[0]! };
+    if (!(error instanceof SimulationError || error instanceof HistoryError)) throw error;
+    return {
+      outcome: (['livelock', 'timeout'] as const).find((word) => error.message.startsWith(word)) ?? 'error',
+      cause: error.message.split('\n')[0]!,
+    };
   }
 }
 
+// A correct run takes a fraction of a second.
+process.env['CAPCHECK_MAX_STEP_SECONDS'] = '15';
 tuneV8();
 Object.assign(globalThis, { mutation });
 watch(Kernel.prototype, 'runUntil', (self) => (kernel = self));
 watch(Disk.prototype, 'append', () => (mutation.hasWritten = true));
 watch(TaskRunner.prototype, 'resume', (self) => {
-  countStep();
   node = self.node as Node;
   mutation.hasWritten = false;
 });

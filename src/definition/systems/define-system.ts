@@ -25,7 +25,7 @@ import { checkOverride, membersOf } from './overrides.ts';
 import type { System, SystemPlan } from './system.ts';
 
 const DEFAULT_FAULT_MODEL: FaultModel = {
-  faults: ['partition', 'crash', 'power-loss', 'pause', 'loss', 'duplication', 'reordering', 'delay'],
+  faults: ['partition', 'crash', 'power-loss', 'pause', 'loss', 'selective-loss', 'duplication', 'reordering', 'delay'],
   clockOffsetMicros: 0,
   clockDriftPpm: 0,
   disksLost: 0,
@@ -113,6 +113,7 @@ export function defineSystem<Mechanisms extends object = object>(
   };
   checkRunner(system);
   checkUpgrade(system);
+  checkMaxSteps(system);
   checkNames(system);
   checkReferences(system);
   return system;
@@ -218,6 +219,13 @@ function checkUpgrade({ name, upgrade, runner }: System): void {
     throw new TypeError(`${name} has an "upgrade", which a system with its own runner cannot deploy.`);
   const methods = ['restart', 'hot-swap'];
   if (!methods.includes(upgrade.by)) throw new UnknownNameError('upgrade.by', upgrade.by, methods);
+}
+
+function checkMaxSteps({ name, maxSteps, runner }: System): void {
+  if (maxSteps === undefined) return;
+  if (runner !== undefined)
+    throw new TypeError(`${name} has "maxSteps", which a system with its own runner cannot apply.`);
+  if (!(maxSteps > 0)) throw new TypeError(`"maxSteps" of ${name} must be a positive number, not ${maxSteps}.`);
 }
 
 function checkNames({ name: system, variants, presets = [], incidents = [], faults = [] }: System): void {

@@ -102,6 +102,11 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly incidents?: readonly Scenario[];
   /** False for a system that commands run only when it is named. */
   readonly runsByDefault?: boolean;
+  /**
+   * For a model: the number of events and waits after which a run fails as a livelock. Default: 5,000 for each operation,
+   * and at least a million.
+   */
+  readonly maxSteps?: number;
   /** The preset and the number of operations that commands use if none are given. Default: all presets, and 200. */
   readonly defaults?: { readonly preset: string; readonly operations: number };
   /** Conditions that `capcheck explain` removes in turn, besides faults and operations. */

@@ -44,6 +44,7 @@ export const CLAIM: Claim = {
     clockDriftPpm: 50_000,
     disksLost: 1,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

@@ -22,8 +22,6 @@ class QuorumOfOne extends CacheClient {
 }
 
 class NoJournal extends CacheServer {
-  protected override assertDurableJournal(): void {}
-
   // oxlint-disable-next-line require-yield -- the bug is that this task does not wait
   protected override *holdDurably(key: string, hints: Hints): Task<true> {
     const forRegions = hints.filter(([target]) => this.otherRegions.has(target));

@@ -50,6 +50,7 @@ export const CLAIM: Claim = {
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

@@ -80,7 +80,7 @@ export const VARIANTS: readonly VariantDefinition<ExpiryConfig>[] = [
     preset: 'power-flicker',
     overrides: [
       class extends Acceptor {
-        override assertDurableVotes(): void {}
+        override assertDurableVote(): void {}
 
         protected override *persist(record: AcceptorRecord): Task<void> {
           if (record.type === 'accept') this.write(record);

@@ -39,12 +39,14 @@ export const CLAIM: Claim = {
       'full-disk',
       'clock-rates',
       'leader-transfer',
+      'selective-loss',
     ],
     clockOffsetMicros: 0,
     clockDriftPpm: 50_000,
     disksLost: 0,
     powerLossesAtOnce: 1,
     settleMicros: 6_000_000,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

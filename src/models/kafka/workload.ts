@@ -48,7 +48,7 @@ export const WORKLOAD: SystemWorkload = {
   name: 'orders',
   ...VOCABULARY,
   guarantees: CLAIM.guarantees,
-  generator(random, { topology: { clients }, paceMicros }) {
+  generator(random, { topology: { clients }, paceMicros, count }) {
     const streams = clients.map(({ name }) => random.stream(name));
     const roles = reserve(clients.map(({ name }) => name).reverse(), [[WORKERS, 'worker']], 'user');
     const isWorker = (client: number): boolean => roles.get(clients[client]!.name) === 'worker';
@@ -64,7 +64,9 @@ export const WORKLOAD: SystemWorkload = {
       final(client) {
         if (isWorker(client))
           return Array.from({ length: FINAL_PROCESSING }, () => [...PROCESS, { thinkMicros: 10_000 }]);
-        return client < FINAL_READERS ? FINAL_READ : [];
+        if (client < FINAL_READERS) return FINAL_READ;
+        // Reads alone would not show a producer that the faults have left unusable.
+        return ORDERS.map((partition, i) => ['send', [['send', partition, (count + client) * MAX_BATCH + i]]]);
       },
     };
   },

@@ -55,6 +55,7 @@ export const CLAIM: Claim = {
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

@@ -30,6 +30,7 @@ export const CLAIM: Claim = {
     clockDriftPpm: 200,
     disksLost: 0,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

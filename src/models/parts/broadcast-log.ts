@@ -25,7 +25,6 @@ export class BroadcastLog<Entry> extends RelayLog<Entry> {
   constructor(host: Host, options: BroadcastLogOptions<Entry>) {
     super(host, options.name);
     this.#options = options;
-    this.markDurable(this.entries.length);
   }
 
   /**
@@ -35,6 +34,8 @@ export class BroadcastLog<Entry> extends RelayLog<Entry> {
    */
   *relay(server: string, heard?: () => void): Task<void> {
     const { feed, mark } = this.#options;
+    // Entries from before a crash may not be durable yet.
+    yield* this.settle();
     let restarts = -1;
     let sent = 0;
     for (;;) {

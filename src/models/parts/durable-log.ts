@@ -46,7 +46,12 @@ export class DurableLog<Entry> {
   }
 
   protected markDurable(length: number): void {
+    this.assertSynced(length);
     this.#durable = Math.max(this.#durable, length);
     this.progress.notify();
+  }
+
+  protected assertSynced(length: number): void {
+    this.host.assertSynced(this.name, length);
   }
 }

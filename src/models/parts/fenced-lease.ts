@@ -301,7 +301,6 @@ class LeaseVoter {
     this.#host = host;
     this.#lengthMicros = lengthMicros;
     this.#marginMicros = marginMicros;
-    host.assertDurableReplies(FILE);
     this.#bindsUntil = host.restarts > 0 ? host.now() + lengthMicros + marginMicros : 0;
     for (const record of host.read<VoterRecord>(FILE)) {
       if (record.type === 'lease-promise') this.promised = Math.max(this.promised, record.token);
@@ -338,7 +337,7 @@ class LeaseVoter {
   *promise(token: number): Task<void> {
     if (token <= this.#synced) return;
     this.promised = Math.max(this.promised, token);
-    this.#host.append(FILE, { type: 'lease-promise', token } satisfies VoterRecord);
+    this.#append({ type: 'lease-promise', token });
     yield* this.#host.sync(FILE);
     this.#synced = Math.max(this.#synced, token);
   }
@@ -351,7 +350,7 @@ class LeaseVoter {
     this.#bind(lengthMicros);
     yield* this.promise(token);
     if (lengthMicros > this.#lengthMicros) {
-      this.#host.append(FILE, { type: 'lease-bound', until: this.#bindsUntil } satisfies VoterRecord);
+      this.#append({ type: 'lease-bound', until: this.#bindsUntil });
       yield* this.#host.sync(FILE);
     }
     this.#verify(token);
@@ -362,10 +361,15 @@ class LeaseVoter {
     if (kept.token < this.promised) return { isOk: false, promised: this.promised };
     this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder', () => kept);
     this.promised = kept.token;
-    this.#host.append(FILE, { type: 'lease-kept', ...kept } satisfies VoterRecord);
+    this.#append({ type: 'lease-kept', ...kept });
     this.#remember(kept);
     yield* this.#host.sync(FILE);
     return { isOk: true, promised: kept.token };
+  }
+
+  #append(record: VoterRecord): void {
+    this.#host.assertDurableReply();
+    this.#host.append(FILE, record);
   }
 
   #verify(token: number): void {

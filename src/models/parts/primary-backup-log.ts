@@ -150,6 +150,7 @@ export class PrimaryBackupLog implements LeaseOwner {
     this.wal.write(from, records);
     this.#verifyCommitted();
     yield* this.wal.sync();
+    if (voter.promised === token) this.wal.assertSynced(from + records.length);
     return { isOk: true, length: from + records.length };
   }
 
@@ -339,14 +340,9 @@ class Primary {
     const onBoth = isStandbySynchronous ? Math.min(this.#synced, this.#replicated) : this.#synced;
     if (onBoth <= this.#committed) return;
     this.#committed = onBoth;
-    if (this.isOpen && this.#isCurrent) {
-      const { host, wal } = this.#log;
-      host.always(onBoth <= wal.length, 'only written records are committed', () => ({
-        onBoth,
-        walLength: wal.length,
-      }));
-      this.#log.lastCommitted = { token: wal.tokenBefore(onBoth), end: onBoth };
-    }
+    const { wal } = this.#log;
+    if (this.#isCurrent) wal.assertSynced(onBoth);
+    if (this.isOpen && this.#isCurrent) this.#log.lastCommitted = { token: wal.tokenBefore(onBoth), end: onBoth };
     this.#log.progress.notify();
   }
 

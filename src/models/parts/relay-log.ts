@@ -18,6 +18,8 @@ export abstract class RelayLog<Entry> extends DurableLog<Entry> {
   }
 
   protected batchFrom(position: number): readonly Entry[] {
-    return this.entries.slice(position, Math.min(this.durable, position + BATCH));
+    const batch = this.entries.slice(position, Math.min(this.durable, position + BATCH));
+    this.assertSynced(position + batch.length);
+    return batch;
   }
 }

@@ -25,7 +25,6 @@ export class WriteAheadLog {
 
   constructor(host: Host) {
     this.#host = host;
-    host.assertDurableReplies(FILE, ['replicate']);
   }
 
   get records(): readonly LogRecord[] {
@@ -52,6 +51,10 @@ export class WriteAheadLog {
   /** Waits until all records so far are durable. */
   sync(): Wait<true | undefined> {
     return this.#host.sync(FILE);
+  }
+
+  assertSynced(length: number): void {
+    this.#host.assertSynced(FILE, length);
   }
 
   /**

@@ -48,6 +48,7 @@ export const CLAIM: Claim = {
     clockDriftPpm: 80,
     disksLost: 0,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

@@ -31,7 +31,8 @@ export const CLAIM: Claim = {
     TRIGGER_DELIVERY,
     INDEX_AGREEMENT,
     replicaConvergence('replica-state', false),
-    drainedQueues({ observation: 'backlog' }),
+    // Buffers are emptied only into complete clusters.
+    drainedQueues({ observation: 'backlog', needsAllServers: true }),
     leaderRecovery({ maxFallbacks: 2 }),
     MINORITY_BUFFERS,
     LIVENESS,
@@ -43,6 +44,7 @@ export const CLAIM: Claim = {
     clockDriftPpm: 50_000,
     disksLost: 1,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

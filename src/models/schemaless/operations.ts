@@ -1,4 +1,5 @@
 import { type Fields, listText, phrase, plainValue, type Vocabulary } from 'capcheck/unstable/checkers';
+import { hashText } from 'capcheck/unstable/simulation';
 import { BACKLOG, REPLICA_STATE } from 'capcheck/unstable/parts';
 
 export const VOCABULARY: Vocabulary = {
@@ -51,4 +52,9 @@ function cellsText({ cells }: { cells: readonly Fields[] }): string {
   return (
     listText(cells.map(({ body, column, ref }) => `(${plainValue(body)}) ` + phrase`in ${column}/${ref}`)) || 'nothing'
   );
+}
+
+/** The shard of a row, as `move-shard` numbers it. */
+export function shardOfRow(row: string, shards: number): number {
+  return (hashText(row) >>> 0) % shards;
 }

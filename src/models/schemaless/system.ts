@@ -27,10 +27,12 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
     const isOfStorage = isDiskDamage(kind) || kind === 'rolling-upgrade';
     return servers.filter(({ votes }) => votes || !isOfStorage).map(({ name }) => name);
   },
-  /** All servers except one worker, because buffers are emptied only into complete clusters. */
-  drawCore: (random, { servers }) => {
-    const spare = random.pick(servers.filter(({ name }) => name.startsWith('worker')));
-    return servers.filter((server) => server !== spare).map(({ name }) => name);
+  /** All servers except one worker, and one server of each cluster. */
+  drawCore: (random, topology) => {
+    const names = topology.servers.map(({ name }) => name);
+    const workers = names.filter((name) => name.startsWith('worker'));
+    const spares = [workers, ...clustersOf(topology)].map((group) => random.pick(group));
+    return names.filter((name) => !spares.includes(name));
   },
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),

@@ -58,11 +58,14 @@ export const CLAIM: Claim = {
       'clock-rates',
       'slow-dependency',
       'hot-key',
+      'selective-loss',
+      'selective-stall',
     ],
     clockOffsetMicros: 400,
     clockDriftPpm: 1800,
     disksLost: 0,
     settleMicros: 0,
+    hasPermanentFaults: true,
   },
   outsideFaultModel: [
     {

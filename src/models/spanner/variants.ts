@@ -66,7 +66,7 @@ export const VARIANTS: readonly VariantDefinition<TimeConfig>[] = [
     preset: 'swizzle',
     overrides: [
       class extends Acceptor {
-        override assertDurableVotes(): void {}
+        override assertDurableVote(): void {}
 
         protected override *persist(record: AcceptorRecord): Task<void> {
           if (record.type === 'promise') this.write(record);

@@ -61,6 +61,8 @@ export const VARIANTS: readonly VariantDefinition[] = [
     preset: 'chaos-monkey',
     overrides: [
       class extends BroadcastLog<Change> {
+        protected override assertSynced(): void {}
+
         protected override *persist(): Task<void> {}
       },
     ],

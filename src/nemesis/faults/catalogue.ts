@@ -24,6 +24,7 @@ import * as midWrite from './mid-write-power-loss.ts';
 import * as partition from './partition.ts';
 import * as process from './process.ts';
 import * as restarts from './restarts.ts';
+import * as selective from './selective.ts';
 import * as sessions from './sessions.ts';
 import * as shutdown from './shutdown.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
@@ -47,6 +48,7 @@ type BuiltInFault = FaultsIn<
   | typeof partition
   | typeof process
   | typeof restarts
+  | typeof selective
   | typeof sessions
   | typeof shutdown
 >;
@@ -121,6 +123,8 @@ export const FAULTS: readonly AnyDefinition[] = [
   calls.LOST_CALL,
   calls.STALLED_CALL,
   diskDamage.TRUNCATED_FILE,
+  selective.SELECTIVE_LOSS,
+  selective.SELECTIVE_STALL,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
@@ -180,7 +184,15 @@ export function faultsOf(...families: readonly FaultFamily[]): readonly FaultKin
 
 /** Faults that every production store encounters, excluding disk damage. The basis of most fault models. */
 export const EVERYDAY_FAULTS: readonly FaultKind[] = [
-  ...(['partition', 'crash', 'power-loss', 'mid-write-power-loss', 'pause'] as const),
+  ...([
+    'partition',
+    'crash',
+    'power-loss',
+    'mid-write-power-loss',
+    'pause',
+    'selective-loss',
+    'selective-stall',
+  ] as const),
   ...(['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'] as const),
   ...faultsOf('message', 'link', 'load', 'process', 'disk-delay'),
 ];
@@ -210,6 +222,7 @@ export function supportsInSimulation(kind: FaultKind): true | string {
 
 /** `Runner.supports` of real code in the simulation. Some kinds only set a value that models read. */
 export function supportsForRealCode(kind: FaultKind): true | string {
+  if (kind === 'selective-loss' || kind === 'selective-stall') return 'only models have kinds of messages and records';
   return kind === 'hot-key' || kind === 'clock-uncertainty'
     ? 'only models can react to it'
     : supportsInSimulation(kind);

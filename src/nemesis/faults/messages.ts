@@ -48,7 +48,7 @@ function disturbing<const Kind extends string>(fault: Disturbing<Kind>): Message
   };
 }
 
-function disturbLinks(
+export function disturbLinks(
   { nodes, kernel: { network } }: Simulation,
   targets: readonly string[],
   disturbance: Omit<Disturbance, 'from' | 'to'>,

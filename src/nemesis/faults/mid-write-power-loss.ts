@@ -4,8 +4,8 @@ import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { FaultDefinition } from '../fault-definition.ts';
 import { atFileOperation } from '../file-operations.ts';
-import { holdSyncsOfRareWrites, STRUCK } from './held-syncs.ts';
 
+const STRUCK = 'fault mid-write strike';
 const LET_PASS = purposeOf('whether to strike');
 const STRIKE_DELAY = purposeOf('when to strike');
 /** Maximum number of rare writes to skip before a strike: the vulnerable write is often a later one. */
@@ -19,12 +19,11 @@ const RARITY = 6;
 
 /**
  * Waits for a write of a rare kind, and cuts the power of its server before the write is certainly durable; one server
- * at a time. Random power losses hit frequent writes often enough, but hardly ever rare ones. With `holdMicros`, see
- * `holdSyncsOfRareWrites`.
+ * at a time. Random power losses hit frequent writes often enough, but hardly ever rare ones.
  */
 export const MID_WRITE_POWER_LOSS: FaultDefinition<
   'mid-write-power-loss',
-  { targets: 'names'; outageMicros: 'micros'; holdMicros: 'optionalCount' }
+  { targets: 'names'; outageMicros: 'micros' }
 > = {
   kind: 'mid-write-power-loss',
   nouns: ['power loss in mid-write', 'power losses in mid-write'],
@@ -35,15 +34,11 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
   // Long, since rare writes take time to appear.
   lastsMicros: 4_000_000,
   takesEffect: { mark: STRUCK, otherwise: 'no server made a rare kind of write while the fault waited' },
-  fields: { targets: 'names', outageMicros: 'micros', holdMicros: 'optionalCount' },
+  fields: { targets: 'names', outageMicros: 'micros' },
   draw: ({ eligible, random }) => ({ targets: eligible, outageMicros: random.between(50_000, 2_000_000) }),
-  begin(simulation, { id, targets, outageMicros, holdMicros }) {
+  begin(simulation, { id, targets, outageMicros }) {
     const { kernel } = simulation;
     const nodes = targets.map((name) => simulation.nodeNamed(name));
-    if (holdMicros !== undefined) {
-      const heal = holdSyncsOfRareWrites(simulation, nodes, { id, holdMicros, outageMicros });
-      return { resolved: { targets: [], holdMicros }, heal };
-    }
     let occasions = 0;
     let toLetPass = drawLetPass(simulation, mix(id, occasions));
     let strike: Strike | undefined;
@@ -73,8 +68,7 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
       },
     };
   },
-  describe: ({ resolved }) =>
-    `The nemesis ${'holdMicros' in resolved ? 'stalls syncs and then ' : ''}cuts the power during rare kinds of writes; each strike is listed as a power loss.`,
+  describe: () => 'The nemesis cuts the power during rare kinds of writes; each strike is listed as a power loss.',
 };
 
 function drawLetPass({ kernel }: Simulation, label: number): number {

@@ -71,8 +71,10 @@ export function drawGrudge(random: Random, shape: PartitionShape, topology: Topo
       return separate([inside, names.filter((name) => !inside.includes(name))]);
     }
     case 'replicas': {
-      const { quorum } = random.pick(topology.servers.filter(({ votes }) => votes));
-      const members = random.shuffle(topology.servers.filter((server) => server.votes && server.quorum === quorum));
+      const voters = topology.servers.filter(({ votes }) => votes);
+      if (voters.length === 0) return {};
+      const { quorum } = random.pick(voters);
+      const members = random.shuffle(voters.filter((server) => server.quorum === quorum));
       const [victim, ...others] = members.map(({ name }) => name);
       return victim === undefined ? {} : separate([[victim], others]);
     }

@@ -11,16 +11,14 @@ const UPGRADE = purposeOf('turn of a rolling upgrade');
 /** Ratio of a round's length to the downtime in it. */
 const ROUND_PER_OUTAGE = 4;
 
-/** Outages of one server during one fault. The history records each as a crash or a power loss. */
+/** Outages of one server during one fault. The history records each as a crash. */
 export class Outage {
   readonly #simulation: Simulation;
   readonly #node: Node;
   readonly #value: Readonly<Record<string, unknown>>;
-  readonly #kind: 'crash' | 'power-loss';
   #isDown = false;
 
-  constructor(simulation: Simulation, node: Node, fault: number, kind: 'crash' | 'power-loss' = 'crash') {
-    this.#kind = kind;
+  constructor(simulation: Simulation, node: Node, fault: number) {
     this.#simulation = simulation;
     this.#node = node;
     this.#value = { fault, targets: [node.name] };
@@ -29,16 +27,15 @@ export class Outage {
   begin(): void {
     if (this.#isDown) return;
     this.#isDown = true;
-    if (this.#kind === 'crash') this.#simulation.crash(this.#node);
-    else this.#simulation.losePower(this.#node);
-    this.#simulation.recorder.observe('nemesis', `start-${this.#kind}`, this.#value);
+    this.#simulation.crash(this.#node);
+    this.#simulation.recorder.observe('nemesis', 'start-crash', this.#value);
   }
 
   end(): void {
     if (!this.#isDown) return;
     this.#isDown = false;
     this.#simulation.restart(this.#node);
-    this.#simulation.recorder.observe('nemesis', `stop-${this.#kind}`, this.#value);
+    this.#simulation.recorder.observe('nemesis', 'stop-crash', this.#value);
   }
 }
 

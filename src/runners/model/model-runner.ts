@@ -7,6 +7,10 @@ import { withGuards } from '../../simulation/guards.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { runPhases } from '../run-phases.ts';
+import { withTimeLimit } from './time-limit.ts';
+
+const STEPS_PER_OPERATION = 5_000;
+const MIN_STEPS = 1_000_000;
 
 /** @throws UnknownNameError for an operation that no client would perform */
 function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
@@ -24,8 +28,11 @@ export const MODEL_RUNNER: Runner = {
   supports: supportsInSimulation,
   run: (plan, context) => {
     let uncalledOverrides: readonly string[] = [];
+    const maxSteps = context.system.maxSteps ?? Math.max(MIN_STEPS, STEPS_PER_OPERATION * plan.operations.length);
+    const timeFactor = context.breakpoint === undefined ? Math.max(1, maxSteps / MIN_STEPS) : Infinity;
     const output = runPhases(plan, context, (simulation, phases) => {
       const run = (): void => {
+        simulation.kernel.tally.maxSteps = maxSteps;
         simulation.swapsCode = context.system.upgrade?.by === 'hot-swap';
         context.system.build(simulation, plan);
         checkClients(plan, simulation);
@@ -33,7 +40,10 @@ export const MODEL_RUNNER: Runner = {
       };
       const overrides = context.system.overridesOf?.(plan.variant) ?? [];
       withOverrides(overrides, (uncalled) => {
-        withGuards(run, () => simulation.kernel.digest.events);
+        withGuards(
+          () => withTimeLimit(run, timeFactor),
+          () => simulation.kernel.digest.events,
+        );
         uncalledOverrides = [...uncalled];
       });
     });

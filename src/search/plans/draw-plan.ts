@@ -18,7 +18,7 @@ import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
-import { drawStorm } from '../../nemesis/draw-storm.ts';
+import { drawStorm, stormHealsCoreOnly } from '../../nemesis/draw-storm.ts';
 import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
 import { isRestart, limitRestarts } from '../../nemesis/limit-restarts.ts';
@@ -130,20 +130,24 @@ function drawFaultsFor(
   field: FaultField,
   core: readonly string[] | undefined,
   random: Random,
-  { scenario, preset, outsideFaultModel }: PlanRequest,
+  request: PlanRequest,
 ): readonly Fault[] {
+  const { scenario, preset, outsideFaultModel } = request;
   if (scenario !== undefined) return followScript(random, scenario.steps, field);
   if (outsideFaultModel !== null) {
     const past = findNamed('outsideFaultModel fault', system.claim.outsideFaultModel, outsideFaultModel);
     return drawOutsideFault(random, past, field);
   }
-  const storm = preset === 'everything' && system.runner === undefined ? drawStorm(random.stream('storm'), field) : [];
-  if (storm.length > 0) return storm;
-  const drawn = drawFaults(random, presetNamed(system, preset), field);
+  const storm = hasStorms(system, request) ? drawStorm(random.stream('storm'), field) : [];
+  const drawn = storm.length > 0 ? storm : drawFaults(random, presetNamed(system, preset), field);
   const limited = limitRestarts(random.stream('restarts'), drawn, field.maxRestarts);
   const isAimed = capabilitiesOf(system).simulatesFiles && presetNamed(system, preset).steps === undefined;
   const faults = isAimed ? aimAtFiles(random.stream('files'), limited, field) : limited;
   return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
+}
+
+function hasStorms(system: System, { scenario, preset }: PlanRequest): boolean {
+  return system.runner === undefined && scenario === undefined && presetNamed(system, preset).hasStorms === true;
 }
 
 /**
@@ -188,7 +192,7 @@ function chooseSettings(system: System, drawn: Settings, { scenario, preset }: P
 }
 
 /**
- * The servers that heal, for a preset that heals only a core. The local server of a client with final operations is
+ * The servers that heal, for a preset or a storm that heals only a core. The local server of a client with final operations is
  * among them.
  */
 function drawCoreFor(
@@ -196,9 +200,12 @@ function drawCoreFor(
   topology: Topology,
   operations: readonly PlannedOperation[],
   random: Random,
-  { preset, outsideFaultModel }: PlanRequest,
+  request: PlanRequest,
 ): readonly string[] | undefined {
-  if (outsideFaultModel !== null || presetNamed(system, preset).healsCoreOnly !== true) return undefined;
+  const healsCoreOnly =
+    presetNamed(system, request.preset).healsCoreOnly ??
+    (hasStorms(system, request) && stormHealsCoreOnly(request.seed, system.claim.faultModel));
+  if (request.outsideFaultModel !== null || !healsCoreOnly) return undefined;
   if (system.drawCore !== undefined) return system.drawCore(random, topology);
   const finalClients = topology.clients.filter(({ name }) =>
     operations.some(({ client, phase }) => client === name && phase === 'final'),

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { faultFieldOf } from '../../../src/definition/systems/look-up.ts';
 import { drawStorm } from '../../../src/nemesis/draw-storm.ts';
 import { Random } from '../../../src/workloads/random.ts';
-import { SYSTEMS } from '../../helpers/bundled.ts';
+import { drawPlan, SYSTEMS } from '../../helpers/bundled.ts';
 
 test.each(SYSTEMS)('the last 10 of 25 seeds of $name are storms within its fault model', (system) => {
   const field = faultFieldOf(system, system.drawTopology(new Random('topology')));
@@ -16,4 +16,12 @@ test.each(SYSTEMS)('the last 10 of 25 seeds of $name are storms within its fault
         expect(field.targetsOf(fault.kind)).toEqual(expect.arrayContaining([...fault.targets]));
     }
   }
+});
+
+test.each([
+  ['spanner', [20, 25]],
+  ['synod', []],
+])('only a fault model with permanent faults has storms that heal a core: %s', (system, expected) => {
+  const seeds = Array.from({ length: 25 }, (_, i) => i + 1);
+  expect(seeds.filter((seed) => drawPlan({ system, seed, operations: 10 }).core !== undefined)).toEqual(expected);
 });

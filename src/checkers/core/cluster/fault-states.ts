@@ -13,7 +13,7 @@ export interface FaultState {
   readonly untilNanos: number;
   /** 1 for each server that is neither down nor paused. */
   readonly live: Uint8Array;
-  /** 1 for each server that loses at least half of its messages. */
+  /** 1 for each server that loses at least half of its messages, or all of some kind. */
   readonly lossy: Uint8Array;
   /** 1 for each server whose messages are delayed. */
   readonly clogged: Uint8Array;
@@ -57,7 +57,8 @@ export function readFaultStates(history: History, topology: RecordedTopology): r
   for (const event of history.nemesis()) {
     const fault = faultEventOf(event);
     const { targets = [], perMillion, serverState } = (event.value ?? {}) as Readonly<Record<string, unknown>>;
-    const isHeavyLoss = fault?.kind === 'loss' && Number(perMillion) >= HEAVY_LOSS;
+    const isHeavyLoss =
+      fault?.kind === 'selective-loss' || (fault?.kind === 'loss' && Number(perMillion) >= HEAVY_LOSS);
     // A fault of any other kind can record that it stops its targets.
     const isStopping = serverState === 'down' || serverState === 'paused';
     if (fault === undefined || !(SEPARATING_KINDS.includes(fault.kind) || isHeavyLoss || isStopping)) continue;
@@ -108,7 +109,7 @@ function stateOf(
   const links = new Uint8Array(count * count).fill(1);
   for (const { kind, targets, grudge } of faults) {
     for (const server of numbersOf(targets)) {
-      if (kind === 'loss') lossy[server] = 1;
+      if (kind === 'loss' || kind === 'selective-loss') lossy[server] = 1;
       else if (kind === 'clog') clogged[server] = 1;
       else live[server] = 0;
     }

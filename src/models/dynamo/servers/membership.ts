@@ -44,7 +44,6 @@ export class Membership {
     this.host = host;
     this.#config = config;
     this.#seeds = seeds;
-    host.assertDurableReplies(MEMBERS);
     this.detector = new FailureDetector(config.timeoutRounds);
     this.#table = new MemberTable(
       seeds.map(({ name, status }) => ({ name, order: 0, changes: 0, generation: 0, heartbeat: 0, status })),
@@ -196,6 +195,7 @@ export class Membership {
   }
 
   #remember(member: Member<Status>): void {
+    this.host.assertDurableReply();
     this.host.append(MEMBERS, member);
     this.revision++;
     this.#ring = undefined;

@@ -66,6 +66,7 @@ export class RingChange extends Component<Context> {
   /** Stores another server's new status. Returns false if this server knows of a later change than the sender itself. */
   *hear(from: string, { members }: News): Task<boolean> {
     this.membership.hear(members);
+    this.host.assertDurableReply(MEMBERS);
     yield* this.host.sync(MEMBERS);
     return !members.some((member) => member.name === from && this.membership.isOutdated(member));
   }

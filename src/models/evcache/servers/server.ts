@@ -29,13 +29,8 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
   readonly #queue: number[] = [];
 
   start(): void {
-    this.assertDurableJournal();
     if (this.host.restarts > 0) this.host.spawn('warm up', warmUp(this.host, this.region, this.#cache, this.journal));
     this.host.spawn('replay', this.replay());
-  }
-
-  protected assertDurableJournal(): void {
-    this.host.assertDurableReplies(HINTS);
   }
 
   receive(request: Request<CacheMessage>): void {
@@ -107,6 +102,7 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
   }
 
   protected *holdDurably(key: string, hints: Hints): Task<true> {
+    this.host.assertDurableReply();
     this.journal.holdAll(key, hints);
     this.#verifyHeld(key, hints);
     const { length } = this.#disk.entries;

@@ -34,7 +34,6 @@ export class Bookings {
     this.#host = host;
     this.#regions = regions;
     this.#refusals = new DurableLog(host, 'refusals');
-    host.assertDurableReplies('refusals');
     this.#log = new BroadcastLog<Booking>(host, {
       name: 'bookings',
       feed: (server, bookings, micros) => host.call(server, { kind: 'feed', map: map.newest, bookings }, micros),
@@ -91,6 +90,7 @@ export class Bookings {
       () => booking,
     );
     if (earlier === undefined) this.#refusals.append({ trip: booking.trip, why });
+    this.#host.assertDurableReply('refusals');
     yield* this.#refusals.settle();
     return { status: 'refused', why };
   }

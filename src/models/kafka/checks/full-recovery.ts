@@ -106,7 +106,9 @@ function checkBacklog(history: History, inputs: readonly string[], findings: Fin
   ))
     reached.set(partition, Math.max(reached.get(partition) ?? -1, records.at(-1)?.[0] ?? -1));
   let orders = 0;
-  for (const send of history.of('send', 'txn'))
+  // A final send may follow the workers' last round.
+  const final = finalPhaseStart(history) ?? Infinity;
+  for (const send of history.of('send', 'txn').filter(({ invoke }) => invoke.index < final))
     for (const { partition, offset } of send.outcome === 'ok' ? stepsOf(send).sends : []) {
       if (offset === undefined || !inputs.includes(partition) || offset < floorOf(history, partition, Infinity))
         continue;

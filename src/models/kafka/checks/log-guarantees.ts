@@ -1,6 +1,7 @@
 import {
   type Anomaly,
   cite,
+  finalInvocations,
   Findings,
   type Guarantee,
   type History,
@@ -9,6 +10,7 @@ import {
   plannedSetting,
   readCore,
   sentence,
+  stepsOf,
   verdictOf,
 } from 'capcheck/unstable/checkers';
 import { endOf, readReportedLogs } from './reported-logs.ts';
@@ -48,8 +50,11 @@ function findRemovedEarly(history: History): readonly Anomaly[] {
   const logs = history.view(readReportedLogs);
   const findings = new Findings();
   const retained = plannedSetting(history, 'retainedRecords', Infinity);
+  // These follow the reports, so they extend the logs.
+  const finalSends = finalInvocations(history, 'send').flatMap((send) => stepsOf(send).sends);
   for (const { report, partition, start } of starts) {
-    const end = Math.max(...(logs.get(partition)?.map(endOf) ?? [Infinity]));
+    const laterEnds = finalSends.filter((send) => send.partition === partition).map(({ offset = -1 }) => offset + 1);
+    const end = Math.max(...laterEnds, ...(logs.get(partition)?.map(endOf) ?? [Infinity]));
     if (end >= start + retained) continue;
     findings.add('removed-early', () => {
       const limit = retained === Infinity ? sentence`all records` : cite.count(retained, 'committed record');

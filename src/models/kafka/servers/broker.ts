@@ -57,19 +57,24 @@ export class Broker extends Component<ServerContext> implements Program {
       case 'replica-fetch':
         return this.#answer(request, replicate(this.#replicaOf(message.partition), request.from, message));
       case 'init-transactions':
-        return this.#answer(request, this.#transactions.init(message));
+        return this.#answer(request, this.#transactions.replica.verifyAnswer(this.#transactions.init(message)));
       case 'add-partitions':
-        return this.#answer(request, this.#transactions.addPartitions(message));
+        return this.#answer(
+          request,
+          this.#transactions.replica.verifyAnswer(this.#transactions.addPartitions(message)),
+        );
       case 'end-transaction':
-        return this.#answer(request, this.#transactions.end(message));
-      case 'write-marker':
-        return this.#answer(request, writeMarker(this.#replicaOf(message.partition), message));
+        return this.#answer(request, this.#transactions.replica.verifyAnswer(this.#transactions.end(message)));
+      case 'write-marker': {
+        const replica = this.#replicaOf(message.partition);
+        return this.#answer(request, replica.verifyAnswer(writeMarker(replica, message)));
+      }
       case 'join-group':
         return this.#answer(request, this.#group.join(message));
       case 'group-heartbeat':
         return request.reply(this.#group.heartbeat(message));
       case 'committed-offset':
-        return this.#answer(request, this.#offsets.answer(message));
+        return this.#answer(request, this.#offsets.replica.verifyAnswer(this.#offsets.answer(message)));
       case 'new-producer-id':
         return this.#answer(request, this.#controller.assignProducerId(message.request));
       case 'broker-heartbeat':

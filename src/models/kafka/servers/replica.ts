@@ -186,6 +186,20 @@ export class Replica extends Component<PartitionContext> {
     return false;
   }
 
+  /** Runs a request that is answered from the log as the task's first step leaves it. */
+  *verifyAnswer<R extends { readonly status: string }>(task: Task<R>): Task<R> {
+    let step = task.next();
+    const { end } = this.log;
+    while (step.done !== true) step = task.next(yield step.value);
+    const isCommitted = step.value.status !== 'ok' || this.#highWatermark >= end;
+    this.host.always(isCommitted, 'a leader answers only from committed records', () => ({
+      partition: this.partition,
+      end,
+      highWatermark: this.#highWatermark,
+    }));
+    return step.value;
+  }
+
   #change(leader: string | null, leaderEpoch: number): void {
     const { host } = this;
     host.always(leaderEpoch > this.#epoch, 'a replica never returns to an earlier leader epoch', () => ({

@@ -30,13 +30,13 @@ export class Bus<Event> {
     this.#deliver = deliver;
     this.#host = host;
     this.#log = new DurableLog(host, topic);
-    host.assertDurableReplies(topic);
     host.spawn('settle', this.#log.settle());
     for (const consumer of consumers) host.spawn(`deliver ${topic} to ${consumer}`, this.#deliverTo(consumer));
   }
 
   /** Returns once the event is durable. */
   *publish(event: Event): Task<void> {
+    this.#host.assertDurableReply();
     this.#log.append(event);
     const { length } = this.#log.entries;
     yield* this.#log.settle();

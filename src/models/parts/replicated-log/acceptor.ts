@@ -28,8 +28,8 @@ export class Acceptor {
     for (const record of host.read<AcceptorRecord>(this.#file)) this.recover(record);
   }
 
-  assertDurableVotes(): void {
-    this.#host.assertDurableReplies(this.#file, ['prepare', 'accept']);
+  assertDurableVote(): void {
+    this.#host.assertDurableReply();
   }
 
   /** Replays a record of the disk after a restart. */

@@ -63,7 +63,6 @@ export class ReplicatedLog {
     this.owner = owner;
     this.#configuration = { voters: options.firstVoters ?? options.members, ballot: NO_BALLOT, fromSlot: 0 };
     this.acceptor = new Acceptor(host, options.group);
-    this.acceptor.assertDurableVotes();
     this.progress = new Condition(host, `progress of the log of ${options.group}`);
     this.wanted = new Condition(host, `work for the log of ${options.group}`);
     this.#deposed = new Condition(host, `the end of its leadership of ${options.group}`);
@@ -257,11 +256,13 @@ export class ReplicatedLog {
     this.host.always(isOwn || !this.holdsLease, 'a leader votes for no rival during its lease', () => message);
     if (message.ballot > this.acceptor.promised && !isOwn) this.stepDown();
     if (message.ballot >= this.acceptor.promised) this.#votes.give(request.from);
+    this.acceptor.assertDurableVote();
     this.host.spawn('promise', request.replyWith(this.acceptor.prepare(message.ballot, message.fromSlot)));
   }
 
   #onAccept(message: Accept, request: Request<Accept>): void {
     this.#hear(message.ballot, request.from, message.idleMicros);
+    this.acceptor.assertDurableVote();
     this.host.spawn('accept', request.replyWith(this.acceptor.accept(message.ballot, message.slot, message.command)));
     this.#learn(message.ballot, message.chosenUpTo, request.from);
   }

@@ -1,16 +1,21 @@
 import {
   Cluster,
+  groupBy,
   type Guarantee,
+  type History,
   type Invocation,
+  plannedSetting,
+  readFields,
   sentence,
   serversInReach,
   verdictOf,
 } from 'capcheck/unstable/checkers';
+import { shardOfRow } from '../operations.ts';
 
 /** The CP side of the claim. `minorityRefuses` does not apply, since a buffered write is acknowledged on purpose. */
 export const MINORITY_BUFFERS: Guarantee = {
   name: 'minority-buffers',
-  promise: 'A write whose client reaches no majority of any cluster is at most buffered, never committed.',
+  promise: "A write whose client reaches no majority of its shard's cluster is at most buffered, never committed.",
   evidence: 'black-box',
   anomalies: { 'committed-in-minority': 'A leader committed a cell without a majority of its cluster.' },
   choice: {
@@ -22,24 +27,43 @@ export const MINORITY_BUFFERS: Guarantee = {
   },
   check(history) {
     const cluster = Cluster.of(history);
-    const writes = history.of('write-cell').filter((write) => cluster !== undefined && isCutOff(cluster, write));
+    const writes = history
+      .of('write-cell')
+      .filter((write) => cluster !== undefined && isCutOff(history, cluster, write));
     const anomalies = writes
       .filter(({ completion }) => completion?.['acceptedBy'] === 'leader')
       .map((write) => ({
         kind: 'committed-in-minority',
-        ...sentence`${write} was committed, although its client could not reach a majority of any cluster.`,
+        ...sentence`${write} was committed, although its client could not reach a majority of its shard's cluster.`,
       }));
     const reason = writes.length === 0 ? 'no write was sent on a minority side' : undefined;
     return verdictOf(anomalies, { minorityWrites: writes.length }, reason);
   },
 };
 
-/** A cluster has three servers, whose names differ in the last letter, so any two of them are a majority. */
-function isCutOff(cluster: Cluster, write: Invocation): boolean {
+/** Whether the client reached no majority of any cluster that may have had the shard. */
+function isCutOff(history: History, cluster: Cluster, write: Invocation): boolean {
   const { topology } = cluster;
-  const [client, states] = [cluster.clientOf(write), cluster.statesDuring(write)];
-  if (!cluster.isCutOff(client, states)) return false;
-  const reached = serversInReach(topology, states, topology.homes[client]!).map((server) => topology.servers[server]!);
-  const clusters = reached.filter(({ votes }) => votes).map(({ name }) => name.slice(0, -1));
-  return new Set(clusters).size === clusters.length;
+  const home = topology.homes[cluster.clientOf(write)]!;
+  const reached = serversInReach(topology, cluster.statesDuring(write), home).map((i) => topology.servers[i]!);
+  if (reached.length === topology.servers.length) return false;
+  // The names of a cluster's servers differ in the last letter.
+  const storage = topology.servers.filter(({ votes }) => votes);
+  const clusters = [...groupBy(storage, ({ name }) => name.slice(0, -1)).values()];
+  return possibleOwners(history, write, clusters.length).every((owner) => {
+    const members = clusters[owner] ?? [];
+    return 2 * members.filter((server) => reached.includes(server)).length <= members.length;
+  });
+}
+
+/** The first cluster of the write's shard, and each to which a move was ordered before the write ended. */
+function possibleOwners(history: History, { invoke, completion }: Invocation, clusters: number): readonly number[] {
+  const shard = shardOfRow(readFields(invoke, { row: 'string' }).row, plannedSetting(history, 'shards', NaN));
+  // Without the number of shards, any cluster may have the row.
+  if (Number.isNaN(shard)) return Array.from({ length: clusters }, (_, i) => i);
+  const moves = history
+    .of('move-shard')
+    .filter((move) => move.invoke.index < (completion?.index ?? Infinity))
+    .map((move) => readFields(move.invoke, { shard: 'number', to: 'number' }));
+  return [shard % clusters, ...moves.filter((move) => move.shard === shard).map(({ to }) => to)];
 }

@@ -51,7 +51,6 @@ export class Election extends Component<ElectionContext> {
 
   /** Watches the leader. It counts timers, since clocks may jump or freeze. Never returns. */
   *run(): Task<void> {
-    this.host.assertDurableReplies('terms');
     if (this.#states.entries.length === 0) yield* this.#save(this.#state);
     if (!this.isMember) yield* this.#rejoin();
     for (;;) {
@@ -166,6 +165,7 @@ export class Election extends Component<ElectionContext> {
 
   *#save(state: VoterState): Task<void> {
     this.#state = state;
+    this.host.assertDurableReply();
     this.#states.append(state);
     yield* this.#states.settle();
   }

@@ -1,12 +1,13 @@
 import { Component, isNotLeading, isServed, type Served } from 'capcheck/unstable/parts';
-import { hashText, type Host, type MessageOf, type ReplyTo, type Task } from 'capcheck/unstable/simulation';
+import { type Host, type MessageOf, type ReplyTo, type Task } from 'capcheck/unstable/simulation';
+import { shardOfRow } from '../operations.ts';
 import { STORAGE_TRY_MICROS } from './config.ts';
 import type { LeaderMessage, Moved, Placement, StorageMessage } from './messages.ts';
 
 /** The storage servers of each cluster, starting with its first leader, and the fixed number of shards. */
 export class Layout extends Component<{ clusters: readonly (readonly string[])[]; shards: number }> {
   shardOf(row: string): number {
-    return (hashText(row) >>> 0) % this.shards;
+    return shardOfRow(row, this.shards);
   }
 
   /** The initial placement of a shard. */

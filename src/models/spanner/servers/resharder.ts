@@ -102,10 +102,11 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
     if (to === undefined) return { status: 'refused', why: 'every server has a replica' };
     const next = voters.with(voters.indexOf(from), to);
     const isChosen = log.leadership !== undefined && (yield* log.leadership.reconfigure(next));
+    const { voters: actual } = log.configuration;
     environment.host.always(
-      !isChosen || (!next.includes(from) && new Set(next).size === voters.length),
+      !isChosen || (!actual.includes(from) && new Set(actual).size === voters.length),
       'a move replaces exactly one replica',
-      () => ({ next, from, votersLength: voters.length }),
+      () => ({ before: voters, after: actual, from }),
     );
     return isChosen ? { status: 'ok' } : { status: 'not-leading', leader: null };
   }

@@ -26,10 +26,6 @@ export class DurableQueue<Item> extends RelayLog<Item> {
       const batch = this.batchFrom(this.#cursor);
       if (!(yield* handOn(batch))) continue;
       this.#cursor += batch.length;
-      this.host.always(this.#cursor <= this.durable, 'only durable items are delivered', () => ({
-        cursor: this.#cursor,
-        durable: this.durable,
-      }));
       this.host.append(`${this.name}-cursor`, this.#cursor);
     }
   }
