@@ -12,8 +12,8 @@ export class Call extends Future<unknown> {
   deliveries = 0;
   /** Assertions of the callee that run when it replies. */
   replyChecks: (() => void)[] | undefined = undefined;
-  /** See `Host.assertDurableReply`. */
-  checksNextRecord = false;
+  /** See `Host.assertNextWriteDurable`. */
+  checksNextWrite = false;
 
   constructor(kernel: Scheduler, caller: Node, callee: Node) {
     super(kernel);

@@ -31,7 +31,7 @@ interface Log {
   shadow: { readonly version: number; readonly records: readonly unknown[] } | undefined;
   /** Index of the first unreadable record; `Infinity` for an undamaged log. */
   damagedFrom: number;
-  /** Number of appends ever, and of those for which a sync has reported success. */
+  /** Number of appends and replacements ever, and of those for which a sync has reported success. */
   appends: number;
   syncedAppends: number;
   /** Number of records that a program may count as durable. It exceeds `durable` after a truncation, or if syncs lie. */
@@ -75,6 +75,8 @@ export class Disk {
   readonly #kernel: DiskKernel;
   readonly #random: KeyedRandom;
   #logs = new Map<string, Log>();
+  /** The logs that were read before their first write. */
+  readonly #emptyLogs = new Set<string>();
   /** Number of power losses and wipes. A sync that was running during one never completes. */
   #generation = 0;
   /** The generation in which the periodic write-back runs. */
@@ -118,13 +120,15 @@ export class Disk {
     log.records = records.map((record) => this.#kernel.share(record));
     log.durable = 0;
     log.version++;
+    log.appends++;
     log.replacedLength = log.records.length;
   }
 
   /** A live view of a log's records; empty if the log doesn't exist. */
   read<T>(name: string): readonly T[] {
     const log = this.#logs.get(name);
-    if (log !== undefined && log.damagedFrom !== Infinity) cutAtDamage(log);
+    if (log === undefined) this.#emptyLogs.add(name);
+    else if (log.damagedFrom !== Infinity) cutAtDamage(log);
     return (log?.records ?? []) as readonly T[];
   }
 
@@ -187,10 +191,12 @@ export class Disk {
     return (bound) => this.#random.below(bound, label, UNSYNCED + position++);
   }
 
-  /** Returns a test of whether a sync has covered all appends to a log so far. @throws RangeError for an unknown log */
+  /** Returns a test of whether a sync has covered all writes to a log so far. @throws RangeError for an unknown log */
   watchSync(name: string): () => boolean {
     const log = this.#logs.get(name);
-    if (log === undefined) throw new RangeError(`unknown log "${name}". Written: ${[...this.#logs.keys()].join(', ')}`);
+    if (log === undefined && this.#emptyLogs.has(name)) return () => true;
+    if (log === undefined)
+      throw new RangeError(`unknown log "${name}": make the assertion after reading or writing it`);
     const { appends } = log;
     return () => log.syncedAppends >= appends;
   }

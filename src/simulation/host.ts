@@ -168,28 +168,34 @@ export class Host<in P extends Message = never> {
 
   append(log: string, record: unknown): void {
     this.#node.disk.append(log, record);
-    const call = this.#servedCall;
-    if (call?.checksNextRecord !== true) return;
-    call.checksNextRecord = false;
-    this.assertDurableReply(log);
+    this.#checkWrite(log);
+  }
+
+  replace(log: string, records: readonly unknown[]): void {
+    this.#node.disk.replace(log, records);
+    this.#checkWrite(log);
   }
 
   /**
-   * Asserts that the current request is answered only after a sync. This needs no power loss, whose damage replication
-   * often hides. Requests that the network has duplicated are not checked.
+   * Asserts that all writes to a log so far are synced before the current request is answered. This needs no power loss,
+   * whose damage replication often hides. Requests that the network has duplicated are not checked.
    *
-   * @param log the sync must cover all its records so far, which a read or a retry relies on. Default: it must cover the
-   *   next record that the request appends.
-   * @throws RangeError for a log that was never written
+   * @throws RangeError for a log that this node has neither read nor written
    */
-  assertDurableReply(log?: string): void {
+  assertDurableReply(log: string): void {
     const call = this.#servedCall;
     if (call === undefined || this.#node.isFailing) return;
-    if (log === undefined) return void (call.checksNextRecord = true);
     const isSynced = this.#node.disk.watchSync(log);
-    (call.replyChecks ??= []).push(() =>
-      this.always(isSynced(), 'a reply waits for the sync of its record', () => ({ request: call.kind, log })),
-    );
+    // The stack at the reply would not show the assertion, so the details identify it.
+    (call.replyChecks ??= []).push(() => {
+      if (!isSynced()) this.#break('a reply waits for the sync of its record', () => ({ request: call.kind, log }));
+    });
+  }
+
+  /** Calls `assertDurableReply` after the current request's next write, for a request that may not write at all. */
+  assertNextWriteDurable(): void {
+    const call = this.#servedCall;
+    if (call !== undefined) call.checksNextWrite = true;
   }
 
   /** Asserts that a sync has covered the first `length` records of a log, for code that keeps such a count. */
@@ -204,8 +210,11 @@ export class Host<in P extends Message = never> {
     return call instanceof Call && call.callee === this.#node && call.deliveries > 0 ? call : undefined;
   }
 
-  replace(log: string, records: readonly unknown[]): void {
-    this.#node.disk.replace(log, records);
+  #checkWrite(log: string): void {
+    const call = this.#servedCall;
+    if (call?.checksNextWrite !== true) return;
+    call.checksNextWrite = false;
+    this.assertDurableReply(log);
   }
 
   read<T>(log: string): readonly T[] {
@@ -243,10 +252,15 @@ export class Host<in P extends Message = never> {
    */
   always(condition: boolean, invariant: string, details?: () => object): void {
     if (condition || this.#broken.has(invariant)) return;
-    this.#broken.add(invariant);
-    const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details) }) };
     const { operations, stacks } = this.#simulation.recorder;
     stacks.set(operations.length, new Error().stack ?? '');
+    this.#break(invariant, details);
+  }
+
+  #break(invariant: string, details?: () => object): void {
+    if (this.#broken.has(invariant)) return;
+    this.#broken.add(invariant);
+    const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details) }) };
     this.observe(BROKEN_INVARIANT, value);
   }
 

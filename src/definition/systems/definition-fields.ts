@@ -31,6 +31,11 @@ const CLAIM = keysOf<ClaimDefinition>()([
   ...(['cap', 'scope', 'statement', 'caveats', 'guarantees', 'tradeoffs', 'faultModel', 'outsideFaultModel'] as const),
   ...(['recoveryMicros', 'operations', 'observations', 'units'] as const),
 ]);
+const FAULT_MODEL = keysOf<NonNullable<ClaimDefinition['faultModel']>>()([
+  ...(['faults', 'hasPermanentFaults', 'clockOffsetMicros', 'clockDriftPpm'] as const),
+  ...(['disksLost', 'powerLossesAtOnce', 'settleMicros'] as const),
+]);
+
 const VARIANT = keysOf<VariantDefinition>()([
   'name',
   'bug',
@@ -46,6 +51,10 @@ export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>
   const { claim = {}, variants = [], upgrade = {} } = definition;
   checkOptionNames('defineSystem()', definition, SYSTEM);
   checkOptionNames('a claim', claim, CLAIM);
+  const { faultModel = {} } = definition.claim ?? {};
+  checkOptionNames('a fault model', faultModel, FAULT_MODEL);
+  if (typeof (faultModel.hasPermanentFaults ?? false) !== 'boolean')
+    throw new TypeError('"hasPermanentFaults" of a fault model must be true or false.');
   checkOptionNames('upgrade', upgrade, ['by', 'canRollBack']);
   for (const variant of variants) checkOptionNames(`variant ${variant.name}`, variant, VARIANT);
   if (typeof (definition.claim?.scope ?? '') !== 'string')

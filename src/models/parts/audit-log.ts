@@ -29,7 +29,7 @@ export class AuditLog<Entry extends object> {
   /** Appends entries. Returns once they, and all before them, are durable and reported. */
   *append(entries: readonly Entry[]): Task<void> {
     for (const entry of entries) this.#host.append(this.#name, entry);
-    if (this.entries.length > 0) this.#host.assertDurableReply(this.#name);
+    this.#host.assertDurableReply(this.#name);
     yield* this.#settle();
   }
 

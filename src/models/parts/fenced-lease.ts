@@ -368,7 +368,7 @@ class LeaseVoter {
   }
 
   #append(record: VoterRecord): void {
-    this.#host.assertDurableReply();
+    this.#host.assertNextWriteDurable();
     this.#host.append(FILE, record);
   }
 

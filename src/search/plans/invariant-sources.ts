@@ -26,7 +26,8 @@ function callerIn(stack: string): string | undefined {
   // The playground runs this code in a browser, so it cannot import modules of Node.
   if (typeof process === 'undefined') return undefined;
   const frames = stack.split('\n').flatMap((line) => [FRAME.exec(line) ?? []].filter(({ length }) => length > 0));
-  const [, , place, line, column] = frames.slice(1).find(([, name = '']) => !/\balways\d*$/.test(name)) ?? [];
+  const [, , place, line, column] =
+    frames.slice(1).find(([, name = '']) => !/\b(?:always|assertSynced)\d*$/.test(name)) ?? [];
   if (place === undefined) return undefined;
   const origin = originOf(pathOf(place), Number(line), Number(column));
   return `${shortPathOf(origin.file)}:${origin.line}`;

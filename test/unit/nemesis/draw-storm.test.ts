@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { defineSystem } from '../../../src/definition/systems/define-system.ts';
 import { faultFieldOf } from '../../../src/definition/systems/look-up.ts';
+import { SYNOD } from '../../../src/models/synod/system.ts';
 import { drawStorm } from '../../../src/nemesis/draw-storm.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { drawPlan, SYSTEMS } from '../../helpers/bundled.ts';
@@ -24,4 +26,11 @@ test.each([
 ])('only a fault model with permanent faults has storms that heal a core: %s', (system, expected) => {
   const seeds = Array.from({ length: 25 }, (_, i) => i + 1);
   expect(seeds.filter((seed) => drawPlan({ system, seed, operations: 10 }).core !== undefined)).toEqual(expected);
+});
+
+test.each<[object, string]>([
+  [{ hasPermanentFault: true }, '"hasPermanentFault"'],
+  [{ hasPermanentFaults: 'false' }, 'must be true or false'],
+])('the fault model %o is refused', (faultModel, message) => {
+  expect(() => defineSystem({ ...SYNOD.definition, claim: { ...SYNOD.claim, faultModel } })).toThrow(message);
 });

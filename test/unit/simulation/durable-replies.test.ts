@@ -11,7 +11,9 @@ function* perform(host: Host, steps: string): Task<void> {
     if (verb === 'append') host.append(log!, {});
     if (verb === 'truncate') host.replace(log!, host.read(log!).slice(0, Number(count)));
     if (verb === 'sync') yield* host.sync(log!);
-    if (verb === 'assert') host.assertDurableReply(log);
+    if (verb === 'assert') host.assertDurableReply(log!);
+    if (verb === 'next') host.assertNextWriteDurable();
+    if (verb === 'read') host.read(log!);
     if (verb === 'count') host.assertSynced(log!, Number(count));
   }
 }
@@ -32,10 +34,14 @@ function breaksInvariant(steps: string): boolean {
 
 test.each([
   ['append wal', false],
-  ['assert, append wal', true],
-  ['assert, append wal, sync wal, append cursor', false],
-  ['assert, sync wal, append wal', true],
-  ['assert, append wal, sync cursor', true],
+  ['read wal, assert wal', false],
+  ['next, truncate wal 0', true],
+  ['truncate wal 0, assert wal', true],
+  ['truncate wal 0, assert wal, sync wal', false],
+  ['next, append wal', true],
+  ['next, append wal, sync wal, append cursor', false],
+  ['next, sync wal, append wal', true],
+  ['next, append wal, sync cursor', true],
   ['append wal, assert wal', true],
   ['append wal, assert wal, sync wal, append wal', false],
 ])('a reply after "%s" is early: %s', (steps, isEarly) => {
@@ -43,7 +49,7 @@ test.each([
 });
 
 test('a misspelt log is refused', () => {
-  expect(() => breaksInvariant('append wal, assert wall')).toThrow('unknown log "wall". Written: wal');
+  expect(() => breaksInvariant('append wal, assert wall')).toThrow('unknown log "wall"');
 });
 
 test.each([

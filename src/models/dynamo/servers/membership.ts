@@ -195,7 +195,7 @@ export class Membership {
   }
 
   #remember(member: Member<Status>): void {
-    this.host.assertDurableReply();
+    this.host.assertNextWriteDurable();
     this.host.append(MEMBERS, member);
     this.revision++;
     this.#ring = undefined;

@@ -52,7 +52,7 @@ export class Replica {
 
   /** Merges entries from other servers. Returns once they are durable. */
   *receive(entries: readonly Entry[]): Task<void> {
-    this.#host.assertDurableReply();
+    this.#host.assertNextWriteDurable();
     this.store.absorb(entries);
     yield* this.#host.sync(STORE);
     const keys = Object.fromEntries(entries.map(({ key, siblings }) => [key, identityOf(siblings)]));

@@ -102,7 +102,7 @@ export class CacheServer extends Component<CacheServerContext> implements Progra
   }
 
   protected *holdDurably(key: string, hints: Hints): Task<true> {
-    this.host.assertDurableReply();
+    this.host.assertNextWriteDurable();
     this.journal.holdAll(key, hints);
     this.#verifyHeld(key, hints);
     const { length } = this.#disk.entries;

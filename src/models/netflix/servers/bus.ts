@@ -36,7 +36,7 @@ export class Bus<Event> {
 
   /** Returns once the event is durable. */
   *publish(event: Event): Task<void> {
-    this.#host.assertDurableReply();
+    this.#host.assertNextWriteDurable();
     this.#log.append(event);
     const { length } = this.#log.entries;
     yield* this.#log.settle();

@@ -29,7 +29,7 @@ export class Acceptor {
   }
 
   assertDurableVote(): void {
-    this.#host.assertDurableReply();
+    this.#host.assertNextWriteDurable();
   }
 
   /** Replays a record of the disk after a restart. */

@@ -165,7 +165,7 @@ export class Election extends Component<ElectionContext> {
 
   *#save(state: VoterState): Task<void> {
     this.#state = state;
-    this.host.assertDurableReply();
+    this.host.assertNextWriteDurable();
     this.#states.append(state);
     yield* this.#states.settle();
   }
