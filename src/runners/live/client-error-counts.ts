@@ -23,7 +23,7 @@ export function countErrors(history: History): readonly ErrorCount[] {
   }));
 }
 
-function messageOf({ completion }: Invocation): string {
+export function messageOf({ completion }: Invocation): string {
   const error = completion?.error;
   return typeof error === 'string' ? error : plainValue(error);
 }

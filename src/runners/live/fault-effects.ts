@@ -11,7 +11,7 @@ import { findFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
-import { countErrors, groupErrors } from './client-error-counts.ts';
+import { countErrors, groupErrors, messageOf } from './client-error-counts.ts';
 
 const SLICE_NANOS = 100 * NANOS_PER_MILLI;
 /** The probability of a difference by chance must be below this. It is low, since a run makes dozens of comparisons. */
@@ -23,6 +23,8 @@ const SLOW_FACTOR = 4;
 const MIN_SLOW_NANOS = 50 * NANOS_PER_MILLI;
 /** Kinds of errors that are compared separately, so that a constant one, such as a conflict, does not hide the others. */
 const MAX_ERROR_GROUPS = 8;
+/** Errors that a busy machine does not cause. */
+const DISCONNECTED = /ECONNRESET|ECONNREFUSED|connection (?:reset|refused|terminated unexpectedly)/i;
 
 type Span = Pick<FaultInterval, 'fromNanos' | 'toNanos'>;
 
@@ -58,12 +60,14 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
     errors: [errors.flat(), ...errors.slice(0, MAX_ERROR_GROUPS)].map((group) => slices.touchedBy(group.map(spanOf))),
     latency: [slowSlices(slices, load.map(spanOf), faults)],
   };
+  const disconnects = errors.flat().filter((one) => DISCONNECTED.test(messageOf(one)));
   // The crashes within a defined fault are a part of it.
   const defined = faults.filter(({ kind }) => isCustomKind(kind)).map(({ id }) => id);
   const counted = faults.filter((one) =>
     isCustomKind(one.kind) ? recordedMiss(one) === undefined : !defined.includes(one.id),
   );
   return [...groupBy(counted, ({ kind }) => kind)].map(([kind, own]) => {
+    if (explainsDisconnects(slices, own, disconnects)) return { kind, count: own.length, effect: 'errors' };
     const isCaused = (symptom: readonly boolean[]): boolean => {
       const [during, faulty] = [slices.during(own, symptom), slices.during(faults, symptom)];
       return isMoreFrequent(
@@ -74,6 +78,16 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
     const effect = (['errors', 'latency'] as const).find((name) => symptoms[name].some(isCaused)) ?? 'none';
     return { kind, count: own.length, effect };
   });
+}
+
+/** Whether several clients lost connections, and only during these faults. A fast failover is too short for statistics. */
+function explainsDisconnects(slices: Slices, faults: readonly Span[], disconnects: readonly Invocation[]): boolean {
+  const symptom = slices.touchedBy(disconnects.map(spanOf).map(({ toNanos }) => ({ fromNanos: toNanos, toNanos })));
+  const during = slices.during(faults, symptom);
+  return (
+    new Set(disconnects.map(({ invoke }) => invoke.process)).size > 1 &&
+    symptom.every((isHit, i) => !isHit || during[i])
+  );
 }
 
 function spanOf({ invoke, completion }: Invocation): Span {

@@ -190,7 +190,7 @@ export class Replica extends Component<PartitionContext> {
   *verifyAnswer<R extends { readonly status: string }>(task: Task<R>): Task<R> {
     let step = task.next();
     const { end } = this.log;
-    while (step.done !== true) step = task.next(yield step.value);
+    while (step.done !== true) step = task.next(yield* step.value);
     const isCommitted = step.value.status !== 'ok' || this.#highWatermark >= end;
     this.host.always(isCommitted, 'a leader answers only from committed records', () => ({
       partition: this.partition,

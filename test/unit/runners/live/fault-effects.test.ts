@@ -26,6 +26,8 @@ test.each<[string, MadeUpLoad['reply'], string]>([
   ['one client always fails', (_, client) => (client === 0 ? REFUSED : undefined), 'none'],
   ['all requests are slow', () => ({ millis: 300 }), 'none'],
   ['one stall of the machine falls into the fault', (now) => (within(now, 1_500, 1_700) ? TIMEOUT : undefined), 'none'],
+  ['a fast failover breaks all connections once', (now) => (within(now, 1_500, 1_700) ? REFUSED : undefined), 'errors'],
+  ['connections also break between faults', (now) => (now % 2_000 < 100 ? REFUSED : undefined), 'none'],
   ['only declared rejections are more frequent', (now) => (within(now) ? { error: 'sold out' } : undefined), 'none'],
   [
     'conflicts are constant, and another error occurs only during the fault',
