@@ -26,6 +26,8 @@ const AT_ROLES: Aim = {
   scopes: ['primaries', 'node'],
   shapes: ['primaries', 'primaries', 'random-node', 'halves', 'one-way', 'link', 'replicas', 'replicas', 'zone'],
 };
+/** Primaries may be in any region. */
+const AT_LOCAL_ROLES: Aim = { scopes: ['node'], shapes: ['replicas', 'replicas', 'one-way', 'link'] };
 
 function themeOf(seed: number): (typeof THEMES)[number] | undefined {
   return THEMES[((seed - 1) % (MIXES_PER_ROUND + THEMES.length)) - MIXES_PER_ROUND];
@@ -53,14 +55,33 @@ export function drawStorm(random: Random, field: FaultField): readonly Fault[] {
   );
 }
 
+/** If each region is a quorum of its own, half of the storms hit only one, which tests that the others keep serving. */
+function drawRegion(random: Random, field: FaultField): FaultField | undefined {
+  const { topology } = field;
+  if (topology.servers.some(({ quorum, region }) => quorum !== region) || random.percent(50)) return undefined;
+  const { region } = random.pick(topology.servers);
+  const servers = topology.servers.filter((server) => server.region === region);
+  return {
+    ...field,
+    topology: { ...topology, servers },
+    targetsOf: (kind) => field.targetsOf(kind).filter((name) => servers.some((server) => server.name === name)),
+  };
+}
+
 class Storm {
   readonly faults: Fault[] = [];
   readonly #random: Random;
   readonly #field: FaultField;
+  readonly #atRoles: Aim;
+  /** Includes the servers of regions that the storm spares. */
+  readonly #everyServer: readonly string[];
 
   constructor(random: Random, field: FaultField) {
+    const region = drawRegion(random.stream('region'), field);
     this.#random = random;
-    this.#field = field;
+    this.#field = region ?? field;
+    this.#atRoles = region === undefined ? AT_ROLES : AT_LOCAL_ROLES;
+    this.#everyServer = field.topology.servers.map(({ name }) => name);
   }
 
   allows(kind: FaultKind): boolean {
@@ -120,7 +141,7 @@ class Storm {
           at + random.below(micros),
           random.between(5_000, 800_000),
           {},
-          AT_ROLES,
+          this.#atRoles,
         );
       at += micros + random.between(0, 600_000);
     }
@@ -139,10 +160,13 @@ class Storm {
 
   #depose(atMicros: number, micros: number): void {
     const way = this.#random.pick(['partition', 'partition', 'partition', 'pause', 'crash', 'freeze'] as const);
-    if (way !== 'freeze') return this.#add(way, atMicros, micros, {}, AT_ROLES);
+    // A cut within one region would leave paths through the others.
+    const isolates = way === 'freeze' || (way === 'partition' && this.#atRoles === AT_LOCAL_ROLES);
+    if (!isolates) return this.#add(way, atMicros, micros, {}, this.#atRoles);
+    const [victim = '', ...peers] = this.#random.shuffle(this.#field.topology.servers.map(({ name }) => name));
+    const others = [...new Set([...peers, ...this.#everyServer])].filter((name) => name !== victim);
     // A server that wakes up alone meets its clients before it hears of its successor.
-    const [victim = '', ...others] = this.#random.shuffle(this.#field.topology.servers.map(({ name }) => name));
-    this.#add('pause', atMicros, micros, { targets: [victim] });
+    if (way === 'freeze') this.#add('pause', atMicros, micros, { targets: [victim] });
     this.#add('partition', atMicros, micros + 200_000, { shape: 'random-node', grudge: separate([[victim], others]) });
   }
 

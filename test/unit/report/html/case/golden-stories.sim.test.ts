@@ -45,9 +45,14 @@ const GARBLED: Readonly<Record<string, RegExp>> = {
   'hours in seconds': /(?<![\d.])\d{4,}(?:\.\d+)? s\b/,
 };
 
-/** The text of some markup. The records that kafka's workers send are objects, which pages quote as they were sent. */
+/**
+ * The text of some markup, without data that pages quote as clients saw it: the records of kafka's workers are objects,
+ * and null is the value of an unwritten key, and of a trip without a driver.
+ */
 function textOf(markup: string): string {
-  return wholeTextOf(markup).replaceAll(/\{of: \d+, by: &quot;[\w/]+&quot;\}/g, 'a bill');
+  return wholeTextOf(markup)
+    .replaceAll(/\{of: \d+, by: &quot;[\w/]+&quot;\}/g, 'a bill')
+    .replaceAll(/(?<=read key \S+ as |initially the state is |contained \[)null/g, 'nothing');
 }
 
 /** The causes at the end of a headline, in the singular: `…; triggered by 2 crashes and a power loss.` */
