@@ -114,8 +114,16 @@ const MUTATIONS: readonly Mutation[] = [
     guarantee: 'reservation-life-cycle',
     ...ANOMALY,
     at: (history) => {
-      const isOver = (line: Operation): boolean =>
-        line.type === 'fail' && /^reservation is (sold|cancelled|expired)/.test(String(line['error']));
+      // If the request that ended it timed out, only the refusal shows that end, and the change removes the refusal.
+      const ended = history
+        .of('confirm', 'cancel')
+        .filter(({ outcome }) => outcome === 'ok')
+        .map(({ invoke }) => valueOf(invoke)['reservation']);
+      const isOver = (line: Operation): boolean => {
+        const state = /^reservation is (sold|cancelled|expired)/.exec(String(line['error']))?.[1];
+        if (line.type !== 'fail' || state === undefined) return false;
+        return state === 'expired' || ended.includes(valueOf(line)['reservation']);
+      };
       return [...linesOf(history, 'confirm', isOver), ...linesOf(history, 'cancel', isOver)];
     },
     apply: (lines, at) => lines.map((line, i) => (i === at ? { ...line, type: 'ok' as const } : line)),
