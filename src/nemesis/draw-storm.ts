@@ -19,6 +19,8 @@ const THEMES = [
   ...(['writes', 'messages', 'writes', 'messages', 'roles for good'] as const),
 ];
 
+const SEEDS_PER_ROUND = MIXES_PER_ROUND + THEMES.length;
+
 type Aim = Pick<Preset, 'scopes' | 'shapes'>;
 
 const EVERYWHERE: Aim = { scopes: ['all'], shapes: ['random-node'] };
@@ -30,12 +32,17 @@ const AT_ROLES: Aim = {
 const AT_LOCAL_ROLES: Aim = { scopes: ['node'], shapes: ['replicas', 'replicas', 'one-way', 'link'] };
 
 function themeOf(seed: number): (typeof THEMES)[number] | undefined {
-  return THEMES[((seed - 1) % (MIXES_PER_ROUND + THEMES.length)) - MIXES_PER_ROUND];
+  return THEMES[((seed - 1) % SEEDS_PER_ROUND) - MIXES_PER_ROUND];
 }
 
 /** Whether only a core heals after the storm of a seed. A full heal hides a failover that never completes. */
 export function stormHealsCoreOnly(seed: number, { hasPermanentFaults = false }: FaultModel): boolean {
   return hasPermanentFaults && themeOf(seed) === 'roles for good';
+}
+
+/** Whether the storm of a seed follows a warm-up. That makes a run costlier, so only the last one of a round does. */
+export function stormHasWarmUp(seed: number, faultModel: FaultModel): boolean {
+  return stormHealsCoreOnly(seed, faultModel) && seed % SEEDS_PER_ROUND === 0;
 }
 
 /** The storm of a seed. Empty if the seed has none, or the fault model allows none. */
@@ -72,6 +79,7 @@ class Storm {
   readonly faults: Fault[] = [];
   readonly #random: Random;
   readonly #field: FaultField;
+  readonly #isRegional: boolean;
   readonly #atRoles: Aim;
   /** Includes the servers of regions that the storm spares. */
   readonly #everyServer: readonly string[];
@@ -80,7 +88,8 @@ class Storm {
     const region = drawRegion(random.stream('region'), field);
     this.#random = random;
     this.#field = region ?? field;
-    this.#atRoles = region === undefined ? AT_ROLES : AT_LOCAL_ROLES;
+    this.#isRegional = region !== undefined;
+    this.#atRoles = this.#isRegional ? AT_LOCAL_ROLES : AT_ROLES;
     this.#everyServer = field.topology.servers.map(({ name }) => name);
   }
 
@@ -161,7 +170,7 @@ class Storm {
   #depose(atMicros: number, micros: number): void {
     const way = this.#random.pick(['partition', 'partition', 'partition', 'pause', 'crash', 'freeze'] as const);
     // A cut within one region would leave paths through the others.
-    const isolates = way === 'freeze' || (way === 'partition' && this.#atRoles === AT_LOCAL_ROLES);
+    const isolates = way === 'freeze' || (way === 'partition' && this.#isRegional);
     if (!isolates) return this.#add(way, atMicros, micros, {}, this.#atRoles);
     const [victim = '', ...peers] = this.#random.shuffle(this.#field.topology.servers.map(({ name }) => name));
     const others = [...new Set([...peers, ...this.#everyServer])].filter((name) => name !== victim);

@@ -13,6 +13,7 @@ import { Simulation } from '../simulation/simulation.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
 import { placeInModel } from '../support/stack-frames.ts';
 import { NANOS_PER_MICRO } from '../support/units.ts';
+import { postponePhases } from '../workloads/client-program.ts';
 
 /** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
 export class SimulationError extends Error {
@@ -54,10 +55,11 @@ export function runPhases(
 ): RunOutput {
   const simulation = new Simulation(plan.seed, options);
   const { kernel, recorder } = simulation;
+  const phases = postponePhases(system.phases, plan.warmUpMicros);
   // If a run changed its plan, the next run of this plan would differ.
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
-  kernel.network.releaseMicros = system.phases.quietMicros;
+  kernel.network.releaseMicros = phases.quietMicros;
   let { reseed } = plan;
   const applyReseed = (): void => {
     kernel.random.reseed(reseed!.salt);
@@ -86,14 +88,14 @@ export function runPhases(
       recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
       const nemesis = new Nemesis(simulation, plan.faults, system.faults);
       simulation.start();
-      runUntil(system.phases.healMicros);
+      runUntil(phases.healMicros);
       nemesis.heal(plan.core);
       deviations?.end();
-      runUntil(recover === undefined ? system.phases.finalMicros : system.phases.quietMicros);
+      runUntil(recover === undefined ? phases.finalMicros : phases.quietMicros);
       if (recover && reseed) kernel.scheduleAction(reseed.atMicros - kernel.nowMicros, 0, applyReseed);
       ending = recover?.();
       if (ending !== undefined) return void (misses = nemesis.misses());
-      const endMicros = system.phases.endMicros + kernel.nowMicros - system.phases.finalMicros;
+      const endMicros = phases.endMicros + kernel.nowMicros - phases.finalMicros;
       if (plan.core !== undefined) {
         recordLastCopies(simulation, plan.core);
         recordWaits(simulation);
@@ -103,7 +105,7 @@ export function runPhases(
       const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
       if (plan.runner === 'service' && !hasFinalOperations) runWhileEffectsOccur(simulation, endMicros);
       if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
-      else if ((hasFinalOperations || plan.runner === 'service') && system.phases.isEndFixed !== true)
+      else if ((hasFinalOperations || plan.runner === 'service') && phases.isEndFixed !== true)
         runUntilDone(simulation, endMicros, SETTLE_MICROS);
       else runUntil(endMicros);
       recordWaits(simulation);

@@ -80,6 +80,18 @@ export function phasesOf({
 interface ClientPlan {
   readonly topology: Topology;
   readonly operations: readonly PlannedOperation[];
+  readonly warmUpMicros?: number;
+}
+
+/** The phases of a run that begins with a warm-up. */
+export function postponePhases(phases: Phases, micros = 0): Phases {
+  return {
+    ...phases,
+    healMicros: phases.healMicros + micros,
+    quietMicros: phases.quietMicros + micros,
+    finalMicros: phases.finalMicros + micros,
+    endMicros: phases.endMicros + micros,
+  };
 }
 
 /**
@@ -202,7 +214,7 @@ export class ClientProgram implements Program {
 /** Adds a node for each client of a topology, which performs its planned operations. */
 export function addClients(
   simulation: Simulation,
-  { topology, operations }: ClientPlan,
+  { topology, operations, warmUpMicros }: ClientPlan,
   phases: Phases,
   makeClient: (host: Host<Message>, client: PlannedClient) => Client,
   inputs?: Inputs,
@@ -216,7 +228,7 @@ export function addClients(
         performer,
         simulation.recorder,
         operations,
-        phases,
+        postponePhases(phases, warmUpMicros),
         process,
         clients.length,
         inputs,

@@ -24,7 +24,7 @@ export {
 } from '../../definition/systems/system.ts';
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../../workloads/catalogue/catalogue.ts';
 export { listAppend } from '../../workloads/catalogue/transactions.ts';
-export { addClients, type Client, ClientProgram, type Phases, phasesOf } from '../../workloads/client-program.ts';
+export { addClients, type Client, type Phases, phasesOf } from '../../workloads/client-program.ts';
 export { mix, type Share } from '../../workloads/mix.ts';
 export { hasShortTimeout, timeoutOf } from '../../workloads/timeouts.ts';
 export type { Completion, DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';

@@ -2,6 +2,7 @@ import { classOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
+import { isOfCore } from '../core/cluster/core.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
@@ -9,7 +10,8 @@ import { isAnswered } from './answers.ts';
 /**
  * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if at some
  * moment every server was down, paused or partitioned from its client, or if clogs delayed the messages of all other
- * servers for most of its duration.
+ * servers for most of its duration. If only a core healed, a request of another client that the end of the run
+ * interrupted is excused too, unless it had waited longer than all successful ones of its kind.
  */
 export const TOTAL_AVAILABILITY: Guarantee = {
   name: 'total-availability',
@@ -51,7 +53,10 @@ function checkAvailability(history: History, covers: Covers): Verdict {
   });
   const cluster = Cluster.of(history);
   if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
-  const reachable = requests.filter((request) => cluster.canReachAnyone(request));
+  const reachable = withoutInterrupted(
+    history,
+    requests.filter((request) => cluster.canReachAnyone(request)),
+  );
   const states = reachable.map((request) => cluster.statesDuring(request));
   const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;
   const whileServersDown = states.filter((during) => during.some(({ live }) => live.includes(0))).length;
@@ -60,6 +65,18 @@ function checkAvailability(history: History, covers: Covers): Verdict {
     { operations: reachable.length, duringPartitions, whileServersDown, excused: requests.length - reachable.length },
     duringPartitions + whileServersDown === 0 ? 'no request overlapped a partition or a server outage' : undefined,
   );
+}
+
+/** A client outside the core may spend the final phase on timeouts, and begin a request just before the run ends. */
+function withoutInterrupted(history: History, requests: readonly Invocation[]): readonly Invocation[] {
+  const isHealed = isOfCore(history);
+  const end = history.operations.at(-1);
+  const waited = ({ invoke, completion = end }: Invocation): number => (completion?.time ?? 0) - invoke.time;
+  const isOverdue = (request: Invocation): boolean =>
+    requests.every(
+      (one) => one.outcome !== 'ok' || one.invoke.f !== request.invoke.f || waited(one) <= waited(request),
+    );
+  return requests.filter((request) => request.completion !== undefined || isHealed(request) || isOverdue(request));
 }
 
 function describeRefusal(request: Invocation): Anomaly {

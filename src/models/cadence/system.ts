@@ -20,6 +20,12 @@ export const CADENCE: DefinedSystem = defineSystem({
   incidents: [FREE_MEALS_2019],
   phases: PHASES,
   faultTargets: (kind, topology) => storeFaultTargets(kind, topology, isDiskDamage(kind)),
+  /** All servers except one of each tier. */
+  drawCore(random, { servers }) {
+    const names = servers.map(({ name }) => name);
+    const lost = ['store', 'host', 'worker'].map((tier) => random.pick(named(tier, names)));
+    return names.filter((name) => !lost.includes(name));
+  },
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([2, 6]) }),
   workload: WORKLOAD,

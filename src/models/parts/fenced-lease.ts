@@ -81,6 +81,7 @@ export interface LeaseOwner {
 export class FencedLease extends Component<FencedLeaseOptions> {
   readonly voter: LeaseVoter = new LeaseVoter(this.host, this.lengthMicros, this.marginMicros);
   #token: number | undefined = undefined;
+  #electedAt = 0;
   #until = 0;
   #claimedUntil = 0;
   #version = 0;
@@ -184,6 +185,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
     this.host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority', () => votes);
     this.#token = token;
+    this.#electedAt = sentAt;
     this.#version = 0;
     this.#extend(sentAt + lengthMicros, true);
     this.host.spawn(`renewals of ${this.group}`, this.#renew(token));
@@ -230,7 +232,8 @@ export class FencedLease extends Component<FencedLeaseOptions> {
    */
   #wantedMicros(): number {
     const { lengthMicros, idleLengthMicros } = this;
-    const idleMicros = this.owner.idleMicros();
+    // Before the election, requests went to another server.
+    const idleMicros = Math.min(this.owner.idleMicros(), this.host.now() - this.#electedAt);
     if (idleMicros > LONG_IDLE_MICROS) return idleLengthMicros;
     return Math.min(idleLengthMicros, Math.max(lengthMicros, Math.floor(idleMicros / 2)));
   }

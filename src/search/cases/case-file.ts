@@ -226,6 +226,8 @@ export function validateCase(systems: readonly System[], path: string, given: un
       path,
       'field "plan.durationMicros" is required for services and live runs, and allowed only there.',
     );
+  if (plan.warmUpMicros !== undefined && system.runner !== undefined)
+    throw new CaseError(path, 'field "plan.warmUpMicros" applies only to models.');
   if (plan.isColdStart !== undefined && system.measure === undefined)
     throw new CaseError(path, 'field "plan.isColdStart" applies only to simulated services.');
   if (plan.experiments !== undefined && !capabilitiesOf(system).runsExperiments)

@@ -18,7 +18,7 @@ import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
-import { drawStorm, stormHealsCoreOnly } from '../../nemesis/draw-storm.ts';
+import { drawStorm, stormHasWarmUp, stormHealsCoreOnly } from '../../nemesis/draw-storm.ts';
 import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
 import { isRestart, limitRestarts } from '../../nemesis/limit-restarts.ts';
@@ -30,6 +30,7 @@ import { scheduleBursts } from '../../workloads/bursts.ts';
 import type { Phases } from '../../workloads/client-program.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
+import { withWarmUp } from './warm-up.ts';
 
 /** Share of runs with link priorities. The other runs find bugs that permanently slow links would hide. */
 const PRIORITIES_PERCENT = 75;
@@ -66,7 +67,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
   const priorities = drawPriorities(system, topology, random.stream('priorities'), request);
   const { variant, seed, preset, outsideFaultModel, scenario } = request;
-  return {
+  const plan: Plan = {
     format: 'capcheck-plan/1',
     system: system.name,
     variant,
@@ -88,6 +89,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
     ...(core !== undefined && { core }),
     ...(priorities !== undefined && { priorities }),
   };
+  return hasStorms(system, request) && stormHasWarmUp(seed, system.claim.faultModel) ? withWarmUp(plan) : plan;
 }
 
 function durationOf({ healMicros }: Phases, { mayExtendRun, faultMicros }: Turns, faults: readonly Fault[]): number {
@@ -146,8 +148,9 @@ function drawFaultsFor(
   return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
 }
 
-function hasStorms(system: System, { scenario, preset }: PlanRequest): boolean {
-  return system.runner === undefined && scenario === undefined && presetNamed(system, preset).hasStorms === true;
+function hasStorms(system: System, { scenario, preset, outsideFaultModel }: PlanRequest): boolean {
+  const followsPreset = scenario === undefined && outsideFaultModel === null;
+  return system.runner === undefined && followsPreset && presetNamed(system, preset).hasStorms === true;
 }
 
 /**

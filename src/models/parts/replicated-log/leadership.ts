@@ -31,6 +31,7 @@ export class Leadership {
   readonly #followers: readonly string[];
   /** Commands for the next slots that may have been chosen under an earlier leader. */
   readonly #inherited: readonly unknown[];
+  readonly #electedAt: number;
   readonly #proposed = new Map<number, unknown>();
   readonly #chosen = new Set<number>();
   /** Whether a reconfiguration is its last command. It then has no lease, which would not bind the new voters. */
@@ -52,7 +53,8 @@ export class Leadership {
     this.#nextSlot = log.chosenUpTo;
     this.#leaseFrom = log.clock.now().latest;
     this.#leaseUntil = leaseUntil;
-    this.#answeredAt = log.host.now();
+    this.#electedAt = log.host.now();
+    this.#answeredAt = this.#electedAt;
   }
 
   /**
@@ -241,7 +243,9 @@ export class Leadership {
   #idleInterval(): number | undefined {
     const { idle, leaseMicros } = this.#log.options;
     if (idle === undefined) return undefined;
-    const interval = Math.min(idle.heartbeatMicros, Math.floor(idle.idleMicros() / 2));
+    // Before the election, requests went to another server.
+    const idleMicros = Math.min(idle.idleMicros(), this.#log.host.now() - this.#electedAt);
+    const interval = Math.min(idle.heartbeatMicros, Math.floor(idleMicros / 2));
     return interval > leaseMicros ? interval : undefined;
   }
 

@@ -26,6 +26,8 @@ export interface Context {
 const HINTS = 2;
 /** Maximum number of clusters that a request tries in search of its shard. */
 const DETOURS = 3;
+/** After this time without requests to a cluster, a silent leader has probably been replaced already. */
+const STALE_MICROS = 4_000_000;
 
 /**
  * A server's view of shard placements and cluster leaders. Outdated entries only cost an additional hop: a shard's
@@ -34,10 +36,11 @@ const DETOURS = 3;
 export class ShardMap extends Component<{ host: Host<StorageMessage>; layout: Layout }> {
   readonly #placements = new Map<number, Placement>();
   readonly #leaders: string[] = this.layout.clusters.map(([first = '']) => first);
+  readonly #checkedAt: number[] = this.layout.clusters.map(() => this.host.now());
 
   /**
    * Sends a request to a cluster's leader. Undefined if no answer came in time, or the cluster currently has no leader.
-   * After a timeout, the next request goes to another member.
+   * After a timeout, the next request goes to another member; so does this one, if its entry was stale.
    */
   *ask<K extends LeaderMessage['kind']>(
     cluster: number,
@@ -47,12 +50,14 @@ export class ShardMap extends Component<{ host: Host<StorageMessage>; layout: La
     const members = this.layout.clusters[cluster] ?? [];
     for (let i = 0; i <= HINTS; i++) {
       const server = this.#leaders[cluster] ?? '';
+      const isStale = this.host.now() - (this.#checkedAt[cluster] ?? 0) > STALE_MICROS;
       const reply = yield* this.host.call(server, message, timeoutMicros);
+      this.#checkedAt[cluster] = this.host.now();
       if (isServed(reply)) return reply;
       const next = members[(members.indexOf(server) + 1) % members.length] ?? server;
       // Another request may have found the leader meanwhile.
       if (this.#leaders[cluster] === server) this.#leaders[cluster] = (isNotLeading(reply) && reply.leader) || next;
-      if (reply === undefined) break;
+      if (reply === undefined && !isStale) break;
     }
     return undefined;
   }

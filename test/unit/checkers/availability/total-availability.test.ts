@@ -26,6 +26,17 @@ describe('total-availability', () => {
     expect(summaryOf(TOTAL_AVAILABILITY.check(open.history()))).toBe('violated unanswered');
   });
 
+  test.each([
+    [['s2', 's3'], 10, 'holds'],
+    [['s2', 's3'], 500, 'violated unanswered'],
+    [['s1', 's2'], 10, 'violated unanswered'],
+  ])('if answers take 100 ms and %j heal, a request to s1 in the last %d ms: %s', (core, millis, expected) => {
+    const recording = new Recording().start('partition', 1, ALONE).heal(core);
+    recording.invoke(0, 'put', ['x', 1]).wait(100).complete(0, 'ok');
+    recording.invoke(0, 'put', ['x', 2]).wait(millis).nemesis('wait-for', { tasks: [] });
+    expect(summaryOf(TOTAL_AVAILABILITY.check(recording.history()))).toBe(expected);
+  });
+
   test('answers under faults hold, and are counted', () => {
     const history = new Recording()
       .start('partition', 1, ALONE)

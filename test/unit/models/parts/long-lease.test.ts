@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { FencedLease, type LeaseMessage } from '../../../../src/models/parts/fenced-lease.ts';
+import { CLOCK_START_MICROS } from '../../../../src/simulation/clock.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
@@ -33,13 +34,16 @@ test('a holder that steps down from a lease of hours does not leave its group wi
   const simulation = clusterOf({ start, receive }, { names: NAMES });
   const { kernel } = simulation;
   simulation.start();
-  kernel.runUntil(10 * SECOND);
+  kernel.runUntil(3 * SECOND);
+  // A new holder does not count its time as a standby as idle.
+  expect(leases.get(holders[0]![0])!.until - CLOCK_START_MICROS).toBeLessThan(5 * SECOND);
+  kernel.runUntil(60 * SECOND);
   // At the renewal after an hour, one voter has a higher token from a split vote, and the other one does not answer.
   const [holder, token] = holders[0]!;
   const [ahead = '', silent = ''] = NAMES.filter((name) => name !== holder);
   leases.get(ahead)!.voter.promised = token + 1;
   kernel.network.beginCut(silent, holder);
-  kernel.runUntil(HOUR + 10 * SECOND);
+  kernel.runUntil(HOUR + 60 * SECOND);
   expect(leases.get(holder)!.isHeld(token)).toBe(false);
   expect(holders.filter(([name, its]) => leases.get(name)!.isHeld(its))).toHaveLength(1);
 });
@@ -126,7 +130,7 @@ test('a request wakes a server that stepped down long ago, to which all votes ar
   const simulation = clusterOf({ start, receive }, { names: NAMES });
   const { kernel } = simulation;
   simulation.start();
-  kernel.runUntil(10 * SECOND);
+  kernel.runUntil(60 * SECOND);
   // The holder's renewals arrive, but no answer does. It steps down after two hours.
   const holder = holders[0]!;
   const others = NAMES.filter((name) => name !== holder);

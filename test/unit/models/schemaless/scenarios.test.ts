@@ -56,6 +56,15 @@ test('a follower takes the place of a leader that lost its disk, and has every c
   );
 });
 
+test('a worker that has missed a failover finds the new leader with its first request', () => {
+  const value = { row: 'a', column: 'base', ref: 1, body: [null, 'a'] };
+  const simulation = start([{ id: 0, client: 'c1', phase: 'final', thinkMicros: 0, f: 'write-cell', value }]);
+  simulation.kernel.runUntil(SECOND);
+  for (const name of leadersOf(simulation)) simulation.loseDisk(simulation.nodeNamed(name));
+  simulation.kernel.runUntil(SCHEMALESS.phases.finalMicros + 3 * SECOND);
+  expect(simulation.recorder.operations.find(({ type }) => type === 'ok')).toMatchObject({ acceptedBy: 'leader' });
+});
+
 /** One row of the first cluster is written at 1 s, and read at 6 s. Returns the last answer, and the broken invariants. */
 function failOver(faults: readonly object[], variant: string | null = null) {
   const plan = drawPlan({

@@ -41,3 +41,9 @@ test('an idle leader that dies is replaced once its next heartbeat is overdue', 
   expect(cluster.leaders()).not.toEqual([leader]);
   expect(cluster.conflicts).toEqual([]);
 });
+
+test('a new leader keeps its lease, although it got no requests as a follower', () => {
+  const { cluster, leader } = idleCluster();
+  cluster.runUntil(cluster.simulation.kernel.nowMicros + 1.5 * cluster.logOf(leader).options.leaseMicros);
+  expect(cluster.holders()).toEqual([leader]);
+});
