@@ -33,7 +33,7 @@ function topologyOf(size: number): Topology {
 }
 
 function measure(size: number, seed: number): Measured {
-  const simulation = new Simulation(seed, { trace: true });
+  const simulation = new Simulation(seed, { trace: true, phases: RINGPOP.phases });
   const { kernel, recorder } = simulation;
   RINGPOP.build(simulation, {
     variant: null,

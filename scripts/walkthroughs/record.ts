@@ -19,7 +19,7 @@ export interface Cut {
 
 /** Simulates the beginning of a plan without faults, other than the cut. Returns all messages in the order of sending. */
 export function record(system: System, plan: Plan, untilMicros: number, cut?: Cut): readonly Sent[] {
-  const simulation = new Simulation(plan.seed, { trace: true });
+  const simulation = new Simulation(plan.seed, { trace: true, phases: system.phases });
   const { kernel } = simulation;
   system.build(simulation, plan);
   simulation.start();

@@ -86,7 +86,7 @@ export type {
 export type { Plan, RecordedOptions, Settings } from '../definition/plan.ts';
 export type { Run, RunOptions, RunOutput, SimulateOptions } from '../definition/run.ts';
 export type { RunContext, Runner, System } from '../definition/systems/system.ts';
-export { type PhaseLengths, phasesOf } from '../workloads/client-program.ts';
+export { type PhaseLengths, phasesOf } from '../simulation/phases.ts';
 
 // Workloads
 export * as workloads from './workloads.ts';

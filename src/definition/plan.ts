@@ -47,10 +47,8 @@ export interface Plan {
   readonly runner?: string;
   /** The flags that changed or defined the test. They never name a file or a program. */
   readonly options?: RecordedOptions;
-  /** The time until the heal, in live runs and tests of services. Otherwise the system's phases define it. */
+  /** The time until the heal. Live runs and tests of services require it; a model's phases give its default. */
   readonly durationMicros?: number;
-  /** For a model: the time by which the heal and all later phases are postponed. Other times of the plan include it. */
-  readonly warmUpMicros?: number;
   /** Set if time 0 is the first start of the services, instead of the end of the setup phase. */
   readonly isColdStart?: true;
   /** Set if faults at calls were drawn. Their layer changes the timing of a run, so it stays when they are removed. */

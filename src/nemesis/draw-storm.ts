@@ -40,11 +40,6 @@ export function stormHealsCoreOnly(seed: number, { hasPermanentFaults = false }:
   return hasPermanentFaults && themeOf(seed) === 'roles for good';
 }
 
-/** Whether the storm of a seed follows a warm-up. That makes a run costlier, so only the last one of a round does. */
-export function stormHasWarmUp(seed: number, faultModel: FaultModel): boolean {
-  return stormHealsCoreOnly(seed, faultModel) && seed % SEEDS_PER_ROUND === 0;
-}
-
 /** The storm of a seed. Empty if the seed has none, or the fault model allows none. */
 export function drawStorm(random: Random, field: FaultField): readonly Fault[] {
   const { seed = 1, faultModel } = field;

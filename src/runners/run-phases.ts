@@ -9,11 +9,11 @@ import { History } from '../history/history.ts';
 import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
 import { Deviations } from '../simulation/deviations.ts';
 import { LinkPriorities } from '../simulation/link-priorities.ts';
+import { withHealAt } from '../simulation/phases.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
 import { placeInModel } from '../support/stack-frames.ts';
 import { NANOS_PER_MICRO } from '../support/units.ts';
-import { postponePhases } from '../workloads/client-program.ts';
 
 /** Thrown when a model or the kernel failed. The message has the position in the run and the last events. */
 export class SimulationError extends Error {
@@ -53,9 +53,9 @@ export function runPhases(
   { system, ...options }: RunContext,
   enclose: (simulation: Simulation, phases: (recover?: Recovery) => void) => void,
 ): RunOutput {
-  const simulation = new Simulation(plan.seed, options);
+  const phases = withHealAt(system.phases, plan.durationMicros);
+  const simulation = new Simulation(plan.seed, { ...options, phases });
   const { kernel, recorder } = simulation;
-  const phases = postponePhases(system.phases, plan.warmUpMicros);
   // If a run changed its plan, the next run of this plan would differ.
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;

@@ -7,6 +7,7 @@ import { Host, type ProgramFactory } from './host.ts';
 import { Kernel } from './kernel.ts';
 import { Node, type Place, type Role } from './node.ts';
 import type { Operator } from './operating-system.ts';
+import type { Phases } from './phases.ts';
 import { Recorder } from './recorder.ts';
 import type { Message } from './request.ts';
 import { Trace } from './trace.ts';
@@ -18,6 +19,8 @@ import { Trace } from './trace.ts';
 export class Simulation {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
+  /** Set by the runner, since a plan may move them. */
+  readonly phases: Phases | undefined;
   /** Set if servers run under the supervisor. */
   operator: Operator | undefined = undefined;
   /** Whether clients reach both sides of a partition between servers, instead of staying with their local server. */
@@ -33,9 +36,13 @@ export class Simulation {
   readonly #factories: ProgramFactory[] = [];
   readonly #byName = new Map<string, Node>();
 
-  constructor(seed: number, options: { readonly trace?: boolean; readonly log?: EventLog } = {}) {
+  constructor(
+    seed: number,
+    options: { readonly trace?: boolean; readonly log?: EventLog; readonly phases?: Phases } = {},
+  ) {
     this.kernel = new Kernel(seed, options.trace === true ? new Trace() : undefined, options.log);
     this.recorder = new Recorder(this.kernel);
+    this.phases = options.phases;
   }
 
   get nodes(): readonly Node[] {

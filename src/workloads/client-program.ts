@@ -1,6 +1,7 @@
 import type { Future } from '../simulation/future.ts';
 import type { Host } from '../simulation/host.ts';
 import type { Program } from '../simulation/node.ts';
+import type { Phases } from '../simulation/phases.ts';
 import type { Recorder } from '../simulation/recorder.ts';
 import type { Message, Request } from '../simulation/request.ts';
 import type { Simulation } from '../simulation/simulation.ts';
@@ -27,71 +28,10 @@ export interface Client extends Partial<Pick<Program, 'start' | 'receive' | 'rep
   aimAtHotKey?(operation: PlannedOperation): PlannedOperation;
 }
 
-/** Start times of the phases of a run, in microseconds. */
-export interface Phases {
-  /** The nemesis stops and all faults heal. */
-  readonly healMicros: number;
-  /** Clients invoke no further operations; pending ones continue. */
-  readonly quietMicros: number;
-  /** The quiet period ends: servers report their state, then the final operations begin. */
-  readonly finalMicros: number;
-  /** The latest end of the run. It ends earlier if all clients are done, unless `isEndFixed` is set. */
-  readonly endMicros: number;
-  /** Whether servers have background work after the last operation, such as expiring old keys. */
-  readonly isEndFixed?: boolean;
-  /** Whether the invocations of final operations get Jepsen's flag `final?`. */
-  readonly marksFinal?: boolean;
-}
-
-/** Lengths of the phases of a run, in microseconds. */
-export interface PhaseLengths {
-  /** Time with faults; default: 10 seconds. */
-  readonly faultsMicros?: number;
-  /** Time for which clients continue after the heal, to show whether the system recovers under load. */
-  readonly loadAfterHealMicros: number;
-  /** Time that the claim allows for recovery. */
-  readonly recoveryMicros: number;
-  /** Longest time for the final operations; default: 20 seconds. A client whose server is down may need several tries for each. */
-  readonly finalOperationsMicros?: number;
-}
-
-/**
- * The `phases` of a system, from their lengths. By default, faults last 10 seconds, and final operations get 20.
- *
- * @example
- * ```ts
- * import { phasesOf } from 'capcheck';
- *
- * const phases = phasesOf({ faultsMicros: 30_000_000, loadAfterHealMicros: 500_000, recoveryMicros: 5_000_000 });
- * ```
- */
-export function phasesOf({
-  faultsMicros = 10_000_000,
-  loadAfterHealMicros,
-  recoveryMicros,
-  finalOperationsMicros = 20_000_000,
-}: PhaseLengths): Phases {
-  const quietMicros = faultsMicros + loadAfterHealMicros;
-  const finalMicros = quietMicros + recoveryMicros;
-  return { healMicros: faultsMicros, quietMicros, finalMicros, endMicros: finalMicros + finalOperationsMicros };
-}
-
 /** The part of a plan that clients need. */
 interface ClientPlan {
   readonly topology: Topology;
   readonly operations: readonly PlannedOperation[];
-  readonly warmUpMicros?: number;
-}
-
-/** The phases of a run that begins with a warm-up. */
-export function postponePhases(phases: Phases, micros = 0): Phases {
-  return {
-    ...phases,
-    healMicros: phases.healMicros + micros,
-    quietMicros: phases.quietMicros + micros,
-    finalMicros: phases.finalMicros + micros,
-    endMicros: phases.endMicros + micros,
-  };
 }
 
 /**
@@ -211,15 +151,16 @@ export class ClientProgram implements Program {
   }
 }
 
-/** Adds a node for each client of a topology, which performs its planned operations. */
+/** Adds a node for each client of a topology, which performs its planned operations in the phases of the simulation. */
 export function addClients(
   simulation: Simulation,
-  { topology, operations, warmUpMicros }: ClientPlan,
-  phases: Phases,
+  { topology, operations }: ClientPlan,
   makeClient: (host: Host<Message>, client: PlannedClient) => Client,
   inputs?: Inputs,
 ): void {
   const { clients } = topology;
+  const { phases } = simulation;
+  if (phases === undefined) throw new TypeError('clients require a simulation with the option "phases".');
   clients.forEach((client, process) => {
     simulation.addNode(client.name, client, 'client', (host) => {
       const performer = makeClient(host, client);
@@ -228,7 +169,7 @@ export function addClients(
         performer,
         simulation.recorder,
         operations,
-        postponePhases(phases, warmUpMicros),
+        phases,
         process,
         clients.length,
         inputs,

@@ -3,10 +3,11 @@ import { defineSystem } from '../../src/definition/systems/define-system.ts';
 import type { SystemPlan } from '../../src/definition/systems/system.ts';
 import type { Host } from '../../src/simulation/host.ts';
 import type { Program } from '../../src/simulation/node.ts';
+import type { Phases } from '../../src/simulation/phases.ts';
 import type { Message, Request } from '../../src/simulation/request.ts';
 import type { Simulation } from '../../src/simulation/simulation.ts';
 import type { Task } from '../../src/simulation/task.ts';
-import { type Client, ClientProgram, type Phases } from '../../src/workloads/client-program.ts';
+import { type Client, ClientProgram } from '../../src/workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { topologyOf } from './topology.ts';
 

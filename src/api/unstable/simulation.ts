@@ -16,7 +16,9 @@ export type { Override } from '../../definition/systems/overrides.ts';
 export type { Settings } from '../../definition/plan.ts';
 export { defineSystem } from '../../definition/systems/define-system.ts';
 export {
+  type Cluster,
   positiveSettings,
+  type SettingRanges,
   type SmallWorkload,
   type System,
   type SystemPlan,
@@ -24,7 +26,7 @@ export {
 } from '../../definition/systems/system.ts';
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../../workloads/catalogue/catalogue.ts';
 export { listAppend } from '../../workloads/catalogue/transactions.ts';
-export { addClients, type Client, type Phases, phasesOf } from '../../workloads/client-program.ts';
+export { addClients, type Client } from '../../workloads/client-program.ts';
 export { mix, type Share } from '../../workloads/mix.ts';
 export { hasShortTimeout, timeoutOf } from '../../workloads/timeouts.ts';
 export type { Completion, DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
@@ -48,6 +50,7 @@ export { NondeterminismError } from '../../simulation/guards.ts';
 export { hashText, mix as mixHashes } from '../../simulation/hash.ts';
 export type { Host, ProgramFactory } from '../../simulation/host.ts';
 export type { Node, Place, Program, Role } from '../../simulation/node.ts';
+export { type Phases, phasesOf } from '../../simulation/phases.ts';
 export type { QuorumReply, QuorumResult } from '../../simulation/quorum.ts';
 export type { Message, MessageOf, ReplyTo, Request, Responder } from '../../simulation/request.ts';
 export { Simulation } from '../../simulation/simulation.ts';

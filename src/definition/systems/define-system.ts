@@ -3,11 +3,12 @@ import type { FaultModel } from '../../nemesis/fault-model.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { type Preset, PRESETS } from '../../nemesis/preset.ts';
+import { type Phases, phasesOf } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { buildTopology, serverRow } from '../../simulation/topology.ts';
 import { requireFields } from '../../support/module-error.ts';
 import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
-import { addClients, type Phases, phasesOf } from '../../workloads/client-program.ts';
+import { addClients } from '../../workloads/client-program.ts';
 import { planOperations, type SystemWorkload } from '../../workloads/plan-operations.ts';
 import { unlessSkipped } from '../../workloads/skipped-operations.ts';
 import { NO_CAPABILITIES } from './capabilities.ts';
@@ -109,7 +110,7 @@ export function defineSystem<Mechanisms extends object = object>(
     definition,
     mechanismsOf,
     overridesOf: (variant) => changesOf(variant).overrides ?? [],
-    build: (simulation, plan) => addNodes(definition, simulation, plan, phases, mechanismsOf(plan.variant)),
+    build: (simulation, plan) => addNodes(definition, simulation, plan, mechanismsOf(plan.variant)),
   };
   checkRunner(system);
   checkUpgrade(system);
@@ -172,7 +173,6 @@ function addNodes<Mechanisms>(
   definition: SystemDefinition<Mechanisms>,
   simulation: Simulation,
   plan: SystemPlan,
-  phases: Phases,
   mechanisms: Mechanisms,
 ): void {
   if ('build' in definition) return definition.build(simulation, plan, mechanisms);
@@ -185,7 +185,6 @@ function addNodes<Mechanisms>(
   addClients(
     simulation,
     plan,
-    phases,
     (host, { home }) =>
       definition.client(host, { ...context, servers: [home, ...servers.filter((name) => name !== home)] }),
     'workload' in definition ? definition.workload.inputs?.() : undefined,

@@ -13,7 +13,7 @@ function keysOf<Type>() {
 const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
   ...(['name', 'title', 'claim', 'variants', 'mechanisms', 'upgrade', 'server', 'client', 'build', 'runner'] as const),
   ...(['workload', 'generate', 'finalOperations', 'drawOperations', 'smallWorkloads', 'phases'] as const),
-  ...(['measure', 'fitOperations', 'faultLimits', 'maxSteps'] as const),
+  ...(['measure', 'fitOperations', 'faultLimits', 'maxSteps', 'settingRanges', 'supports'] as const),
   ...(['drawTopology', 'drawSettings', 'drawCore', 'faults', 'presets', 'incidents', 'faultTargets', 'roles'] as const),
   ...(['primaries', 'whyImmune', 'defaultFaults', 'faultStyle', 'turns', 'hasUpgrade', 'source'] as const),
   ...([

@@ -7,9 +7,9 @@ import type { Preset } from '../../nemesis/preset.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import type { Upgrade } from '../../nemesis/upgrade.ts';
 import type { TimeWindow } from '../../simulation/deviations.ts';
+import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
-import type { Phases } from '../../workloads/client-program.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { Plan, RecordedOptions, Settings } from '../plan.ts';
@@ -67,6 +67,12 @@ export interface SystemPlan {
   readonly operations: readonly PlannedOperation[];
 }
 
+/** The nodes of a plan and their configuration. */
+export type Cluster = Pick<SystemPlan, 'topology' | 'settings'>;
+
+/** The allowed values of each setting: the integers of an inclusive range, or true and false. */
+export type SettingRanges = Readonly<Record<string, readonly [min: number, max: number] | 'boolean'>>;
+
 /** A workload small enough to run all its schedules. */
 export interface SmallWorkload extends Pick<SystemPlan, 'topology' | 'settings' | 'operations'> {
   /** The window in which the schedule is varied, in microseconds; by default until the heal. */
@@ -104,7 +110,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly runsByDefault?: boolean;
   /**
    * For a model: the number of events and waits after which a run fails as a livelock. Default: 5,000 for each operation,
-   * and at least a million.
+   * and at least a million for each ten seconds until the heal.
    */
   readonly maxSteps?: number;
   /** The preset and the number of operations that commands use if none are given. Default: all presets, and 200. */
@@ -151,6 +157,13 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   drawCore?(random: Random, topology: Topology): readonly string[];
   drawTopology(random: Random): Topology;
   drawSettings(random: Random): Settings;
+  /** The values for which the claim holds. A plan with another value or an unlisted setting is refused. Default: any. */
+  readonly settingRanges?: SettingRanges;
+  /**
+   * True if the claim covers a topology with these settings, which are within their ranges. Otherwise the reason for which
+   * the plan is refused, such as `a quorum of 4 exceeds the 3 replicas`. Default: true.
+   */
+  supports?(this: void, cluster: Cluster): true | string;
   /** Draws about `count` operations for the fault phase, and the final ones. */
   drawOperations(
     this: void,

@@ -39,7 +39,7 @@ export const DYNAMO: DefinedSystem = defineSystem({
     for (const { name, ...place } of servers)
       simulation.addNode(name, place, 'server', (host) => new DynamoServer(host, config, seeds));
     // Each client has its local coordinator first, and the others in an individual order.
-    addClients(simulation, plan, PHASES, (host, client) => {
+    addClients(simulation, plan, (host, client) => {
       const others = servers.filter(({ name }) => name !== client.home).map(({ name }) => name);
       const start = others.length === 0 ? 0 : clients.indexOf(client) % others.length;
       const coordinators = [client.home, ...others.slice(start), ...others.slice(0, start)];

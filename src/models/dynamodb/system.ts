@@ -70,7 +70,7 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
     const name = controlPlaneOf(region);
     simulation.addNode(name, { rack: name, zone: name, region }, 'client', (host) => new ControlPlane(host, servers));
   }
-  addClients(simulation, plan, PHASES, (host, { home, region }) => {
+  addClients(simulation, plan, (host, { home, region }) => {
     const elsewhere = names.filter((name) => name !== region).map((name) => new Endpoint({ host, region: name, home }));
     const sdk = new Sdk({ host, quota: retryQuota });
     return new Application({ host, sdk, region: new Endpoint({ host, region, home }), elsewhere });

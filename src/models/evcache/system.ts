@@ -42,7 +42,7 @@ export const EVCACHE: DefinedSystem = defineSystem({
     }
     const aside = { rack: SHADOW, zone: SHADOW, region: servers[0]?.region ?? SHADOW };
     simulation.addNode(SHADOW, aside, 'client', (host) => new ShadowServer({ host, config }));
-    addClients(simulation, plan, PHASES, (host, { region }) => {
+    addClients(simulation, plan, (host, { region }) => {
       const elsewhere = [...others(region).values()];
       return new CacheClient({ host, region: regionOf(placement, region), elsewhere, config });
     });

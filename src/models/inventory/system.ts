@@ -65,7 +65,7 @@ function buildInventory(simulation: Simulation, plan: SystemPlan, expiry: Expiry
   const config = { stores, shops, spares, catalog, lockLeaseMicros, ...expiry };
   for (const { name, votes, ...place } of topology.servers)
     simulation.addNode(name, place, 'server', (host) => new (votes ? StockServer : ShopServer)({ host, ...config }));
-  addClients(simulation, plan, PHASES, (host, { home }) => {
+  addClients(simulation, plan, (host, { home }) => {
     return new Customer({ host, shops: [home, ...shops.filter((shop) => shop !== home)], shortTimeoutMicros });
   });
 }

@@ -78,7 +78,7 @@ function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
         config,
       });
     });
-  addClients(simulation, plan, PHASES, (host, { home, region }) => {
+  addClients(simulation, plan, (host, { home, region }) => {
     const others = gateways.filter(({ name }) => name !== home);
     const near = others.filter((gateway) => gateway.region === region);
     const far = others.filter((gateway) => gateway.region !== region);

@@ -151,7 +151,6 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, { leapSecond }: 
   addClients(
     simulation,
     plan,
-    PHASES,
     (host, { home }) => new SpannerClient(host, members, home, { shortTimeoutMicros, splitsBySize }),
   );
 }

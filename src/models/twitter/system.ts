@@ -32,7 +32,7 @@ export const TWITTER: DefinedSystem = defineSystem({
       const node = simulation.addNode(name, place, 'server', (host) => new TwitterServer(host, names, config));
       node.clock.leapSecond = 'step';
     }
-    addClients(simulation, plan, PHASES, (host, { home }) => {
+    addClients(simulation, plan, (host, { home }) => {
       const homeFirst = [home, ...names.filter((name) => name !== home)];
       return new UserClient({ host, servers: homeFirst, timelineLength: config.timelineLength });
     });

@@ -7,12 +7,13 @@ import { EPOCH_MICROS } from '../../simulation/clock.ts';
 import { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { PlannedServer } from '../../simulation/topology.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
-import { addClients, type Client, type Phases } from '../../workloads/client-program.ts';
+import { addClients, type Client } from '../../workloads/client-program.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
 import { MISBEHAVIOR } from './misbehavior.ts';
 import { maelstromNetwork } from './network-model.ts';
@@ -77,7 +78,6 @@ export class Cluster {
     addClients(
       simulation,
       plan,
-      definition.phases,
       (host, client) => afterSetup(host, clientOf(host, client), this.#ready.get(client.home)!, this.#probes),
       inputs,
     );

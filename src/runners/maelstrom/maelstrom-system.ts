@@ -7,10 +7,10 @@ import type { RunContext, Runner, System } from '../../definition/systems/system
 import { describeTest } from '../../definition/tests/describe-test.ts';
 import { hostsOf, type Test } from '../../definition/tests/test.ts';
 import { definitionOf, type FaultKind, supportsForRealCode } from '../../nemesis/faults/catalogue.ts';
+import { phasesOf } from '../../simulation/phases.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { phasesOf } from '../../workloads/client-program.ts';
 import { runPhases, SimulationError } from '../run-phases.ts';
 import { Cluster, type ClusterDefinition } from './cluster.ts';
 import type { EngineChoice } from './engines/choose-engine.ts';

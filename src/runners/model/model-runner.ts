@@ -5,12 +5,19 @@ import type { Runner } from '../../definition/systems/system.ts';
 import { supportsInSimulation } from '../../nemesis/faults/catalogue.ts';
 import { withGuards } from '../../simulation/guards.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { runPhases } from '../run-phases.ts';
 import { withTimeLimit } from './time-limit.ts';
 
 const STEPS_PER_OPERATION = 5_000;
+const STEPS_PER_SECOND = 100_000;
 const MIN_STEPS = 1_000_000;
+
+function defaultMaxSteps({ operations, durationMicros = 0 }: Plan): number {
+  const seconds = Math.ceil(durationMicros / MICROS_PER_SECOND);
+  return Math.max(MIN_STEPS, STEPS_PER_OPERATION * operations.length, STEPS_PER_SECOND * seconds);
+}
 
 /** @throws UnknownNameError for an operation that no client would perform */
 function checkClients({ topology, operations }: Plan, { nodes }: Simulation): void {
@@ -28,7 +35,7 @@ export const MODEL_RUNNER: Runner = {
   supports: supportsInSimulation,
   run: (plan, context) => {
     let uncalledOverrides: readonly string[] = [];
-    const maxSteps = context.system.maxSteps ?? Math.max(MIN_STEPS, STEPS_PER_OPERATION * plan.operations.length);
+    const maxSteps = context.system.maxSteps ?? defaultMaxSteps(plan);
     const timeFactor = context.breakpoint === undefined ? Math.max(1, maxSteps / MIN_STEPS) : Infinity;
     const output = runPhases(plan, context, (simulation, phases) => {
       const run = (): void => {

@@ -151,7 +151,7 @@ export class PreparedTest {
             queries && { finish: () => queries(machine) },
           );
         };
-        addClients(simulation, plan, system.phases, makeClient, inputs);
+        addClients(simulation, plan, makeClient, inputs);
         watch = calls && new CallWatch(simulation, calls, system.phases.finalMicros);
         phases(operator && (() => operator.recover(plan.core === undefined)));
         cluster.ignoreEffects();

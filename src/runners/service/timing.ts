@@ -10,9 +10,9 @@ import { mayOverlap } from '../../definition/tests/test-faults.ts';
 import { hasCluster, hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
 import { maxStartupMicros } from '../../nemesis/draw-episodes.ts';
 import type { Turns } from '../../nemesis/draw-fault.ts';
+import { type Phases, phasesOf } from '../../simulation/phases.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
 import type { Survey } from './preparation/survey.ts';
 
 const DEFAULT_DURATION_MICROS = 15_000_000;

@@ -6,6 +6,7 @@ import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { HasSource } from '../../definition/systems/code-source.ts';
 import { presetNamed, systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
+import { whyUnsupportedCluster } from '../../definition/systems/supported-cluster.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
 import { isFields } from '../../history/text/values.ts';
@@ -221,13 +222,11 @@ export function validateCase(systems: readonly System[], path: string, given: un
   }
   const noRollback = whyNoRollback(plan.faults, system.upgrade);
   if (noRollback !== undefined) throw new CaseError(path, noRollback);
-  if ((plan.durationMicros === undefined) !== (system.turns === undefined && system.measure === undefined))
-    throw new CaseError(
-      path,
-      'field "plan.durationMicros" is required for services and live runs, and allowed only there.',
-    );
-  if (plan.warmUpMicros !== undefined && system.runner !== undefined)
-    throw new CaseError(path, 'field "plan.warmUpMicros" applies only to models.');
+  const needsDuration = system.turns !== undefined || system.measure !== undefined;
+  if (needsDuration && plan.durationMicros === undefined)
+    throw new CaseError(path, 'field "plan.durationMicros" is required for services and live runs.');
+  if (!needsDuration && system.runner !== undefined && plan.durationMicros !== undefined)
+    throw new CaseError(path, 'field "plan.durationMicros" applies only to models, services and live runs.');
   if (plan.isColdStart !== undefined && system.measure === undefined)
     throw new CaseError(path, 'field "plan.isColdStart" applies only to simulated services.');
   if (plan.experiments !== undefined && !capabilitiesOf(system).runsExperiments)
@@ -237,8 +236,10 @@ export function validateCase(systems: readonly System[], path: string, given: un
   for (const name of plan.experiments?.flatMap(operationsOf) ?? [])
     lookUp(path, 'experiments', () => parseName('operation', name, Object.keys(system.claim.operations)));
   checkReferences(path, plan, system);
+  const problem = whyUnsupportedCluster(system, plan);
+  if (problem !== undefined) throw new CaseError(path, problem);
   try {
-    system.build(new Simulation(plan.seed), plan);
+    system.build(new Simulation(plan.seed, { phases: system.phases }), plan);
   } catch (error) {
     throw new CaseError(path, `field "plan": ${error instanceof Error ? error.message : String(error)}.`);
   }

@@ -12,25 +12,25 @@ import {
   variantNamed,
   whyUnsupported,
 } from '../../definition/systems/look-up.ts';
+import { requireSupportedCluster } from '../../definition/systems/supported-cluster.ts';
 import type { System, Timing } from '../../definition/systems/system.ts';
 import { aimAtFiles } from '../../nemesis/aim-at-files.ts';
 import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
 import { drawFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
-import { drawStorm, stormHasWarmUp, stormHealsCoreOnly } from '../../nemesis/draw-storm.ts';
+import { drawStorm, stormHealsCoreOnly } from '../../nemesis/draw-storm.ts';
 import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
 import { isRestart, limitRestarts } from '../../nemesis/limit-restarts.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
+import type { Phases } from '../../simulation/phases.ts';
 import type { Topology } from '../../simulation/topology.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { scheduleBursts } from '../../workloads/bursts.ts';
-import type { Phases } from '../../workloads/client-program.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
-import { withWarmUp } from './warm-up.ts';
 
 /** Share of runs with link priorities. The other runs find bugs that permanently slow links would hide. */
 const PRIORITIES_PERCENT = 75;
@@ -58,6 +58,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const random = new Random(`${system.name}/${request.seed}`);
   const topology = system.drawTopology(random.stream('topology'));
   const settings = chooseSettings(system, system.drawSettings(random.stream('settings')), request);
+  requireSupportedCluster(system, { topology, settings });
   const drawn = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
   const core = drawCoreFor(system, topology, drawn, random.stream('core'), request);
   const { isColdStart } = presetNamed(system, request.preset);
@@ -89,7 +90,7 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
     ...(core !== undefined && { core }),
     ...(priorities !== undefined && { priorities }),
   };
-  return hasStorms(system, request) && stormHasWarmUp(seed, system.claim.faultModel) ? withWarmUp(plan) : plan;
+  return plan;
 }
 
 function durationOf({ healMicros }: Phases, { mayExtendRun, faultMicros }: Turns, faults: readonly Fault[]): number {
@@ -185,6 +186,7 @@ function drawPriorities(
 /** The drawn settings, replaced by those that the scenario gives. */
 function chooseSettings(system: System, drawn: Settings, { scenario, preset }: PlanRequest): Settings {
   const given = Object.entries(scenario?.workload?.settings ?? presetNamed(system, preset).settings ?? {});
+  if (system.settingRanges !== undefined) return { ...drawn, ...Object.fromEntries(given) };
   const known = Object.keys(drawn);
   for (const [name, value] of given) {
     if (!known.includes(name)) throw new UnknownNameError(`${system.name} setting`, name, known);

@@ -1,6 +1,7 @@
 import { declared } from '../../checkers/core/claims/check-claim.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Ending, Run, RunOptions, RunOutput, SimulateOptions } from '../../definition/run.ts';
+import { requireSupportedCluster } from '../../definition/systems/supported-cluster.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';
@@ -38,6 +39,7 @@ export function simulate(system: System, plan: Plan, options: SimulateOptions = 
 }
 
 function start(system: System, plan: Plan, options: RunOptions): RunOutput | Promise<RunOutput> {
+  requireSupportedCluster(system, plan);
   const problem = whyNoRollback(plan.faults, system.upgrade);
   if (problem !== undefined) throw new RangeError(problem);
   return runnerOf(system).run(plan, { ...options, system });

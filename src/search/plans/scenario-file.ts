@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
+import { UnsupportedClusterError } from '../../definition/systems/supported-cluster.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { show } from '../../history/history-error.ts';
 import { FAULTS, kindNamed } from '../../nemesis/faults/catalogue.ts';
@@ -48,7 +49,9 @@ export class ScenarioFile {
   locate(error: unknown): unknown {
     if (error instanceof StepError) return this.errorAt(`/steps/${error.step}/${error.field}`, error.problem);
     const isAboutSetting =
-      error instanceof TypeError || (error instanceof UnknownNameError && error.what.endsWith(' setting'));
+      error instanceof TypeError ||
+      error instanceof UnsupportedClusterError ||
+      (error instanceof UnknownNameError && error.what.endsWith(' setting'));
     return isAboutSetting ? this.errorAt('/workload/settings', error.message) : error;
   }
 

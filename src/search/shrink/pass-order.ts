@@ -15,15 +15,7 @@ import { dropDelaying, dropShiftingFaults, hasOnlyCause } from './guesses.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
 import type { Best, Pass } from './pass.ts';
-import {
-  dropBeginning,
-  dropPriorities,
-  dropWarmUp,
-  healEarlier,
-  narrowTime,
-  roundTimes,
-  steadyLatency,
-} from './time.ts';
+import { dropBeginning, dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
 import { dropEarliest, dropLatest } from './window.ts';
 
 /** Maximum size of a small case. */
@@ -67,7 +59,7 @@ const SERVICE_PASSES: readonly Pass[] = [
 /** See `ShrinkOptions.onlyRemoves`. */
 export function quickPasses({ durationMicros }: Plan, system: System): readonly Pass[] {
   if (durationMicros === undefined)
-    return [dropWarmUp, dropAllFaults, dropPriorities, dropUnneeded, dropFaults, dropClients, dropOperations];
+    return [dropAllFaults, dropPriorities, dropUnneeded, dropFaults, dropClients, dropOperations];
   return [
     dropShiftingFaults,
     ...[dropLatest, healEarlier, dropEarliest].map((pass) => onlyIf(({ plan }) => isLarge(plan), pass)),
@@ -89,7 +81,6 @@ function onlyIf(applies: (best: Best) => boolean, { name, begin }: Pass): Pass {
 /** All passes, the most effective first. They are repeated until none succeeds. */
 export const allPasses = ({ topology, durationMicros }: Plan, system: System): readonly Pass[] => [
   ...CALL_PASSES,
-  dropWarmUp,
   dropPriorities,
   dropUnneeded,
   ...(durationMicros === undefined ? [dropFaults, dropClients, dropOperations] : SERVICE_PASSES),

@@ -52,15 +52,6 @@ export const dropBeginning: Pass = {
   }),
 };
 
-/** Removes the warm-up. Its operations then run at the start. */
-export const dropWarmUp: Pass = {
-  name: 'duration',
-  begin: tryEach((best) => {
-    const { warmUpMicros, ...plan } = best.plan;
-    return warmUpMicros === undefined ? [] : [moved({ ...best, plan }, squeeze(0, warmUpMicros, 0))];
-  }),
-};
-
 /** Moves the heal to the second after the last fault or, if that fails, after the last operation before it. */
 export const healEarlier: Pass = {
   name: 'duration',

@@ -14,10 +14,11 @@ import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import type { Future } from '../../../src/simulation/future.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Program } from '../../../src/simulation/node.ts';
+import { phasesOf } from '../../../src/simulation/phases.ts';
 import type { Message } from '../../../src/simulation/request.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { buildTopology, zonePlace } from '../../../src/simulation/topology.ts';
-import { addClients, phasesOf } from '../../../src/workloads/client-program.ts';
+import { addClients } from '../../../src/workloads/client-program.ts';
 
 /** The library of a node that runs in the test's process. */
 export interface NodeContext {
@@ -84,7 +85,7 @@ export function runNodes(name: string, node: FakeNode, options: RunOptions = {})
     addServices(simulation, wire);
     for (const server of servers)
       simulation.addNode(server.name, server, 'server', (host) => hostNode(host, wire, ids, node));
-    addClients(simulation, plan, system.phases, clients(wire));
+    addClients(simulation, plan, clients(wire));
     run();
     wire.report();
   });

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import type { Phases } from '../../../src/simulation/phases.ts';
 import type { Message } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Task } from '../../../src/simulation/task.ts';
-import { type Client, ClientProgram, type Phases } from '../../../src/workloads/client-program.ts';
+import { type Client, ClientProgram } from '../../../src/workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../../src/workloads/planned-operation.ts';
 
 const PHASES: Phases = { healMicros: 500, quietMicros: 1_000, finalMicros: 5_000, endMicros: 9_000 };

@@ -16,7 +16,7 @@ const HERE = { at: [37.78, -122.42], cell: latLngToCell(37.78, -122.42, CELL_RES
 type Step = readonly [client: string, thinkMicros: number, f: string, value: unknown];
 
 function start(...steps: readonly Step[]): Simulation {
-  const simulation = new Simulation(3);
+  const simulation = new Simulation(3, { phases: GEO.phases });
   const operations = steps.map(([client, thinkMicros, f, value], id): PlannedOperation => {
     return { id, client, phase: 'chaos', thinkMicros, f, value };
   });

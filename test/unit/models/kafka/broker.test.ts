@@ -11,7 +11,7 @@ const RECORDS = 100;
 function keptAfter(intervals: number): number {
   const random = new Random('broker');
   const settings = drawConfig(random);
-  const simulation = new Simulation(1);
+  const simulation = new Simulation(1, { phases: KAFKA.phases });
   KAFKA.build(simulation, { variant: null, topology: drawTopology(random), settings, operations: [] });
   simulation.start();
   const broker = simulation.nodeNamed('n1');

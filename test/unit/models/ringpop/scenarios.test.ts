@@ -13,7 +13,7 @@ const SECOND = 1_000_000;
 
 /** A cluster that has come together. */
 function start(operations: readonly PlannedOperation[] = []): Simulation {
-  const simulation = new Simulation(5);
+  const simulation = new Simulation(5, { phases: RINGPOP.phases });
   const topology = drawTopology(new Random('ringpop scenarios'));
   RINGPOP.build(simulation, { variant: null, topology, settings: { ...DEFAULT_CONFIG }, operations });
   simulation.start();

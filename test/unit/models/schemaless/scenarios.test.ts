@@ -18,7 +18,7 @@ const CLUSTERS = ['cells-1', 'cells-2', 'cells-3'];
 const ROWS = ['a', 'b', 'c', 'd', 'e', 'f'];
 
 function start(operations: readonly PlannedOperation[]): Simulation {
-  const simulation = new Simulation(5);
+  const simulation = new Simulation(5, { phases: SCHEMALESS.phases });
   const topology = drawTopology(new Random('schemaless scenarios'));
   SCHEMALESS.build(simulation, { variant: null, topology, settings: { shards: 8 }, operations });
   simulation.start();

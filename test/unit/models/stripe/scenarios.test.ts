@@ -25,7 +25,7 @@ function start(variant: string | null, ...steps: readonly Step[]): Simulation {
   });
   const settings = { requestsPerSecond: 100, burst: 100, concurrentRequests: 100, reversals: true };
   const plan: SystemPlan = { variant, topology: makeTopology(true), settings, operations };
-  const simulation = new Simulation(7);
+  const simulation = new Simulation(7, { phases: STRIPE.phases });
   STRIPE.build(simulation, plan);
   simulation.recorder.record('nemesis', 'info', 'topology', plan.topology, { settings });
   simulation.start();
@@ -118,7 +118,7 @@ describe('an authorization whose answer is lost, while the card network goes dow
 });
 
 test('the card network refuses an authorization that comes after its reversal, also after a restart', () => {
-  const simulation = new Simulation(7);
+  const simulation = new Simulation(7, { phases: STRIPE.phases });
   const [place] = makeTopology(true).servers;
   const about = { token: 'ch_1', order: { type: 'authorize', ...ORDER } };
   const replies: unknown[] = [];

@@ -27,7 +27,7 @@ function start(variant: string | null, ...steps: readonly Step[]): Simulation {
   });
   const settings = { sessionsAtOnce: 50, connectionsPerSecond: 1_000 };
   const plan: SystemPlan = { variant, topology: makeTopology(), settings, operations };
-  const simulation = new Simulation(7);
+  const simulation = new Simulation(7, { phases: WHATSAPP.phases });
   WHATSAPP.build(simulation, plan);
   simulation.recorder.record('nemesis', 'info', 'topology', plan.topology, { settings });
   simulation.start();
@@ -245,7 +245,7 @@ describe('a malformed frame', () => {
 
 test('a chat server without room sends devices elsewhere', () => {
   const topology = makeTopology();
-  const simulation = new Simulation(7);
+  const simulation = new Simulation(7, { phases: WHATSAPP.phases });
   const settings = { sessionsAtOnce: 2, connectionsPerSecond: 1_000 };
   WHATSAPP.build(simulation, { variant: null, topology, settings, operations: [] });
   simulation.start();

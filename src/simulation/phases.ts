@@ -1,0 +1,60 @@
+/** Start times of the phases of a run, in microseconds. */
+export interface Phases {
+  /** The nemesis stops and all faults heal. */
+  readonly healMicros: number;
+  /** Clients invoke no further operations; pending ones continue. */
+  readonly quietMicros: number;
+  /** The quiet period ends: servers report their state, then the final operations begin. */
+  readonly finalMicros: number;
+  /** The latest end of the run. It ends earlier if all clients are done, unless `isEndFixed` is set. */
+  readonly endMicros: number;
+  /** Whether servers have background work after the last operation, such as expiring old keys. */
+  readonly isEndFixed?: boolean;
+  /** Whether the invocations of final operations get Jepsen's flag `final?`. */
+  readonly marksFinal?: boolean;
+}
+
+/** Lengths of the phases of a run, in microseconds. */
+export interface PhaseLengths {
+  /** Time with faults; default: 10 seconds. */
+  readonly faultsMicros?: number;
+  /** Time for which clients continue after the heal, to show whether the system recovers under load. */
+  readonly loadAfterHealMicros: number;
+  /** Time that the claim allows for recovery. */
+  readonly recoveryMicros: number;
+  /** Longest time for the final operations; default: 20 seconds. A client whose server is down may need several tries for each. */
+  readonly finalOperationsMicros?: number;
+}
+
+/**
+ * The `phases` of a system, from their lengths. By default, faults last 10 seconds, and final operations get 20.
+ *
+ * @example
+ * ```ts
+ * import { phasesOf } from 'capcheck';
+ *
+ * const phases = phasesOf({ faultsMicros: 30_000_000, loadAfterHealMicros: 500_000, recoveryMicros: 5_000_000 });
+ * ```
+ */
+export function phasesOf({
+  faultsMicros = 10_000_000,
+  loadAfterHealMicros,
+  recoveryMicros,
+  finalOperationsMicros = 20_000_000,
+}: PhaseLengths): Phases {
+  const quietMicros = faultsMicros + loadAfterHealMicros;
+  const finalMicros = quietMicros + recoveryMicros;
+  return { healMicros: faultsMicros, quietMicros, finalMicros, endMicros: finalMicros + finalOperationsMicros };
+}
+
+/** Moves the heal to the given time, if there is one. The later phases keep their lengths. */
+export function withHealAt(phases: Phases, healMicros: number = phases.healMicros): Phases {
+  const shiftMicros = healMicros - phases.healMicros;
+  return {
+    ...phases,
+    healMicros,
+    quietMicros: phases.quietMicros + shiftMicros,
+    finalMicros: phases.finalMicros + shiftMicros,
+    endMicros: phases.endMicros + shiftMicros,
+  };
+}
