@@ -2,7 +2,7 @@ import { type Plan, requestOf } from '../src/definition/plan.ts';
 import { findNamed, supportedPresets } from '../src/definition/systems/look-up.ts';
 import type { System } from '../src/definition/systems/system.ts';
 import { durationText } from '../src/history/text/plain-text.ts';
-import { STARTUP_MICROS } from '../src/nemesis/draw-faults.ts';
+import { STARTUP_MICROS } from '../src/nemesis/schedules/schedule.ts';
 import type { Fault } from '../src/nemesis/faults/catalogue.ts';
 import { partitionOff } from '../src/nemesis/follow-script.ts';
 import { keepWithinFaultModel } from '../src/nemesis/within-fault-model.ts';

@@ -1,7 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import type { System } from '../../src/definition/systems/system.ts';
 import { countOf } from '../../src/history/text/plain-text.ts';
-import { STARTUP_MICROS } from '../../src/nemesis/draw-faults.ts';
+import { STARTUP_MICROS } from '../../src/nemesis/schedules/schedule.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import type { PartitionShape } from '../../src/nemesis/partition-shapes.ts';
 import { caseCommand } from '../../src/report/command-line.ts';

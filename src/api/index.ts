@@ -79,13 +79,13 @@ export { defineSystem } from '../definition/systems/define-system.ts';
 export type {
   ClaimDefinition,
   DefinedSystem,
-  PresetDefinition,
   SystemDefinition,
   VariantDefinition,
 } from '../definition/systems/definition.ts';
 export type { Plan, RecordedOptions, Settings } from '../definition/plan.ts';
 export type { Run, RunOptions, RunOutput, SimulateOptions } from '../definition/run.ts';
 export type { RunContext, Runner, System } from '../definition/systems/system.ts';
+export type { PresetDefinition } from '../nemesis/preset.ts';
 export { type PhaseLengths, phasesOf } from '../simulation/phases.ts';
 
 // Workloads

@@ -20,6 +20,8 @@ export interface Plan {
   readonly seed: number;
   /** The preset from which the faults were drawn. For information only: a replay uses `faults`. */
   readonly preset: string;
+  /** The schedule by which they were drawn, such as `write-storm+idle`. Also for information only. */
+  readonly schedule?: string;
   /** The fault outside the fault model for which the plan was drawn. */
   readonly outsideFaultModel: string | null;
   /** The user's scenario that the faults follow. `preset` is then `none`. */

@@ -4,7 +4,7 @@ import type { Interval } from './fault-definition.ts';
 import type { FaultModel, TestFaultLimits } from './fault-model.ts';
 import { behaviorOf, definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults/catalogue.ts';
 import type { AddedFault } from './faults/custom.ts';
-import { drawSwizzle } from './faults/partition.ts';
+import { canCutLinks, drawSwizzle } from './faults/partition.ts';
 import type { Preset } from './preset.ts';
 import { drawTargets, type Targets } from './targets.ts';
 import type { Upgrade } from './upgrade.ts';
@@ -31,8 +31,13 @@ export interface FaultField {
   readonly healMicros: number;
   /** The measured time that the servers need to start. */
   readonly startMicros?: number | undefined;
-  /** The seed of the run, by which the kinds of a test take turns. Default: 1. */
-  readonly seed?: number;
+  /** The number of earlier seeds with the same schedule. Default: 0. */
+  readonly repetition?: number;
+  readonly isModel?: boolean;
+  /** See `Capabilities.simulatesFiles`. */
+  readonly simulatesFiles?: boolean;
+  /** Draws servers that suffice for progress. Default: a majority of each quorum. */
+  drawCore?(): readonly string[];
   /** See `Timing.isLong`. */
   readonly isLong?: boolean | undefined;
   /** See `limitRestarts`. */
@@ -58,6 +63,22 @@ export interface FaultField {
 export function isDrawable(kind: FaultKind, field: FaultField): boolean {
   const isSupported = (field.supports?.(kind) ?? true) === true;
   return isSupported && field.faultModel.faults.includes(kind) && field.targetsOf(kind).length > 0;
+}
+
+/** The shapes that cut a link of the cluster. Those that aim at a primary must be sure to find it there. */
+export function possibleShapes(shapes: Preset['shapes'], { topology, primaries = [] }: FaultField): Preset['shapes'] {
+  const hasPrimaries = primaries.every((name) => topology.servers.some((server) => server.name === name));
+  return shapes.filter(
+    (shape) => canCutLinks(shape, topology) && (hasPrimaries || (shape !== 'primaries' && shape !== 'swizzle')),
+  );
+}
+
+/** A preset without the kinds and partition shapes that the cluster cannot have. */
+export function withPossibleFaults(preset: Preset, field: FaultField): Preset {
+  const shapes = possibleShapes(preset.shapes, field);
+  const hasPartitions = shapes.length + (preset.cuts?.length ?? 0) > 0;
+  const kinds = preset.kinds.filter((kind) => isDrawable(kind, field) && (kind !== 'partition' || hasPartitions));
+  return { ...preset, kinds, shapes };
 }
 
 /** The number of faults of a kind that one run may have. */

@@ -4,7 +4,7 @@ import type { FaultKind } from './faults/catalogue.ts';
 /** The faults that a claim must survive, with their limits. */
 export interface FaultModel extends FaultLimits {
   readonly faults: readonly FaultKind[];
-  /** Whether the servers outside a core may fail forever. Some storms then end as `core-heal` does. Default: false. */
+  /** Whether the servers outside a core may fail forever. Some seeds then have the schedule `permanent`. Default: false. */
   readonly hasPermanentFaults?: boolean;
 }
 

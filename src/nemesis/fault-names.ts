@@ -1,4 +1,5 @@
-// The vocabulary of `--faults` and of a test's `faults`: one preset, or a list of kinds, partition shapes and aliases.
+// The vocabulary of `--faults` and of a test's `faults`: one preset, or a list of kinds, partition shapes and aliases,
+// and optionally a schedule.
 import { ModuleError } from '../support/module-error.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import { FAULT_SEPARATOR } from './fault-separator.ts';
@@ -6,19 +7,19 @@ import { type FaultKind, FAULTS, kindNamed } from './faults/catalogue.ts';
 import { nameOfKind } from './faults/custom.ts';
 import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
 import { ALL_SHAPES, type Preset, type PresetName, PRESETS } from './preset.ts';
+import { SCHEDULE_NAMES } from './schedules/catalogue.ts';
 
 /** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
-export type FaultStyle = Pick<
-  Preset,
-  'scopes' | 'shapes' | 'cuts' | 'isSwarm' | 'hasEpisodes' | 'gapMicros' | 'durationMicros'
->;
+export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'rotation' | 'gapMicros' | 'durationMicros'>;
 
 const DEFAULT_STYLE: FaultStyle = {
   scopes: ['node', 'node', 'primaries', 'minority', 'majority', 'all'],
   shapes: ALL_SHAPES,
-  isSwarm: false,
   gapMicros: 1_500_000,
 };
+
+/** The name of the preset that has a test's own `faults`. */
+export const DEFAULT_PRESET = 'default';
 
 type FaultAlias = 'kill' | 'clock' | 'network';
 
@@ -52,11 +53,19 @@ export interface FaultVocabulary {
 
 /**
  * The preset that a list of names stands for. A single name that is both a preset and a kind or a shape is the preset.
+ * A schedule without faults applies to those of the test, or to `everything`.
  *
  * @throws UnknownNameError for an unknown name; ModuleError for a preset in a longer list
  */
 export function resolveFaults(names: readonly string[], vocabulary: FaultVocabulary = {}): Preset {
   const { presets = PRESETS, customKinds = [], style = DEFAULT_STYLE } = vocabulary;
+  const schedules = names.filter((name) => SCHEDULE_NAMES.includes(name));
+  if (schedules.length > 0) {
+    const others = names.filter((name) => !schedules.includes(name));
+    const usual = presets.some(({ name }) => name === DEFAULT_PRESET) ? DEFAULT_PRESET : 'everything';
+    const preset = resolveFaults(others.length > 0 ? others : [usual], vocabulary);
+    return { ...preset, schedule: [preset.schedule ?? [], schedules].flat().join(FAULT_SEPARATOR) };
+  }
   const only = names.length > 1 ? undefined : presets.find(({ name }) => name === (names[0] ?? 'none'));
   if (only !== undefined) return only;
   const known = [...FAULTS.map(({ kind }) => kind), ...customKinds];
@@ -67,7 +76,7 @@ export function resolveFaults(names: readonly string[], vocabulary: FaultVocabul
     const presetNames = presets.map((preset) => preset.name);
     if (presetNames.includes(name))
       throw new ModuleError(`"${name}" is a preset, which cannot be combined with other faults; list kinds instead.`);
-    const available = [...presetNames, ...FAULT_NAMES, ...customKinds.map(nameOfKind)];
+    const available = [...presetNames, ...FAULT_NAMES, ...customKinds.map(nameOfKind), ...SCHEDULE_NAMES];
     throw new UnknownNameError('fault', name, [...new Set(available)]);
   });
   const { shapes, cuts, ...rhythm } = style;

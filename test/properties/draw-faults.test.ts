@@ -46,7 +46,7 @@ const EVERYTHING: FaultModel = {
 };
 
 function drawn(seed: number, faultModel = EVERYTHING): readonly Fault[] {
-  return drawFaults(new Random(`${seed}`), presetNamed('everything'), fieldOf(faultModel, 5));
+  return drawFaults(new Random(`${seed}`), presetNamed('everything'), fieldOf(faultModel, 5)).faults;
 }
 
 describe('drawFaults', () => {
@@ -54,7 +54,7 @@ describe('drawFaults', () => {
     fc.assert(
       fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
         const field = fieldOf(faultModel, servers);
-        const faults = drawFaults(new Random(`${seed}`), preset, field);
+        const faults = drawFaults(new Random(`${seed}`), preset, field, seed).faults;
         for (const fault of faults) {
           expect(faultModel.faults).toContain(fault.kind);
           expect(preset.kinds).toContain(fault.kind);
@@ -78,7 +78,7 @@ describe('drawFaults', () => {
   test("no clock ever exceeds the fault model's bound, however faults add up", () => {
     fc.assert(
       fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
-        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers));
+        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers), seed).faults;
         const shifts = faults.flatMap((fault) => {
           if (fault.kind !== 'clock-offset' && fault.kind !== 'clock-jump') return [];
           const begin = { micros: fault.atMicros, targets: fault.targets, by: fault.amount };
@@ -99,7 +99,7 @@ describe('drawFaults', () => {
   test('lost disks are few, one at a time, and far from every other fault', () => {
     fc.assert(
       fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
-        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers));
+        const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers), seed).faults;
         const losses = faults.filter(({ kind }) => kind === 'disk-loss');
         expect(losses.length).toBeLessThanOrEqual(faultModel.disksLost);
         for (const loss of losses) {
@@ -144,7 +144,7 @@ describe('drawFaults', () => {
     const regionOf = (name: string): string | undefined => servers.find((server) => server.name === name)?.region;
     const runs = Array.from({ length: 200 }, (_, seed) => {
       const topology = { ...field.topology, servers };
-      const faults = drawFaults(new Random(`${seed}`), presetNamed('everything'), { ...field, topology });
+      const faults = drawFaults(new Random(`${seed}`), presetNamed('everything'), { ...field, topology }, seed).faults;
       const names = faults.flatMap((fault) => {
         if (fault.kind === 'partition') {
           // Cuts between regions affect neither of them.
@@ -168,9 +168,9 @@ describe('drawFaults', () => {
     const only = (faults: readonly Fault[]): unknown[] =>
       faults.flatMap((fault) => (fault.kind === 'pause' ? [{ ...fault, id: 0 }] : []));
     const all = { ...EVERYTHING, faults: ['pause', 'crash', 'loss'] as const };
-    const gameday = presetNamed('gameday');
+    const gameday = { ...presetNamed('gameday'), schedule: 'independent' };
     const drawFor = (faultModel: FaultModel): unknown[] =>
-      only(drawFaults(new Random('5'), gameday, fieldOf(faultModel, 5)));
+      only(drawFaults(new Random('5'), gameday, fieldOf(faultModel, 5)).faults);
     expect(drawFor(all).length).toBeGreaterThan(0);
     expect(drawFor({ ...all, faults: ['pause'] })).toEqual(drawFor(all));
   });

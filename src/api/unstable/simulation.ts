@@ -2,13 +2,12 @@
 export { EVERYDAY_FAULTS, type Fault, type FaultKind, faultsOf, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 export type { Configurable } from '../../nemesis/faults/process.ts';
 export type { CustomFaultDefinition } from '../../nemesis/faults/custom.ts';
-export { type Preset, PRESETS } from '../../nemesis/preset.ts';
+export { type Preset, type PresetDefinition, PRESETS } from '../../nemesis/preset.ts';
 export type { Scenario } from '../../nemesis/scenario.generated.ts';
 export type {
   ClaimDefinition,
   DefinedSystem,
   NodeContext,
-  PresetDefinition,
   SystemDefinition,
   VariantDefinition,
 } from '../../definition/systems/definition.ts';

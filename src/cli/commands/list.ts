@@ -5,6 +5,8 @@ import { FAULT_NAMES, resolveFaults } from '../../nemesis/fault-names.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
+import { ROTATIONS } from '../../nemesis/schedules/rotation.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
 import { isSourceFile } from '../../report/run/find-modules.ts';
@@ -16,7 +18,7 @@ import type { CommandDefinition } from '../command.ts';
 export const LIST: CommandDefinition = {
   description:
     'Lists the available systems, faults and incidents. For a named system, shows its guarantees, the faults it ' +
-    'tolerates and its variants; for a preset, a kind of fault or an incident, shows what it does. ' +
+    'tolerates and its variants; for a preset, a schedule, a kind of fault or an incident, shows what it does. ' +
     `It also describes these real stores: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
   argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],
@@ -34,7 +36,10 @@ export const LIST: CommandDefinition = {
       const settings = SIMULATED_STORES.has(name) ? all.filter((system) => system.name.startsWith(`${name}/`)) : [];
       return [name, ...settings.map((system) => system.name)];
     });
-    const known = [...[...all, ...allPresets(all), ...allIncidents(all)].map(({ name }) => name), ...FAULT_NAMES];
+    const known = [
+      ...[...all, ...allPresets(all), ...allIncidents(all), ...SCHEDULE_PARTS].map(({ name }) => name),
+      ...FAULT_NAMES,
+    ];
     for (const name of names) parseName('system, fault or incident', name, [...new Set(known)]);
     const systems = names.length === 0 ? exported : all.filter(({ name }) => names.includes(name));
     if (flags.json === true) terminal.out(`${JSON.stringify(describeAll(systems, all), undefined, 2)}\n`);
@@ -60,6 +65,7 @@ function describeAll(systems: readonly System[], all: readonly System[]): object
   return {
     systems: systems.map(({ name, title, claim, variants }) => ({ name, title, claim, variants })),
     presets: allPresets(all).map(({ name, description, kinds }) => ({ name, description, kinds })),
+    schedules: SCHEDULE_PARTS.map(({ name, description }) => ({ name, description })),
     scenarios: allIncidents(all),
   };
 }
@@ -86,6 +92,12 @@ function formatOverview(systems: readonly System[]): string {
 function formatDetails(systems: readonly System[], name: string, columns = Infinity): readonly string[] {
   const incident = allIncidents(systems).find((known) => known.name === name);
   if (systems.some((system) => system.name === name)) return formatSystem(systemNamed(systems, name), columns);
+  const schedule = SCHEDULE_PARTS.find((part) => part.name === name);
+  if (schedule !== undefined)
+    return [
+      ...wrapLine(`${name}: ${schedule.description}`, columns, 2),
+      `  Run it  capcheck run SYSTEM --faults ${name}`,
+    ];
   const preset = incident === undefined ? resolveFaults([name], { presets: allPresets(systems) }) : presetOf(incident);
   const effect = preset.description === name ? FAULTS.find(({ kind }) => kind === name)?.effect : undefined;
   const owners = systems.filter(({ incidents }) => incidents?.some((known) => known.name === name));
@@ -97,6 +109,7 @@ function formatDetails(systems: readonly System[], name: string, columns = Infin
   const rows = [
     ['Faults', preset.kinds.join(', ')],
     ['Rarely', preset.rareKinds.join(', ')],
+    ['Schedules', preset.schedule ?? [...new Set(preset.rotation && ROTATIONS[preset.rotation])].join(', ')],
     ['Source', incident?.source ?? ''],
     ['Run it', `capcheck run ${choice.join(' ')}`],
   ].filter(([, text]) => text !== '');

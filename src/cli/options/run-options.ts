@@ -19,7 +19,7 @@ export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
   variant: text('--variant <name>', 'a named export of the test file, or an injected bug of the system'),
   faults: value(
     '--nemesis, --faults <names>',
-    "a preset, or kinds of faults separated by commas, such as partition,crash (see `capcheck list`; default: the test's or the variant's, none with --bin, otherwise each supported preset)",
+    "a preset, or kinds of faults separated by commas, such as partition,crash; also a schedule, such as write-storm,idle (see `capcheck list`; default: the test's or the variant's, none with --bin, otherwise each supported preset)",
     (_, given) => faultListName(given),
   ),
   scenario: text(

@@ -2,7 +2,8 @@ import { INVARIANTS } from '../../checkers/core/invariants.ts';
 import type { FaultModel } from '../../nemesis/fault-model.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
-import { type Preset, PRESETS } from '../../nemesis/preset.ts';
+import { definePreset, PRESETS } from '../../nemesis/preset.ts';
+import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { type Phases, phasesOf } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { buildTopology, serverRow } from '../../simulation/topology.ts';
@@ -13,13 +14,7 @@ import { planOperations, type SystemWorkload } from '../../workloads/plan-operat
 import { unlessSkipped } from '../../workloads/skipped-operations.ts';
 import { NO_CAPABILITIES } from './capabilities.ts';
 import type { Claim } from './claim.ts';
-import type {
-  ClaimDefinition,
-  DefinedSystem,
-  PresetDefinition,
-  SystemDefinition,
-  VariantDefinition,
-} from './definition.ts';
+import type { ClaimDefinition, DefinedSystem, SystemDefinition, VariantDefinition } from './definition.ts';
 import { checkFields } from './definition-fields.ts';
 import { findNamed, presetNamed } from './look-up.ts';
 import { checkOverride, membersOf } from './overrides.ts';
@@ -105,7 +100,7 @@ export function defineSystem<Mechanisms extends object = object>(
       const bug = `Changes ${[...Object.keys(mechanisms), ...overrides.flatMap(membersOf).map(String)].join(' and ')}.`;
       return { bug, anomaly: `a violation of ${guarantee}`, preset: 'everything', ...variant, guarantee };
     }),
-    presets: presets.map(withPresetDefaults),
+    presets: presets.map(definePreset),
     drawOperations: operationsOf(definition, phases),
     definition,
     mechanismsOf,
@@ -146,12 +141,6 @@ function withWorkload(claim: Partial<ClaimDefinition>, workload: SystemWorkload)
     observations: { ...workload.observations, ...claim.observations },
     ...((workload.units ?? claim.units) && { units: { ...workload.units, ...claim.units } }),
   };
-}
-
-function withPresetDefaults(preset: PresetDefinition): Preset {
-  const targets = { scopes: ['node'], shapes: ['random-node'] } as const;
-  const description = preset.kinds.join(', ');
-  return { description, rareKinds: [], ...targets, isSwarm: false, gapMicros: 1_500_000, ...preset };
 }
 
 function operationsOf<Mechanisms>(definition: SystemDefinition<Mechanisms>, phases: Phases): System['drawOperations'] {
@@ -231,7 +220,7 @@ function checkNames({ name: system, variants, presets = [], incidents = [], faul
   const groups = {
     system: [system],
     variant: variants.map(({ name }) => name),
-    preset: [...PRESETS, ...presets, ...incidents].map(({ name }) => name),
+    preset: [...PRESETS, ...SCHEDULE_PARTS, ...presets, ...incidents].map(({ name }) => name),
     fault: faults.map(({ kind }) => kind),
   };
   for (const [what, names] of Object.entries<readonly string[]>(groups))

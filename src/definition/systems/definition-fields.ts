@@ -1,4 +1,7 @@
-import { checkOptionNames } from '../../support/unknown-name-error.ts';
+import type { Preset } from '../../nemesis/preset.ts';
+import { parseSchedule } from '../../nemesis/schedules/catalogue.ts';
+import { ROTATIONS } from '../../nemesis/schedules/rotation.ts';
+import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import type { ClaimDefinition, DefinedSystem, SystemDefinition, VariantDefinition } from './definition.ts';
 
 type AnyKey<Union> = Union extends unknown ? keyof Union : never;
@@ -36,6 +39,23 @@ const FAULT_MODEL = keysOf<NonNullable<ClaimDefinition['faultModel']>>()([
   ...(['disksLost', 'powerLossesAtOnce', 'settleMicros'] as const),
 ]);
 
+const PRESET = keysOf<Preset>()([
+  'name',
+  'description',
+  'kinds',
+  'rareKinds',
+  'scopes',
+  'shapes',
+  'cuts',
+  'schedule',
+  'rotation',
+  'gapMicros',
+  'durationMicros',
+  'overlapping',
+  'steps',
+  'settings',
+]);
+
 const VARIANT = keysOf<VariantDefinition>()([
   'name',
   'bug',
@@ -48,7 +68,7 @@ const VARIANT = keysOf<VariantDefinition>()([
 
 /** A module is not type-checked when it is loaded. @throws UnknownNameError for a field that would be ignored */
 export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>): void {
-  const { claim = {}, variants = [], upgrade = {} } = definition;
+  const { claim = {}, variants = [], presets = [], upgrade = {} } = definition;
   checkOptionNames('defineSystem()', definition, SYSTEM);
   checkOptionNames('a claim', claim, CLAIM);
   const { faultModel = {} } = definition.claim ?? {};
@@ -56,6 +76,11 @@ export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>
   if (typeof (faultModel.hasPermanentFaults ?? false) !== 'boolean')
     throw new TypeError('"hasPermanentFaults" of a fault model must be true or false.');
   checkOptionNames('upgrade', upgrade, ['by', 'canRollBack']);
+  for (const preset of presets) {
+    checkOptionNames(`preset ${preset.name}`, preset, PRESET);
+    parseSchedule(preset.schedule);
+    if (preset.rotation !== undefined) parseName('rotation', preset.rotation, Object.keys(ROTATIONS));
+  }
   for (const variant of variants) checkOptionNames(`variant ${variant.name}`, variant, VARIANT);
   if (typeof (definition.claim?.scope ?? '') !== 'string')
     throw new TypeError('the "scope" of a claim must be a sentence.');

@@ -1,5 +1,5 @@
 import type { FaultModel } from '../../nemesis/fault-model.ts';
-import type { Preset } from '../../nemesis/preset.ts';
+import type { PresetDefinition } from '../../nemesis/preset.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
 import type { Message } from '../../simulation/request.ts';
@@ -31,9 +31,6 @@ export interface VariantDefinition<Mechanisms = object> extends Pick<Variant, 'n
   /** A bug in the configuration: the values that it replaces. */
   readonly mechanisms?: Partial<Mechanisms>;
 }
-
-/** A preset with defaults: every kind occurs in each run, about every 1.5 seconds, and targets one server. */
-export type PresetDefinition = Pick<Preset, 'name' | 'kinds'> & Partial<Preset>;
 
 /** The configuration that a node's program gets. */
 export interface NodeContext<Mechanisms = object> extends Pick<SystemPlan, 'topology' | 'settings'> {

@@ -1,5 +1,5 @@
 import type { FaultField } from '../../nemesis/draw-fault.ts';
-import { resolveFaults } from '../../nemesis/fault-names.ts';
+import { DEFAULT_PRESET, resolveFaults } from '../../nemesis/fault-names.ts';
 import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import { type FaultKind, kindNamed, supportsInSimulation } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
@@ -34,9 +34,6 @@ export function variantNamed(system: System, name: string): Variant {
 export function isExact(system: System): boolean {
   return system.runner === undefined || system.runner.replay === 'exact';
 }
-
-/** The name of the preset that has a test's own `faults`. */
-export const DEFAULT_PRESET = 'default';
 
 /** The presets from which faults of a system can be drawn. */
 export function presetsOf(system: System): readonly Preset[] {
@@ -93,6 +90,7 @@ export function faultFieldOf(system: System, topology: Topology): FaultField {
     faultModel: system.claim.faultModel,
     topology,
     healMicros: system.phases.healMicros,
+    isModel: system.runner === undefined,
     customFaults: system.faults,
     turns: system.turns,
     upgrade: system.upgrade,

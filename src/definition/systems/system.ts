@@ -146,7 +146,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   /**
    * Set if plans are fitted to the measured speed of the system: their operations then come in bursts around the faults.
    *
-   * @param isColdStart see `Preset.isColdStart`
+   * @param isColdStart see `Plan.isColdStart`
    */
   measure?(isColdStart: boolean, operations: number): Timing;
   /** Replaces `defaults.operations` by a number that suits the measured speed. */

@@ -1,9 +1,9 @@
-import { FAULT_NAMES } from '../../nemesis/fault-names.ts';
+import { DEFAULT_PRESET, FAULT_NAMES } from '../../nemesis/fault-names.ts';
 import { needsDefinition } from '../../nemesis/faults/catalogue.ts';
 import { PRESETS, STARTUP } from '../../nemesis/preset.ts';
+import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import type { DefinedFault, FaultOptions } from '../nodes/live-role.ts';
-import { DEFAULT_PRESET } from '../systems/look-up.ts';
 
 const NAME = /^(?!custom-)[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
 
@@ -30,7 +30,12 @@ export function defineFault<Started>(options: FaultOptions<Started>): DefinedFau
   const invalid = (problem: string): Error => new TypeError(`fault "${name}": ${problem}.`);
   if (typeof name !== 'string' || !NAME.test(name))
     throw invalid('"name" must have lowercase letters, digits and hyphens, and not begin with "custom-"');
-  const taken = [...FAULT_NAMES, ...[...PRESETS, STARTUP].map((preset) => preset.name), DEFAULT_PRESET];
+  const taken = [
+    ...FAULT_NAMES,
+    ...SCHEDULE_NAMES,
+    ...[...PRESETS, STARTUP].map((preset) => preset.name),
+    DEFAULT_PRESET,
+  ];
   if (taken.includes(name) && !needsDefinition(name)) throw invalid('this name is built in; choose another one');
   if (typeof start !== 'function' || typeof (stop ?? start) !== 'function')
     throw invalid('"start" and "stop" must be functions');

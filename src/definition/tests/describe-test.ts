@@ -3,9 +3,9 @@ import { withoutUnsentEffects } from '../../checkers/core/operations/unsent-requ
 import { required, unlessUntested, vacuousIf } from '../../checkers/core/untested.ts';
 import { PROBE, PROBE_OBSERVATION } from '../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
 import type { Workload } from '../../workloads/workload.ts';
-import { DEFAULT_PRESET } from '../systems/look-up.ts';
 import type { System } from '../systems/system.ts';
 import { definedKindsOf, faultNamesOf } from './defined-faults.ts';
 import { allHosts, hasPrograms, hostsOf, type ServiceTest, type Test } from './test.ts';

@@ -7,6 +7,8 @@ import type { FaultDefinition, RecordedFault } from '../fault-definition.ts';
 import { CLIENTS, type Grudge, type PartitionShape } from '../partition-shapes.ts';
 import { clientsOf, namesOf, primariesOf } from '../targets.ts';
 
+export const NO_LINK_CUT = 'no link was cut, since all servers were on one side';
+
 /**
  * Some servers receive nothing from some others; clients are cut off together with their local server. The
  * grudge is empty for `primaries`, which are found and isolated when the fault begins. For `swizzle` it has one
@@ -22,27 +24,31 @@ export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; grudge: '
   frequency: 'common',
   group: 'network',
   fields: { shape: 'shape', grudge: 'grudge' },
-  draw({ random, shapes, topology, durationMicros }) {
-    const picked = random.pick(shapes);
-    // Only in systems with several quorums can others reach both sides.
-    const mayBeInside = durationMicros > LONG_MICROS && topology.servers.some(({ quorum }) => quorum !== undefined);
-    const isInside = mayBeInside && random.stream(`inside a quorum ${durationMicros}`).percent(INSIDE_PERCENT);
-    const shape = isInside ? 'replicas' : picked;
+  draw({ random, shapes, topology }) {
+    const shape = random.pick(shapes);
     return { shape, grudge: drawGrudge(random, shape, topology) };
   },
   begin(simulation, { shape, grudge: planned }) {
     const grudge = resolveGrudge(simulation, shape, planned);
-    return { resolved: { shape, grudge }, heal: cutLinks(simulation, grudge) };
+    const whyMissed = Object.values(grudge).flat().length > 0 ? undefined : NO_LINK_CUT;
+    return { resolved: { shape, grudge }, whyMissed, heal: cutLinks(simulation, grudge) };
   },
   describe: (fault) => `Partition (${String(fault.resolved['shape'])}): ${grudgeText(fault)}.`,
 };
 
-/**
- * Percentage of long partitions that split a single quorum, in systems with several. A short one would not outlast the
- * old primary's lease.
- */
-const INSIDE_PERCENT = 50;
-const LONG_MICROS = 1_000_000;
+/** Whether partitions of a shape cut any link in a topology. */
+export function canCutLinks(shape: PartitionShape, { servers }: Topology): boolean {
+  if (shape === 'zone' || shape === 'region') return new Set(servers.map((server) => server[shape])).size > 1;
+  if (shape === 'replicas') return replicatedVoters(servers).length > 0;
+  if (shape === 'link') return servers.filter(({ votes }) => votes).length > 1;
+  const needsThree = ['bridge', 'majorities-ring', 'majorities-ring-stochastic'].includes(shape);
+  return servers.length >= (needsThree ? 3 : 2);
+}
+
+function replicatedVoters(servers: Topology['servers']): Topology['servers'] {
+  const voters = servers.filter(({ votes }) => votes);
+  return voters.filter((one) => voters.some((other) => other !== one && other.quorum === one.quorum));
+}
 
 /** Draws the grudge of a partition. It is empty for shapes that depend on the primaries at the start of the fault. */
 export function drawGrudge(random: Random, shape: PartitionShape, topology: Topology): Grudge {
@@ -71,7 +77,7 @@ export function drawGrudge(random: Random, shape: PartitionShape, topology: Topo
       return separate([inside, names.filter((name) => !inside.includes(name))]);
     }
     case 'replicas': {
-      const voters = topology.servers.filter(({ votes }) => votes);
+      const voters = replicatedVoters(topology.servers);
       if (voters.length === 0) return {};
       const { quorum } = random.pick(voters);
       const members = random.shuffle(voters.filter((server) => server.quorum === quorum));
@@ -226,7 +232,7 @@ function grudgeText({ resolved, servers, serverCount }: RecordedFault): string {
     const senders = servers(names.map(String).sort());
     receiversBySenders.set(senders, [...(receiversBySenders.get(senders) ?? []), server]);
   }
-  // Where all servers are in one region, a partition between regions has no effect.
+  // A scenario can put all servers on one side.
   if (receiversBySenders.size === 0) return 'no links are cut';
   const cuts = [...receiversBySenders].map(([senders, receivers]) => ({ senders, receivers }));
   const [first, second] = cuts;

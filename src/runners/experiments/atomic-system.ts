@@ -1,8 +1,8 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
-import { DEFAULT_PRESET } from '../../definition/systems/look-up.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { describeTest } from '../../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
+import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 
 /** The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments. */
 export function atomicSystem(test: ServiceTest, runner: Omit<Runner, 'supports'>): System {

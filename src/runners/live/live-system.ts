@@ -51,7 +51,7 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
       hostsOfAll(callees !== undefined && isNetworkFault(kind) ? callees : rolesHitBy(kind, { ...test, targets })),
     primaries: hostsOf(test, leading),
     whyImmune: (kind, host) => (isCustomKind(kind) ? whyUndefinedFor(test, kind, host) : undefined),
-    faultStyle: { scopes: ['node'], isSwarm: false, gapMicros: 0, ...choosePartitions(test, links) },
+    faultStyle: { scopes: ['node'], gapMicros: 0, ...choosePartitions(test, links) },
     turns: {
       faultMicros: faultMillis * MICROS_PER_MILLI,
       mayExtendRun: timeLimitMillis === undefined,

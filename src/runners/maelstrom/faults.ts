@@ -27,7 +27,6 @@ export function maelstromStyle(intervalMicros: number): FaultStyle {
   return {
     shapes: ['random-node', 'halves', 'minority-third', 'majorities-ring'],
     scopes: ['node', 'node', 'minority', 'majority', 'all'],
-    isSwarm: false,
     gapMicros: intervalMicros,
     durationMicros: [Math.round(intervalMicros / 10), 2 * intervalMicros],
   };

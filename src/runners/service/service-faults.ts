@@ -17,8 +17,7 @@ import { turnsOf } from './timing.ts';
 const FAULT_STYLE: FaultStyle = {
   scopes: ['node'],
   shapes: ['random-node', 'random-node', 'halves', 'one-way'],
-  isSwarm: true,
-  hasEpisodes: true,
+  rotation: 'services',
   gapMicros: 600_000,
 };
 
@@ -69,7 +68,7 @@ function styleInTurns(test: ServiceTest, hasLeader: boolean): FaultStyle {
   const partitions = choosePartitions(test);
   // This is the shape that the isolation of the leader replaces.
   const shapes = hasLeader ? [...new Set(['random-node', ...partitions.shapes] as const)] : partitions.shapes;
-  return { scopes: ['node'], isSwarm: false, gapMicros: 0, ...partitions, shapes };
+  return { scopes: ['node'], gapMicros: 0, ...partitions, shapes };
 }
 
 function rolesAimedAt(kind: FaultKind, test: ServiceTest): readonly string[] {

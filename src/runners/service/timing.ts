@@ -8,7 +8,7 @@ import { ownFaultsOf } from '../../definition/tests/defined-faults.ts';
 import { TEST_OPERATIONS } from '../../definition/tests/describe-test.ts';
 import { mayOverlap } from '../../definition/tests/test-faults.ts';
 import { hasCluster, hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
-import { maxStartupMicros } from '../../nemesis/draw-episodes.ts';
+import { maxStartupMicros } from '../../nemesis/schedules/episodes.ts';
 import type { Turns } from '../../nemesis/draw-fault.ts';
 import { type Phases, phasesOf } from '../../simulation/phases.ts';
 import { ModuleError } from '../../support/module-error.ts';

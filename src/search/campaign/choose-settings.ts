@@ -133,7 +133,9 @@ function whyRefused(system: System, faults: string): Error | undefined {
   try {
     const preset = presetNamed(system, faults);
     if (preset.steps !== undefined) return undefined;
-    if (presetsOf(system).some(({ name }) => name === faults))
+    // A name that is longer than that of its preset includes a schedule, which may refuse the system.
+    if (preset.name !== faults) drawPlan(system, { seed: 1, preset: faults });
+    if (presetsOf(system).some(({ name }) => name === preset.name))
       return isSupported(system, preset)
         ? undefined
         : new UsageError(`${system.name} can have no fault of the preset "${faults}".`);
@@ -254,8 +256,8 @@ function presetsFor(system: System, variant: string | null, faults: string | und
   if (system.defaults !== undefined) return [system.defaults.preset];
   // Fault-free runs provide the baseline. `core-heal` tests a different property, and must be selected by name.
   return supportedPresets(system)
-    .filter(({ healsCoreOnly }) => healsCoreOnly !== true)
-    .map(({ name }) => name);
+    .map(({ name }) => name)
+    .filter((name) => name !== 'core-heal');
 }
 
 /** The system of each setting. */

@@ -1,6 +1,7 @@
 import { presetNamed, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { LONG_ROUND_SEEDS } from '../../nemesis/rotation.ts';
+import { hasColdStart } from '../../nemesis/schedules/catalogue.ts';
+import { LONG_ROUND_SEEDS } from '../../nemesis/schedules/rotation.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { Setting } from '../plans/setting.ts';
 
@@ -10,7 +11,7 @@ export function sufficientSeeds(systems: readonly System[], settings: readonly S
   if (systems.every((system) => capabilitiesOf(system).runsExperiments)) return 1;
   const areLong = settings.every(({ system: name, preset, operations }) => {
     const system = systemNamed(systems, name);
-    return system.measure?.(presetNamed(system, preset).isColdStart === true, operations).isLong === true;
+    return system.measure?.(hasColdStart(presetNamed(system, preset)), operations).isLong === true;
   });
   return areLong ? LONG_ROUND_SEEDS : undefined;
 }

@@ -14,15 +14,14 @@ import {
 } from '../../definition/systems/look-up.ts';
 import { requireSupportedCluster } from '../../definition/systems/supported-cluster.ts';
 import type { System, Timing } from '../../definition/systems/system.ts';
-import { aimAtFiles } from '../../nemesis/aim-at-files.ts';
-import { drawLastingFaults, drawMajority } from '../../nemesis/core.ts';
+import { drawMajority } from '../../nemesis/core.ts';
 import type { FaultField, Turns } from '../../nemesis/draw-fault.ts';
-import { drawFaults } from '../../nemesis/draw-faults.ts';
+import { drawFaults, type DrawnFaults } from '../../nemesis/draw-faults.ts';
 import { drawOutsideFault } from '../../nemesis/draw-outside-fault.ts';
-import { drawStorm, stormHealsCoreOnly } from '../../nemesis/draw-storm.ts';
 import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { followScript } from '../../nemesis/follow-script.ts';
-import { isRestart, limitRestarts } from '../../nemesis/limit-restarts.ts';
+import { isRestart } from '../../nemesis/limit-restarts.ts';
+import { hasColdStart } from '../../nemesis/schedules/catalogue.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
 import type { Phases } from '../../simulation/phases.ts';
@@ -60,20 +59,25 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
   const settings = chooseSettings(system, system.drawSettings(random.stream('settings')), request);
   requireSupportedCluster(system, { topology, settings });
   const drawn = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
-  const core = drawCoreFor(system, topology, drawn, random.stream('core'), request);
-  const { isColdStart } = presetNamed(system, request.preset);
-  const timing = system.measure?.(isColdStart === true, request.operations);
-  const field = { ...faultFieldOf(system, topology), ...timing, seed: request.seed };
-  const faults = drawFaultsFor(system, field, core, random.stream('faults'), request);
+  const isColdStart = hasColdStart(presetNamed(system, request.preset));
+  const timing = system.measure?.(isColdStart, request.operations);
+  const field: FaultField = {
+    ...faultFieldOf(system, topology),
+    ...timing,
+    simulatesFiles: capabilitiesOf(system).simulatesFiles,
+    drawCore: () => drawCore(system, topology, drawn, random.stream('core')),
+  };
+  const { faults, schedule, core, idle } = drawFaultsFor(system, field, random.stream('faults'), request);
   const operations = timing ? fitOperations(random.stream('bursts'), drawn, faults, timing, isColdStart) : drawn;
   const priorities = drawPriorities(system, topology, random.stream('priorities'), request);
   const { variant, seed, preset, outsideFaultModel, scenario } = request;
-  const plan: Plan = {
+  return {
     format: 'capcheck-plan/1',
     system: system.name,
     variant,
     seed,
     preset,
+    ...(schedule !== undefined && { schedule }),
     outsideFaultModel,
     ...(scenario !== undefined && { scenario }),
     ...(scenario?.links !== undefined && { links: scenario.links }),
@@ -81,16 +85,16 @@ export function drawPlan(system: System, given: DrawOptions): Plan {
     ...(Object.keys(options).length > 0 && { options }),
     ...(system.turns && { durationMicros: durationOf(system.phases, system.turns, faults) }),
     ...(timing && { durationMicros: timing.healMicros }),
+    ...(idle && { durationMicros: field.healMicros + idle.durationMicros }),
     ...(isColdStart && { isColdStart }),
     ...(faults.some(({ kind }) => isCallFault(kind)) && { interceptsCalls: true }),
     topology,
     settings,
-    operations,
+    operations: idle ? pauseClients(operations, idle) : operations,
     faults,
     ...(core !== undefined && { core }),
     ...(priorities !== undefined && { priorities }),
   };
-  return plan;
 }
 
 function durationOf({ healMicros }: Phases, { mayExtendRun, faultMicros }: Turns, faults: readonly Fault[]): number {
@@ -104,7 +108,7 @@ function fitOperations(
   operations: readonly PlannedOperation[],
   faults: readonly Fault[],
   { healMicros, startMicros, turns, isLong }: Timing,
-  isColdStart = false,
+  isColdStart: boolean,
 ): readonly PlannedOperation[] {
   if (isColdStart) return scheduleBursts(random, operations, [], [healMicros, healMicros + AFTER_COLD_START_MICROS]);
   if (turns !== undefined) {
@@ -128,30 +132,30 @@ function fitOperations(
   return scheduleBursts(random, operations, [...outages, ...restarts], [0, healMicros]);
 }
 
-function drawFaultsFor(
-  system: System,
-  field: FaultField,
-  core: readonly string[] | undefined,
-  random: Random,
-  request: PlanRequest,
-): readonly Fault[] {
-  const { scenario, preset, outsideFaultModel } = request;
-  if (scenario !== undefined) return followScript(random, scenario.steps, field);
-  if (outsideFaultModel !== null) {
-    const past = findNamed('outsideFaultModel fault', system.claim.outsideFaultModel, outsideFaultModel);
-    return drawOutsideFault(random, past, field);
-  }
-  const storm = hasStorms(system, request) ? drawStorm(random.stream('storm'), field) : [];
-  const drawn = storm.length > 0 ? storm : drawFaults(random, presetNamed(system, preset), field);
-  const limited = limitRestarts(random.stream('restarts'), drawn, field.maxRestarts);
-  const isAimed = capabilitiesOf(system).simulatesFiles && presetNamed(system, preset).steps === undefined;
-  const faults = isAimed ? aimAtFiles(random.stream('files'), limited, field) : limited;
-  return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
+/** Postpones the operations that are due after the start of an idle period by its length. */
+function pauseClients(
+  operations: readonly PlannedOperation[],
+  { atMicros, durationMicros }: NonNullable<DrawnFaults['idle']>,
+): readonly PlannedOperation[] {
+  const elapsed = new Map<string, number>();
+  return operations.map((operation) => {
+    const { client, phase, thinkMicros, earliestMicros = 0 } = operation;
+    const previousMicros = elapsed.get(client) ?? 0;
+    const dueMicros = Math.max(earliestMicros, previousMicros + thinkMicros);
+    elapsed.set(client, dueMicros);
+    if (phase === 'final' || dueMicros < atMicros) return operation;
+    // Only a client's first operation after the period needs an exact time. The others follow it by their delays.
+    const resumeMicros = previousMicros < atMicros ? dueMicros : Math.max(earliestMicros, atMicros);
+    return { ...operation, earliestMicros: resumeMicros + durationMicros };
+  });
 }
 
-function hasStorms(system: System, { scenario, preset, outsideFaultModel }: PlanRequest): boolean {
-  const followsPreset = scenario === undefined && outsideFaultModel === null;
-  return system.runner === undefined && followsPreset && presetNamed(system, preset).hasStorms === true;
+function drawFaultsFor(system: System, field: FaultField, random: Random, request: PlanRequest): DrawnFaults {
+  const { scenario, preset, outsideFaultModel, seed } = request;
+  if (scenario !== undefined) return { faults: followScript(random, scenario.steps, field) };
+  if (outsideFaultModel === null) return drawFaults(random, presetNamed(system, preset), field, seed);
+  const past = findNamed('outsideFaultModel fault', system.claim.outsideFaultModel, outsideFaultModel);
+  return { faults: drawOutsideFault(random, past, field) };
 }
 
 /**
@@ -196,21 +200,13 @@ function chooseSettings(system: System, drawn: Settings, { scenario, preset }: P
   return given.length === 0 ? drawn : { ...drawn, ...Object.fromEntries(given) };
 }
 
-/**
- * The servers that heal, for a preset or a storm that heals only a core. The local server of a client with final operations is
- * among them.
- */
-function drawCoreFor(
+/** The servers that heal, if not all do. The local server of a client with final operations is among them. */
+function drawCore(
   system: System,
   topology: Topology,
   operations: readonly PlannedOperation[],
   random: Random,
-  request: PlanRequest,
-): readonly string[] | undefined {
-  const healsCoreOnly =
-    presetNamed(system, request.preset).healsCoreOnly ??
-    (hasStorms(system, request) && stormHealsCoreOnly(request.seed, system.claim.faultModel));
-  if (request.outsideFaultModel !== null || !healsCoreOnly) return undefined;
+): readonly string[] {
   if (system.drawCore !== undefined) return system.drawCore(random, topology);
   const finalClients = topology.clients.filter(({ name }) =>
     operations.some(({ client, phase }) => client === name && phase === 'final'),

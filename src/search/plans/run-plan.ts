@@ -42,7 +42,13 @@ function start(system: System, plan: Plan, options: RunOptions): RunOutput | Pro
   requireSupportedCluster(system, plan);
   const problem = whyNoRollback(plan.faults, system.upgrade);
   if (problem !== undefined) throw new RangeError(problem);
-  return runnerOf(system).run(plan, { ...options, system });
+  return runnerOf(system).run(withDuration(plan, system), { ...options, system });
+}
+
+/** Plans of version 1.0.0-rc.1 postponed the heal by `warmUpMicros`. */
+function withDuration(plan: Plan & { readonly warmUpMicros?: number }, { phases }: System): Plan {
+  const { warmUpMicros, durationMicros = phases.healMicros } = plan;
+  return warmUpMicros === undefined ? plan : { ...plan, durationMicros: durationMicros + warmUpMicros };
 }
 
 /** Like `runPlan`, for a runner that returns no promise. @throws as `simulate` */

@@ -6,6 +6,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { recordedGrudge } from '../../history/fault-event.ts';
 import { faultIntervals, recordedMiss } from '../../history/fault-intervals.ts';
 import { isFields } from '../../history/text/values.ts';
+import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import {
   definitionOf,
   type Fault,
@@ -15,7 +16,9 @@ import {
   kindNamed,
 } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
+import { canCutLinks, NO_LINK_CUT } from '../../nemesis/faults/partition.ts';
 import { stepOf } from '../../nemesis/follow-script.ts';
+import { SCHEDULE_NAMES } from '../../nemesis/schedules/catalogue.ts';
 import type { CheckedRun } from './check-run.ts';
 
 export const NO_FAULT = 'none of the requested faults occurred';
@@ -68,8 +71,11 @@ export function withSkippedFaults(system: System, { run, result }: CheckedRun): 
 }
 
 /** The preset `everything` names no kind: it asks for a mix of whatever the system allows. */
-function isAnyMix({ preset, faults }: Plan): boolean {
-  return preset === 'everything' && faults.length > 0;
+function isAnyMix({ preset, runner, faults }: Plan): boolean {
+  const isMix = preset
+    .split(FAULT_SEPARATOR)
+    .every((name) => name === 'everything' || (runner === undefined && SCHEDULE_NAMES.includes(name)));
+  return isMix && faults.length > 0;
 }
 
 /** Notes on the steps of a scenario that missed, although another step of their kind did not. */
@@ -92,13 +98,16 @@ function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
   return miss?.reason;
 }
 
-function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): string {
+function whyUnplanned(kind: FaultKind, system: System, { topology, preset }: Plan): string {
   if (isDiskDamage(kind) && system.claim.faultModel.disksLost === 0)
     return `the fault model of ${system.name} allows no damaged disk (\`disksLost\` is 0)`;
   if (system.faultTargets?.(kind, topology).length === 0)
     return system.runner === undefined
       ? `it applies to no server of ${system.name}`
       : (definitionOf(kind).withoutTarget ?? NO_TARGET);
+  const { shapes, cuts = [] } = presetNamed(system, preset);
+  if (kind === 'partition' && cuts.length === 0 && !shapes.some((shape) => canCutLinks(shape, topology)))
+    return whyNoCut(topology);
   if (system.turns !== undefined) return 'the time limit is too short for one fault of each kind';
   return 'not drawn; run more seeds, or make faults more frequent';
 }
@@ -130,7 +139,9 @@ function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
     begun.flatMap((one) => (one.id === id && 'grudge' in one ? [one.grudge] : []))[0];
   const grudges = starts.map((start) => recordedGrudge(start) ?? plannedGrudge(start['fault']));
   if (grudges.some((grudge) => Object.values(Object(grudge) as object).flat().length > 0)) return undefined;
-  return plan.topology.servers.length === 1
-    ? 'a single server has no links to other servers'
-    : 'no link was cut, since all servers were on one side';
+  return whyNoCut(plan.topology);
+}
+
+function whyNoCut({ servers }: Plan['topology']): string {
+  return servers.length === 1 ? 'a single server has no links to other servers' : NO_LINK_CUT;
 }

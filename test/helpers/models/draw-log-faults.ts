@@ -25,5 +25,5 @@ export function drawLogFaults(seed: number, servers: number, healMicros: number)
   const names = topology.servers.map(({ name }) => name);
   const faultModel = { faults: KINDS, clockOffsetMicros: 0, clockDriftPpm: 0, disksLost: 0, settleMicros: 0 };
   const field = { faultModel, topology, healMicros, targetsOf: () => names };
-  return drawFaults(new Random(`log faults ${seed}`), PRESET, field);
+  return drawFaults(new Random(`log faults ${seed}`), PRESET, field).faults;
 }

@@ -16,7 +16,6 @@ test('a list enables exactly its kinds in every run', () => {
     name: 'pause+crash',
     kinds: ['pause', 'crash'],
     rareKinds: [],
-    isSwarm: false,
   });
 });
 
@@ -46,7 +45,7 @@ test('a system can add kinds', () => {
 
 test("a system's style applies to a list, and its own cuts only to `partition`", () => {
   const cuts = [{ n1: ['n2'] }];
-  const style: FaultStyle = { scopes: ['node'], shapes: ['halves'], cuts, isSwarm: false, gapMicros: 7 };
+  const style: FaultStyle = { scopes: ['node'], shapes: ['halves'], cuts, gapMicros: 7 };
   expect(resolveFaults(['partition'], { style })).toMatchObject(style);
   const shaped = resolveFaults(['bridge'], { style });
   expect(shaped).toMatchObject({ shapes: ['bridge'], gapMicros: 7 });

@@ -1,13 +1,13 @@
 // Replication hides one fault at a time, so many bugs need a second one at the right moment. Faults at independent times
 // would rarely meet it in a short run. Two consecutive turns are therefore combined, within the time that they had.
-import type { Random } from '../workloads/random.ts';
-import { drawFault, type FaultField } from './draw-fault.ts';
-import type { Interval } from './fault-definition.ts';
-import { definitionOf, type Fault, type FaultKind, isCallFault } from './faults/catalogue.ts';
-import { isAimedAtLeader } from './faults/custom.ts';
-import { separate } from './faults/partition.ts';
-import type { Preset } from './preset.ts';
-import { minorityOf } from './test-limits.ts';
+import type { Random } from '../../workloads/random.ts';
+import { drawFault, type FaultField } from '../draw-fault.ts';
+import type { Interval } from '../fault-definition.ts';
+import { definitionOf, type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
+import { isAimedAtLeader } from '../faults/custom.ts';
+import { separate } from '../faults/partition.ts';
+import type { Preset } from '../preset.ts';
+import { minorityOf } from '../test-limits.ts';
 
 const COMBINED_PERCENT = 60;
 const QUORUM_CHANGE_PERCENT = 40;

@@ -1,16 +1,13 @@
-// The schedules for real applications. One that is always down or restarting does no work in which a bug could show.
-import type { Random } from '../workloads/random.ts';
-import { drawDuration, drawFault, expandSwizzle, type FaultField, maxFaults } from './draw-fault.ts';
-import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
-import type { Preset } from './preset.ts';
+// The timing of faults for real applications. One that is always down or restarting does no work in which a bug could show.
+import type { Random } from '../../workloads/random.ts';
+import { drawDuration, drawFault, expandSwizzle, type FaultField, maxFaults } from '../draw-fault.ts';
+import { definitionOf, type Fault, type FaultKind } from '../faults/catalogue.ts';
+import type { Preset } from '../preset.ts';
 
 /** The possible numbers of faults in an episode. */
 const EPISODE_SIZES: readonly number[] = [1, 1, 1, 2, 2, 3];
 /** A start costs more CPU time than hundreds of operations, so servers work longer after one. */
 const WORK_AFTER_START_MICROS = 2_000_000;
-/** The ranges of the times for which a deployment keeps a host down, and then waits. */
-const DOWN_MICROS = [50_000, 300_000] as const;
-const DEPLOYED_MICROS = [400_000, 1_000_000] as const;
 const MAX_STARTUP_FAULTS = 3;
 const MAX_STARTUP_FAULT_MICROS = 1_500_000;
 /** Leaves room for the ids of the faults of a swizzle. */
@@ -30,47 +27,33 @@ export function drawEpisodes(
   leading: readonly FaultKind[] = [],
 ): readonly Fault[] {
   const { healMicros, startMicros = 0 } = field;
-  const schedule = new Schedule(random, preset, field, leading);
+  const sequence = new FaultSequence(random, preset, field, leading);
   const servers = Math.max(1, field.targetsOf('crash').length);
   let beginMicros = Math.ceil(random.between(1, 4) * Math.min(preset.gapMicros / 2, healMicros / 8));
-  while (beginMicros < healMicros && schedule.hasKinds) {
+  while (beginMicros < healMicros && sequence.hasKinds) {
     let endMicros = beginMicros;
-    const first = schedule.faults.length;
-    for (let size = random.pick(EPISODE_SIZES); size > 0 && schedule.hasKinds; size--) {
+    const first = sequence.faults.length;
+    for (let size = random.pick(EPISODE_SIZES); size > 0 && sequence.hasKinds; size--) {
       // A later fault may also hit a server that is starting again.
       const atMicros = endMicros === beginMicros ? beginMicros : random.between(beginMicros, endMicros + startMicros);
-      endMicros = Math.max(endMicros, schedule.add(atMicros, drawDuration(random, preset)));
+      endMicros = Math.max(endMicros, sequence.add(atMicros, drawDuration(random, preset)));
     }
     const workMicros = Math.max(preset.gapMicros, Math.ceil((endMicros + startMicros - beginMicros) / 2));
-    const starts = schedule.faults.slice(first).filter(({ kind }) => definitionOf(kind).serverState === 'down').length;
+    const starts = sequence.faults.slice(first).filter(({ kind }) => definitionOf(kind).serverState === 'down').length;
     const calmMicros = starts * WORK_AFTER_START_MICROS + random.between(workMicros, 2 * workMicros);
     beginMicros = endMicros + startMicros + Math.ceil(calmMicros / servers);
   }
-  return schedule.faults;
-}
-
-/** Draws the shutdowns of deployments: the hosts take turns, and each is back before the next one stops. */
-export function drawDeployments(random: Random, field: FaultField): readonly Fault[] {
-  const { healMicros, startMicros = 0 } = field;
-  const hosts = random.shuffle(field.targetsOf('shutdown'));
-  const faults: Fault[] = [];
-  let atMicros = Math.min(random.between(...DEPLOYED_MICROS), Math.floor(healMicros / 2));
-  while (atMicros < healMicros) {
-    const interval = { id: ID_STEP * (faults.length + 1), atMicros, durationMicros: random.between(...DOWN_MICROS) };
-    faults.push({ kind: 'shutdown', ...interval, targets: [hosts[faults.length % hosts.length]!] });
-    atMicros += interval.durationMicros + 2 * startMicros + random.between(...DEPLOYED_MICROS);
-  }
-  return faults;
+  return sequence.faults;
 }
 
 /** Draws up to three faults, each within the start that follows the previous one. They end by `maxStartupMicros`. */
 export function drawDuringStartup(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
   const { startMicros = 0 } = field;
-  const schedule = new Schedule(random, preset, field);
+  const sequence = new FaultSequence(random, preset, field);
   let endMicros = 0;
-  for (let count = random.between(1, MAX_STARTUP_FAULTS); count > 0 && schedule.hasKinds; count--)
-    endMicros = schedule.add(endMicros + random.below(startMicros + 1), random.between(1, MAX_STARTUP_FAULT_MICROS));
-  return schedule.faults;
+  for (let count = random.between(1, MAX_STARTUP_FAULTS); count > 0 && sequence.hasKinds; count--)
+    endMicros = sequence.add(endMicros + random.below(startMicros + 1), random.between(1, MAX_STARTUP_FAULT_MICROS));
+  return sequence.faults;
 }
 
 /** The time by which the faults of `drawDuringStartup` have ended. */
@@ -79,7 +62,7 @@ export function maxStartupMicros(startMicros: number): number {
 }
 
 /** Collects faults whose kinds take turns. */
-class Schedule {
+class FaultSequence {
   readonly faults: Fault[] = [];
   readonly #random: Random;
   readonly #preset: Preset;

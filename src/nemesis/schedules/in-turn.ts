@@ -1,15 +1,16 @@
-// The schedule for clusters, which need time to react to each fault, and for runs in real time. Those are too slow for
+// Faults take turns in clusters, which need time to react to each, and in runs in real time. Those are too slow for
 // many seeds, so one run must cover all kinds and targets.
-import { MICROS_PER_SECOND } from '../support/units.ts';
-import type { Random } from '../workloads/random.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+import type { Random } from '../../workloads/random.ts';
 import { combineFaults } from './combine-faults.ts';
-import { drawFault, expandSwizzle, type FaultField, maxFaults, type Turns } from './draw-fault.ts';
-import type { Interval } from './fault-definition.ts';
-import { definitionOf, type Fault, type FaultKind, isCallFault } from './faults/catalogue.ts';
-import { isAimedAtLeader } from './faults/custom.ts';
-import { drawGrudge } from './faults/partition.ts';
-import type { Grudge, PartitionShape } from './partition-shapes.ts';
-import type { Preset } from './preset.ts';
+import { drawFault, expandSwizzle, type FaultField, maxFaults, type Turns } from '../draw-fault.ts';
+import type { Interval } from '../fault-definition.ts';
+import { definitionOf, type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
+import { isAimedAtLeader } from '../faults/custom.ts';
+import { drawGrudge } from '../faults/partition.ts';
+import type { Grudge, PartitionShape } from '../partition-shapes.ts';
+import type { Preset } from '../preset.ts';
+import type { FaultGenerator } from './schedule.ts';
 
 const LEADER_PERCENT = 70;
 /** Ten short runs in random order would often miss one of more kinds than these. */
@@ -18,8 +19,35 @@ const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
 
-/** Draws faults that take turns, and combines some of them if they may overlap. */
-export function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
+export const IN_TURN: FaultGenerator = {
+  name: 'in-turn',
+  description: 'the kinds and their targets take turns; some consecutive faults are combined, if the test allows it',
+  supports: (_, { turns }) => turns !== undefined || 'a cluster, a live run, or a test with faultMillis',
+  draw: (random, preset, field) => drawInTurn(random, preset, field, field.turns!),
+};
+
+export const ONCE_EACH: FaultGenerator = {
+  name: 'once-each',
+  description: 'one fault of each kind, in random order and without overlap',
+  draw(random, preset, field) {
+    const turnMicros = Math.floor(field.healMicros / preset.kinds.length);
+    const pauseMicros = Math.ceil(turnMicros / 4);
+    return random.shuffle(preset.kinds).flatMap((kind, i) => {
+      const interval = {
+        id: 1_000 * (i + 1),
+        atMicros: i * turnMicros + pauseMicros,
+        durationMicros: turnMicros - pauseMicros,
+      };
+      // The links of a swizzle fail and heal at times of their own.
+      const shapes = preset.shapes.map((shape) => (shape === 'swizzle' ? 'primaries' : shape));
+      return kind === 'partition' && shapes.length === 0
+        ? []
+        : drawFault(random, kind, interval, { ...preset, shapes }, field);
+    });
+  },
+};
+
+function drawInTurn(random: Random, preset: Preset, field: FaultField, turns: Turns): readonly Fault[] {
   const faults = drawSingly(random, preset, field, turns);
   if (turns.mayOverlap !== true) return faults;
   // A live run measures whether clients notice each kind, so each occurs alone first.
@@ -51,11 +79,15 @@ function drawSingly(random: Random, preset: Preset, field: FaultField, turns: Tu
   return faults;
 }
 
-/** A random order. Short runs with many kinds begin with two that depend on the seed, so that ten seeds have all. */
-function orderOf(random: Random, kinds: readonly FaultKind[], { turns, seed = 1 }: FaultField): readonly FaultKind[] {
+/** A random order. Short runs with many kinds begin with the next two of them, so that ten runs have all. */
+function orderOf(
+  random: Random,
+  kinds: readonly FaultKind[],
+  { turns, repetition = 0 }: FaultField,
+): readonly FaultKind[] {
   const shuffled = random.shuffle(kinds);
   if (turns?.firstMicros === undefined || kinds.length <= MAX_SHUFFLED_KINDS) return shuffled;
-  const leading = [2 * seed - 2, 2 * seed - 1].map((i) => kinds.at(i % kinds.length)!);
+  const leading = [2 * repetition, 2 * repetition + 1].map((i) => kinds.at(i % kinds.length)!);
   return [...new Set([...random.shuffle(leading), ...shuffled])];
 }
 

@@ -1,0 +1,59 @@
+/** The number of long runs in which every kind occurs. */
+export const LONG_ROUND_SEEDS = 4;
+
+// Faults can repair each other: a crash frees the work that a lost reply has stranded. So most runs of services have one
+// kind at a time. Deployments and failed calls are the most frequent faults in production.
+const SERVICES = [
+  'episodes',
+  'lost-call-sweep',
+  'deployments',
+  'third-of-kinds',
+  'stalled-call-sweep',
+  'deployments',
+  'third-of-kinds',
+  'deployments',
+  'single-kind',
+  'third-of-kinds',
+];
+
+export type Rotation = 'mixed' | 'swarms' | 'zones' | 'services' | 'longRuns' | 'calls';
+
+/**
+ * The schedules of the seeds 1, 2, 3 and so on; each list repeats. If a system cannot have the generator of an entry, it
+ * gets the first possible entry instead. Modifiers that it cannot have are left out.
+ */
+export const ROTATIONS: Readonly<Record<Rotation, readonly string[]>> = {
+  mixed: [
+    'swarm',
+    'swarm',
+    'swarm+one-region',
+    'write-storm',
+    'failover-storm+one-region',
+    'message-storm',
+    'swarm+idle',
+    'swarm+one-region',
+    'failover-storm+permanent',
+    'swarm',
+    'write-storm+one-region',
+    'swarm',
+    'swarm+one-region',
+    'message-storm+one-region',
+    'write-storm',
+    'swarm',
+    'failover-storm+idle',
+    'swarm+one-region',
+    'failover-storm+permanent',
+    'swarm',
+  ],
+  swarms: ['swarm', 'swarm+one-region'],
+  zones: ['independent', 'same-targets'],
+  services: SERVICES,
+  longRuns: [
+    'half-of-kinds',
+    'lost-call-sweep',
+    'half-of-kinds',
+    'stalled-call-sweep',
+    ...SERVICES.slice(LONG_ROUND_SEEDS),
+  ],
+  calls: ['lost-call-sweep', 'stalled-call-sweep'],
+};

@@ -1,0 +1,38 @@
+// A schedule decides when the faults of a preset occur. It consists of one generator and any number of modifiers, which
+// wrap it like the generators of Jepsen's nemesis/combined.clj.
+import type { Random } from '../../workloads/random.ts';
+import type { FaultField } from '../draw-fault.ts';
+import type { Fault } from '../faults/catalogue.ts';
+import type { Preset } from '../preset.ts';
+
+/** The time that schedules give a cluster to start before its first fault. */
+export const STARTUP_MICROS = 200_000;
+
+/** The part of a plan that a schedule draws. */
+export interface Timeline {
+  readonly faults: readonly Fault[];
+  /** The servers that heal, if not all do. */
+  readonly core?: readonly string[];
+  /** A period without operations, which postpones the heal. The times of the faults include it. */
+  readonly idle?: { readonly atMicros: number; readonly durationMicros: number };
+}
+
+export type Draw<Result> = (random: Random, preset: Preset, field: FaultField) => Result;
+
+export interface SchedulePart {
+  readonly name: string;
+  readonly description: string;
+  /** True if it can be drawn; otherwise what it requires, such as `a model`. Default: true. */
+  supports?(preset: Preset, field: FaultField): true | string;
+}
+
+export interface FaultGenerator extends SchedulePart {
+  /** Its preset has only the kinds and partition shapes that are possible in the cluster. */
+  readonly draw: Draw<readonly Fault[]>;
+}
+
+export interface Modifier extends SchedulePart {
+  /** Whether a rotation may apply it, although nobody has asked for it. Default: true. */
+  suits?(field: FaultField): boolean;
+  wrap(inner: Draw<Timeline>): Draw<Timeline>;
+}

@@ -1,0 +1,137 @@
+// The generators for simulated services. A campaign has few runs of them, so repeated runs of one generator take
+// different kinds.
+import type { Random } from '../../workloads/random.ts';
+import { drawFault, type FaultField } from '../draw-fault.ts';
+import { type Fault, type FaultKind, isCallFault } from '../faults/catalogue.ts';
+import type { Preset } from '../preset.ts';
+import { drawDuringStartup, drawEpisodes } from './episodes.ts';
+import { drawSwarm } from './modifiers.ts';
+import type { FaultGenerator } from './schedule.ts';
+
+/** The ranges of the times for which a deployment keeps a host down, and then waits. */
+const DOWN_MICROS = [50_000, 300_000] as const;
+const DEPLOYED_MICROS = [400_000, 1_000_000] as const;
+/** Share of a run's time before its lost calls, if they follow deployments. */
+const DEPLOYMENTS_PERCENT = 60;
+
+const isTimed = (kind: FaultKind): boolean => !isCallFault(kind);
+const lacksOwnGenerator = (kind: FaultKind): boolean => kind !== 'shutdown' && isTimed(kind);
+
+function servicesWith(
+  what: string,
+  isWanted = (kind: FaultKind) => kind === what,
+): NonNullable<FaultGenerator['supports']> {
+  return ({ kinds }, { startMicros, turns }) => {
+    if (startMicros === undefined || turns !== undefined) return 'simulated services whose faults need not take turns';
+    return kinds.some(isWanted) || `${what} among the faults`;
+  };
+}
+
+const supportsEpisodes = servicesWith('a kind that does not act on calls', isTimed);
+
+export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
+  {
+    name: 'episodes',
+    description: 'up to three faults at once, from a random half of the kinds, and then time to recover and to work',
+    supports: supportsEpisodes,
+    draw: (random, preset, field) => drawMix(random, preset, field, []),
+  },
+  {
+    name: 'third-of-kinds',
+    description: 'episodes that begin with a third of the kinds, so that three runs have all of them',
+    supports: supportsEpisodes,
+    draw(random, preset, field) {
+      const third = (field.repetition ?? 0) % 3;
+      const leading = preset.kinds.filter(lacksOwnGenerator).filter((_, i) => i % 3 === third);
+      // The layer of calls hides back pressure, so few mixes have it.
+      return drawMix(random, preset, field, [...leading, ...(third === 2 ? preset.kinds.filter(isCallFault) : [])]);
+    },
+  },
+  {
+    name: 'half-of-kinds',
+    description: 'episodes with half of the kinds, so that two runs have all of them',
+    supports: supportsEpisodes,
+    draw: (random, preset, field) => drawShare(random, preset, field, preset.kinds.filter(isTimed), 2),
+  },
+  {
+    name: 'single-kind',
+    description: 'episodes with one kind, and the next kind in the next run',
+    supports: servicesWith('a kind other than shutdown, lost-call and stalled-call', lacksOwnGenerator),
+    draw: (random, preset, field) => drawShare(random, preset, field, preset.kinds.filter(lacksOwnGenerator), Infinity),
+  },
+  {
+    name: 'deployments',
+    description: 'the hosts shut down one after another; lost calls follow, so that no restart repairs their damage',
+    supports: servicesWith('shutdown'),
+    draw(random, preset, field) {
+      if (!preset.kinds.includes('lost-call')) return drawDeployments(random, field);
+      const healMicros = Math.floor((field.healMicros * DEPLOYMENTS_PERCENT) / 100);
+      return [
+        ...drawDeployments(random, { ...field, healMicros }),
+        ...drawSweep(random, preset, field, 'lost-call', healMicros),
+      ];
+    },
+  },
+  ...(['lost-call', 'stalled-call'] as const).map((kind): FaultGenerator => ({
+    name: `${kind}-sweep`,
+    description: `${kind} for the whole run, and no other fault`,
+    supports: servicesWith(kind),
+    draw: (random, preset, field) => drawSweep(random, preset, field, kind, 0),
+  })),
+];
+
+export const COLD_START: FaultGenerator = {
+  name: 'cold-start',
+  description: 'up to three faults during the first start of the services',
+  supports: supportsEpisodes,
+  draw: drawDuringStartup,
+};
+
+function drawMix(random: Random, preset: Preset, field: FaultField, leading: readonly FaultKind[]): readonly Fault[] {
+  const candidates = preset.kinds.filter((kind) => isTimed(kind) || leading.includes(kind));
+  const enabled = [...leading, ...drawSwarm(random.stream('swarm'), candidates)];
+  return drawEpisodes(
+    random,
+    { ...preset, kinds: candidates.filter((kind) => enabled.includes(kind)) },
+    field,
+    leading,
+  );
+}
+
+/** Divides the kinds into at most `maxShares` shares, and draws episodes of the one whose turn it is. */
+function drawShare(
+  random: Random,
+  preset: Preset,
+  field: FaultField,
+  all: readonly FaultKind[],
+  maxShares: number,
+): readonly Fault[] {
+  const shares = Math.min(maxShares, all.length);
+  const kinds = all.filter((_, i) => i % shares === (field.repetition ?? 0) % shares);
+  return drawEpisodes(random, { ...preset, kinds }, field, kinds);
+}
+
+function drawSweep(
+  random: Random,
+  preset: Preset,
+  field: FaultField,
+  kind: FaultKind,
+  atMicros: number,
+): readonly Fault[] {
+  const interval = { id: 1, atMicros, durationMicros: field.healMicros - atMicros };
+  return preset.kinds.includes(kind) ? [drawFault(random, kind, interval, preset, field)] : [];
+}
+
+/** Draws the shutdowns of deployments: the hosts take turns, and each is back before the next one stops. */
+function drawDeployments(random: Random, field: FaultField): readonly Fault[] {
+  const { healMicros, startMicros = 0 } = field;
+  const hosts = random.shuffle(field.targetsOf('shutdown'));
+  const faults: Fault[] = [];
+  let atMicros = Math.min(random.between(...DEPLOYED_MICROS), Math.floor(healMicros / 2));
+  while (atMicros < healMicros && hosts.length > 0) {
+    const interval = { id: 1_000 * (faults.length + 1), atMicros, durationMicros: random.between(...DOWN_MICROS) };
+    faults.push({ kind: 'shutdown', ...interval, targets: [hosts[faults.length % hosts.length]!] });
+    atMicros += interval.durationMicros + 2 * startMicros + random.between(...DEPLOYED_MICROS);
+  }
+  return faults;
+}

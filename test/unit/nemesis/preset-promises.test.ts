@@ -1,0 +1,114 @@
+// Compares the plans of each preset with its description, on the topologies of all reference systems.
+import { expect, test } from 'vitest';
+import type { Plan } from '../../../src/definition/plan.ts';
+import type { System } from '../../../src/definition/systems/system.ts';
+import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
+import { PARTITION_SHAPES } from '../../../src/nemesis/partition-shapes.ts';
+import { type PresetName, PRESETS } from '../../../src/nemesis/preset.ts';
+import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
+import { simulate } from '../../../src/search/plans/run-plan.ts';
+import { accountForFaults } from '../../../src/search/plans/skipped-faults.ts';
+import { systemNamed, SYSTEMS } from '../../helpers/bundled.ts';
+
+const SEEDS = Array.from({ length: 20 }, (_, i) => i + 1);
+
+const linksOf = (fault: Fault): readonly (readonly string[])[] =>
+  fault.kind === 'partition' ? Object.entries(fault.grudge).flatMap(([to, all]) => all.map((from) => [from, to])) : [];
+const hasOnly = ({ faults }: Plan, kinds: RegExp): boolean => faults.every(({ kind }) => kinds.test(kind));
+const areApart = (faults: readonly Fault[]): boolean =>
+  faults.slice(1).every(({ atMicros }, i) => atMicros >= faults[i]!.atMicros + faults[i]!.durationMicros);
+
+function eligibleFor({ kind }: Pick<Fault, 'kind'>, { topology }: Plan, system: System): readonly string[] {
+  return system.faultTargets?.(kind, topology) ?? topology.servers.map(({ name }) => name);
+}
+
+/** Whether each fault hits all servers of one zone or region that it can hit, and no others. */
+function hitsWhole(place: 'zone' | 'region', plan: Plan, system: System): boolean {
+  const { servers } = plan.topology;
+  return plan.faults.every((fault) =>
+    servers.some((member) => {
+      const inside = servers.filter((server) => server[place] === member[place]).map(({ name }) => name);
+      if (fault.kind !== 'partition')
+        return (
+          String(fault.targets) === String(inside.filter((name) => eligibleFor(fault, plan, system).includes(name)))
+        );
+      const links = linksOf(fault);
+      const crosses = (link: readonly string[]): boolean => link.filter((name) => inside.includes(name)).length === 1;
+      return links.every(crosses) && links.length === 2 * inside.length * (servers.length - inside.length);
+    }),
+  );
+}
+
+const PROMISES: Record<Exclude<PresetName, 'startup'>, (plan: Plan, system: System) => boolean> = {
+  none: ({ faults, priorities }) => faults.length === 0 && priorities === undefined,
+  'chaos-monkey': (plan) => hasOnly(plan, /crash|power-loss/),
+  'latency-monkey': (plan) => hasOnly(plan, /delay|reordering/),
+  'chaos-gorilla': (plan, system) => hasOnly(plan, /power-loss|partition/) && hitsWhole('zone', plan, system),
+  'chaos-kong': (plan, system) => hasOnly(plan, /power-loss|crash/) && hitsWhole('region', plan, system),
+  doctor: (plan) =>
+    hasOnly(plan, /^(pause|delay|loss)$/) &&
+    new Set(plan.faults.flatMap((fault) => ('targets' in fault ? fault.targets : []))).size === 1,
+  janitor: (plan) => hasOnly(plan, /(full|slow|stalled)-disk|slow-cpu/),
+  conformity: (plan) => hasOnly(plan, /upgrade|clock-rates|restart|membership/),
+  gameday: (plan, system) =>
+    areApart(plan.faults) &&
+    (['partition', 'crash', 'mid-write-power-loss', 'pause', 'clock-drift', 'delay'] as const)
+      .filter((kind) => system.claim.faultModel.faults.includes(kind))
+      .every((kind) => plan.faults.filter((fault) => fault.kind === kind).length === 1),
+  'leap-second': (plan) => hasOnly(plan, /leap-second/) && plan.faults.length <= 1,
+  'split-brain': (plan) => hasOnly(plan, /partition/),
+  swizzle: ({ faults }) =>
+    faults.every((fault) =>
+      fault.kind === 'partition'
+        ? fault.shape === 'swizzle' && linksOf(fault).length === 2
+        : fault.kind === 'mid-write-power-loss',
+    ),
+  flapping: (plan) => hasOnly(plan, /partition/) && areApart(plan.faults) && plan.faults.length > 3,
+  'power-flicker': (plan, system) =>
+    plan.faults.every(
+      (fault) => fault.kind === 'power-loss' && 2 * fault.targets.length > eligibleFor(fault, plan, system).length,
+    ),
+  'loose-cables': ({ faults }) =>
+    !areApart(faults.filter(({ kind }) => kind === 'partition')) &&
+    faults.every((fault) =>
+      fault.kind === 'partition' ? new Set(linksOf(fault).flat()).size === 2 : fault.targets.length === 1,
+    ),
+  'retry-storm': (plan) => hasOnly(plan, /retry|herd|hot-key|slow-(cpu|dependency)|malformed/),
+  'foul-network': (plan) => hasOnly(plan, /corruption|duplicate|clog|heavy-tail|bandwidth|reset/),
+  'core-heal': ({ core, faults, topology }, { phases }) => {
+    const lasting = faults.filter(({ durationMicros }) => durationMicros >= phases.healMicros);
+    return core !== undefined && lasting.length === topology.servers.length - core.length;
+  },
+  everything: ({ faults }) => faults.length > 0,
+};
+
+test.each(PRESETS)('$name: $description', ({ name: preset, kinds }) => {
+  const drawn = SYSTEMS.flatMap((system) =>
+    SEEDS.flatMap((seed) => {
+      const plan = drawPlan(system, { seed, preset, operations: 0 });
+      expect(PROMISES[preset as keyof typeof PROMISES](plan, system), `${system.name}, seed ${seed}`).toBe(true);
+      return plan.faults;
+    }),
+  );
+  expect([...new Set(drawn.map(({ kind }) => kind))]).toEqual(expect.arrayContaining([...kinds]));
+  const partitions = drawn.filter((fault) => fault.kind === 'partition');
+  // The primaries are found when the fault begins.
+  expect(partitions.filter((fault) => fault.shape !== 'primaries' && linksOf(fault).length === 0)).toEqual([]);
+  if (preset === 'split-brain')
+    expect(new Set(partitions.map(({ shape }) => shape))).toEqual(new Set(PARTITION_SHAPES));
+});
+
+test.each(PARTITION_SHAPES.filter((shape) => shape !== 'swizzle'))('--faults %s draws no other shape', (preset) => {
+  const faults = SEEDS.flatMap((seed) => drawPlan(systemNamed('geo'), { seed, preset, operations: 0 }).faults);
+  expect(new Set(faults.map((fault) => 'shape' in fault && fault.shape))).toEqual(new Set([preset]));
+});
+
+test('a partition between regions is skipped, with a reason, if there is only one region', () => {
+  const system = systemNamed('twitter');
+  const plan = drawPlan(system, { seed: 1, preset: 'region', operations: 1 });
+  expect(plan.faults).toEqual([]);
+  expect(accountForFaults(system, simulate(system, plan))).toEqual({
+    skipped: [{ kind: 'partition', reason: 'no link was cut, since all servers were on one side' }],
+    isUntested: true,
+  });
+});
