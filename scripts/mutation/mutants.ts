@@ -8,12 +8,12 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import type { PlanRequest } from '../../src/definition/plan.ts';
 import type { System } from '../../src/definition/systems/system.ts';
-import { EVCACHE } from '../../src/models/evcache/system.ts';
 import { codeVersion } from '../../src/search/cases/code-version.ts';
 import { SYSTEMS } from '../../test/helpers/bundled.ts';
 import { type Mutant, injectMutants, sampleOf } from './inject-mutants.ts';
+import { CACHE, inject, isViolation, type Runner, withRunner } from './runner.ts';
+import type { Result } from './runtime.ts';
 import { filesOf } from './system-files.ts';
-import { CACHE, MAX_SECONDS, tryMutant } from './try-mutant.ts';
 
 const RESULTS = `${CACHE}/results.jsonl`;
 const OPERATIONS = 200;
@@ -22,10 +22,7 @@ const OPERATIONS = 200;
 interface Trial extends Mutant {
   /** Identifies the code and the seeds that produced the result. */
   readonly version: string;
-  /** The violated guarantee, or the error that ended a run; null if the mutant survived. */
-  readonly broken: string | null;
-  /** Whether a black-box guarantee detects it. */
-  readonly isBlackBox?: boolean;
+  readonly outcome: Result['outcome'];
   readonly runs: number;
   /** For a survivor, the number of runs that differed from the unmutated ones. */
   readonly changed: number;
@@ -45,7 +42,6 @@ const { values, positionals } = parseArgs({
 const sampleSize = countOf('sample') ?? Infinity;
 const minutes = countOf('minutes') ?? (sampleSize === Infinity ? 1 : Infinity);
 const seeds = countOf('seeds') ?? 20;
-const maxSeconds = Math.max(MAX_SECONDS, seeds);
 const workers = countOf('workers') ?? availableParallelism();
 const until = performance.now() + minutes * 60_000;
 const version = `${codeVersion({})} ${seeds}`;
@@ -63,10 +59,7 @@ mkdirSync(CACHE, { recursive: true });
 const earlier = new Map(readTrials().map((trial) => [keyOf(trial), trial]));
 const trials = sample.flatMap((mutant) => earlier.get(keyOf(mutant)) ?? []);
 const waiting = sample.filter((mutant) => !earlier.has(keyOf(mutant)));
-const digests = new Map<System, Promise<readonly string[]>>();
-// If nothing could run at all, every mutant would appear to be detected.
-await digestsOf(EVCACHE, 'unchanged');
-await Promise.all(Array.from({ length: workers }, (_, worker) => work(String(worker))));
+await Promise.all(Array.from({ length: workers }, () => withRunner(undefined, work)));
 printSummary();
 
 function countOf(option: 'minutes' | 'sample' | 'draw' | 'seeds' | 'workers'): number | undefined {
@@ -76,48 +69,35 @@ function countOf(option: 'minutes' | 'sample' | 'draw' | 'seeds' | 'workers'): n
   return Number(given);
 }
 
-async function work(name: string): Promise<void> {
+async function work(correct: Runner): Promise<void> {
   while (performance.now() < until) {
     const mutant = waiting.shift();
     if (mutant === undefined) return;
-    const trial = await tryOut(mutant, name);
+    const trial = await withRunner(inject(mutant), (mutated) => tryOut(mutant, mutated, correct));
     trials.push(trial);
     appendFileSync(RESULTS, `\n${JSON.stringify(trial)}`);
   }
 }
 
-/** Runs each system that uses the file, until one fails. */
-async function tryOut(mutant: Mutant, name: string): Promise<Trial> {
+/** Runs each system that uses the file, until one fails. A white-box violation may be followed by a black-box one. */
+async function tryOut(mutant: Mutant, mutated: Runner, correct: Runner): Promise<Trial> {
+  let failure: Result | undefined;
   let runs = 0;
   let changed = 0;
   for (const system of users.get(mutant.file) ?? []) {
-    const outcomes = await tryMutant(mutant, requestsOf(system), name, maxSeconds, 'black-box');
-    const broken = outcomes.find((outcome) => outcome.broken !== null)?.broken ?? null;
-    const isBlackBox = outcomes.at(-1)?.blackBox !== undefined;
-    runs += outcomes.length;
-    if (broken !== null) return { ...mutant, version, broken, isBlackBox, runs, changed: 1 };
-    const right = await digestsOf(system, name);
-    changed += outcomes.filter(({ digest }, at) => digest !== right[at]).length;
+    for (const request of requestsOf(system)) {
+      const { digest, cause } = await correct.run(request);
+      if (digest === undefined) throw new Error(`${system.name} seed ${request.seed} fails without a mutant: ${cause}`);
+      const result = await mutated.run(request);
+      runs++;
+      if (result.digest !== digest) changed++;
+      if (result.outcome === 'survived') continue;
+      if (failure === undefined || result.outcome === 'black-box') failure = result;
+      if (result.outcome !== 'white-box') break;
+    }
+    if (failure !== undefined) break;
   }
-  return { ...mutant, version, broken: null, runs, changed };
-}
-
-/**
- * The digests of the unmutated runs.
- *
- * @throws Error if one of them violates the system's claim
- */
-function digestsOf(system: System, name: string): Promise<readonly string[]> {
-  const known = digests.get(system);
-  if (known !== undefined) return known;
-  const running = tryMutant(undefined, requestsOf(system), name, maxSeconds).then((outcomes) => {
-    const broken = outcomes.at(-1)?.broken ?? null;
-    if (broken !== null)
-      throw new Error(`${system.name} violates ${broken} without an injected bug, seed ${outcomes.length}`);
-    return outcomes.map(({ digest }) => digest);
-  });
-  digests.set(system, running);
-  return running;
+  return { ...mutant, version, outcome: failure?.outcome ?? 'survived', runs, changed };
 }
 
 /** Alternate seeds use the preset `everything` and the presets that reveal the system's known bugs. */
@@ -149,17 +129,17 @@ function keyOf({ file, start, end, text }: Mutant): string {
 
 function printSummary(): void {
   const unnoticed = trials
-    .filter(({ broken }) => broken === null)
+    .filter(({ outcome }) => outcome === 'survived')
     .sort((a, b) => (a.file === b.file ? a.start - b.start : a.file < b.file ? -1 : 1));
   const survivors = unnoticed.filter(({ changed }) => changed > 0);
   const idle = unnoticed.length - survivors.length;
-  const failed = trials.filter(({ broken }) => broken?.startsWith('error') === true).length;
-  const noticed = trials.length - survivors.length - idle - failed;
+  const noticed = trials.filter(isViolation).length;
+  const failed = trials.length - unnoticed.length - noticed;
   for (const { file, line, bug, runs, changed } of values.unchanged ? unnoticed : survivors)
     console.log(`${file}:${line}  ${bug}  (${changed} of ${runs} runs differ)`);
   console.log(
     `${trials.length} of ${mutants.length} mutants tried: ${noticed} break a guarantee ` +
-      `(${trials.filter(({ isBlackBox }) => isBlackBox === true).length} a black-box one), ${failed} end a run ` +
+      `(${trials.filter(({ outcome }) => outcome === 'black-box').length} a black-box one), ${failed} end a run ` +
       `with an error, ${idle} change no run, ${survivors.length} change runs but survive`,
   );
 }

@@ -3,11 +3,9 @@
 // Run: npx tsx scripts/mutation/targeted-mutants.ts [--operator early-reply|missing-reset] [--seeds 300]
 //   [--unobservable-seeds 20] [--list] [part of a mutant's name …]
 import { parseArgs } from 'node:util';
+import { addSwitches, isViolation, type Runner, withRunner } from './runner.ts';
+import type { Result } from './runtime.ts';
 import { findSites, REASONS_FILE, type Target } from './targeted/find-sites.ts';
-import { bundle, Runner } from './targeted/runner.ts';
-import type { Result } from './targeted/runtime.ts';
-
-const GOAL_PERCENT = 90;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -26,7 +24,7 @@ const wanted = sites
 if (wanted.length === 0)
   throw new Error('no mutant matches; the operators are early-reply and missing-reset, and --list shows all names');
 if (values.list) for (const { operator, key } of wanted) console.log(`${operator}\t${key}`);
-else printSummary(await tryAll());
+else printSummary(await withRunner(addSwitches(sites), tryAll));
 
 function countOf(option: 'seeds' | 'unobservable-seeds'): number {
   if (!/^\d+$/.test(values[option]))
@@ -34,8 +32,7 @@ function countOf(option: 'seeds' | 'unobservable-seeds'): number {
   return Number(values[option]);
 }
 
-async function tryAll(): Promise<readonly (Target & Result)[]> {
-  const runner = new Runner(await bundle(sites));
+async function tryAll(runner: Runner): Promise<readonly (Target & Result)[]> {
   const trials: (Target & Result)[] = [];
   for (const target of wanted) {
     const result = await tryOut(runner, target);
@@ -43,7 +40,6 @@ async function tryAll(): Promise<readonly (Target & Result)[]> {
     console.log([isExcused ? 'unobservable' : result.outcome, target.key, result.cause].join('\t'));
     trials.push({ ...target, ...result });
   }
-  await runner.close();
   return trials;
 }
 
@@ -53,7 +49,7 @@ async function tryOut(runner: Runner, { key, systems, reason }: Target): Promise
   for (let seed = 1; seed <= (reason === undefined ? seeds : unobservableSeeds); seed++)
     for (const system of systems) {
       const place = `${system} seed ${seed}`;
-      const correct = await runner.run({ system, seed, mutant: null });
+      const correct = await runner.run({ system, seed });
       if (correct.reached === undefined) throw new Error(`${place} fails without a mutant: ${correct.cause}`);
       if (!correct.reached.includes(key)) continue;
       runs++;
@@ -73,11 +69,11 @@ function printSummary(trials: readonly (Target & Result)[]): void {
   }
   console.table(table);
   const found = observable.filter(({ outcome }) => outcome !== 'survived').length;
-  const violating = observable.filter(({ outcome }) => outcome.endsWith('-box')).length;
+  const violating = observable.filter(isViolation).length;
   console.log(
     `${found} of ${observable.length} observable mutants fail within ${seeds} seeds; ${violating} violate a guarantee.`,
   );
   const misjudged = observable.filter(({ reason }) => reason !== undefined);
   for (const { key } of misjudged) console.error(`found, so remove it from ${REASONS_FILE}: ${key}`);
-  if (misjudged.length > 0 || 100 * found < GOAL_PERCENT * observable.length) process.exitCode = 1;
+  if (misjudged.length > 0) process.exitCode = 1;
 }

@@ -4,16 +4,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
-import type { PlanRequest } from '../../src/definition/plan.ts';
 import { LISTED_BUGS, type ListedBug, mutantOf, titleOf } from './listed-bugs.ts';
 import { rowOf, TABLE_HEAD, tallyOf, type Trial } from './listed-bugs/table.ts';
-import type { Outcome } from './run-mutant.ts';
-import { tryMutant } from './try-mutant.ts';
+import { inject, isViolation, withRunner } from './runner.ts';
+import type { Result } from './runtime.ts';
 
 const BATCH = 100;
-
-/** CPU time for a batch. A single run takes many seconds if a stuck message is repeated for hours. */
-const MAX_SECONDS = 300;
 
 const PAGE = 'scripts/mutation/listed-bugs/results.md';
 const MEASURED = /(?<=<!-- measured -->).*(?=<!-- end of measured -->)/s;
@@ -30,26 +26,21 @@ const { values, positionals } = parseArgs({
 const seeds = Number(values.seeds);
 if (values.write && positionals.length > 0) throw new Error(`--write applies to all bugs; remove ${positionals[0]}`);
 
-const until = values.write || values.rate ? 'end' : 'any';
+const seedsPerBatch = values.write || values.rate ? BATCH : 1;
 
-async function tryBug(listed: ListedBug, worker: number): Promise<Trial> {
-  const { system } = listed;
-  const [variant, mutant] = 'variant' in listed ? [listed.variant, undefined] : [null, mutantOf(listed)];
-  const detections: Outcome[] = [];
-  let seed = 0;
-  while (seed < seeds && detections.length === 0) {
-    const requests = Array.from({ length: Math.min(BATCH, seeds - seed) }, (_, at): PlanRequest => {
-      return { system, variant, seed: seed + at + 1, preset: 'everything', outsideFaultModel: null, operations: 200 };
-    });
-    for (const outcome of await tryMutant(mutant, requests, `listed-${worker}`, MAX_SECONDS, until)) {
-      seed++;
+function tryBug(listed: ListedBug): Promise<Trial> {
+  const [variant, edit] = 'variant' in listed ? [listed.variant, undefined] : [null, inject(mutantOf(listed))];
+  return withRunner(edit, async (runner) => {
+    const detections: Result[] = [];
+    let seed = 0;
+    while (seed < seeds && (detections.length === 0 || seed % seedsPerBatch > 0)) {
+      const result = await runner.run({ system: listed.system, variant, seed: ++seed });
+      if (isViolation(result)) detections.push(result);
       // An error may mean that the edit no longer fits the surrounding code, so it does not count as a detection.
-      if (outcome.broken?.startsWith('error: ') === true)
-        console.error(`${titleOf(listed)}: seed ${seed}: ${outcome.broken}`);
-      else if (outcome.broken !== null) detections.push(outcome);
+      else if (result.outcome !== 'survived') console.error(`${titleOf(listed)}: seed ${seed}: ${result.cause}`);
     }
-  }
-  return { listed, runs: seed, detections };
+    return { listed, runs: seed, detections };
+  });
 }
 
 const trials: Trial[] = [];
@@ -58,8 +49,8 @@ const waiting = LISTED_BUGS.filter(
   (listed) => positionals.length === 0 || positionals.some((part) => titleOf(listed).includes(part)),
 ).entries();
 await Promise.all(
-  Array.from({ length: Number(values.workers) }, async (_, worker) => {
-    for (const [i, listed] of waiting) console.log(rowOf((trials[i] = await tryBug(listed, worker))));
+  Array.from({ length: Number(values.workers) }, async () => {
+    for (const [i, listed] of waiting) console.log(rowOf((trials[i] = await tryBug(listed))));
   }),
 );
 const { text, isMet } = tallyOf(trials, seeds);

@@ -1,8 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import type { PlanRequest } from '../../src/definition/plan.ts';
+import { withRunner } from '../../scripts/mutation/runner.ts';
 import { ALL_SYSTEMS, drawPlan, simulate } from '../helpers/bundled.ts';
 import { inFullRun } from '../helpers/scale.ts';
 
@@ -19,40 +17,15 @@ test.each(ALL_SYSTEMS)('the folder of $name has the common names, and only its v
 
 inFullRun(() => {
   test('the correct systems have the same digests with empty variants as after a run of a variant', async () => {
-    const outfile = 'node_modules/.cache/without-variants.mjs';
-    await build({
-      entryPoints: ['scripts/mutation/run-mutant.ts'],
-      outfile,
-      bundle: true,
-      platform: 'node',
-      format: 'esm',
-      packages: 'external',
-      plugins: [
-        {
-          name: 'no variants',
-          setup: ({ onLoad }) =>
-            onLoad({ filter: /models.+\bvariants\.ts$/ }, () => ({ contents: 'export const VARIANTS = [];' })),
-        },
-      ],
+    const withoutVariants = (source: string, path: string): string =>
+      path.endsWith('/variants.ts') ? 'export const VARIANTS = [];' : source;
+    await withRunner(withoutVariants, async (runner) => {
+      for (const { name: system, variants } of ALL_SYSTEMS) {
+        const request = { system, seed: 1, operations: 100 };
+        simulate(drawPlan({ ...request, variant: variants[0]!.name }));
+        const { digest } = simulate(drawPlan(request));
+        expect(await runner.run(request)).toMatchObject({ outcome: 'survived', digest });
+      }
     });
-    const requests = ALL_SYSTEMS.map(({ name }): PlanRequest => ({
-      system: name,
-      variant: null,
-      seed: 1,
-      preset: 'everything',
-      outsideFaultModel: null,
-      operations: 100,
-    }));
-    const output = execFileSync(process.execPath, [outfile, JSON.stringify(requests)], { encoding: 'utf8' });
-    const expected = requests.map((request, i) => {
-      simulate(drawPlan({ ...request, variant: ALL_SYSTEMS[i]!.variants[0]!.name }));
-      return { digest: simulate(drawPlan(request)).digest, broken: null };
-    });
-    expect(
-      output
-        .trim()
-        .split('\n')
-        .map((line): unknown => JSON.parse(line)),
-    ).toEqual(expected);
   });
 });

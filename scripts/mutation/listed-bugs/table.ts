@@ -1,12 +1,12 @@
 import { median } from '../../../src/search/recall/recall.ts';
 import { type ListedBug, titleOf } from '../listed-bugs.ts';
-import type { Outcome } from '../run-mutant.ts';
+import type { Result } from '../runtime.ts';
 
 export interface Trial {
   readonly listed: ListedBug;
   readonly runs: number;
   /** The runs that violated a guarantee or an invariant. */
-  readonly detections: readonly Omit<Outcome, 'digest'>[];
+  readonly detections: readonly Result[];
 }
 
 export const TABLE_HEAD =
@@ -17,7 +17,7 @@ function perHundred({ detections, runs }: Trial): number {
 }
 
 function blackBoxOnly(trial: Trial): Trial {
-  return { ...trial, detections: trial.detections.filter(({ blackBox }) => blackBox !== undefined) };
+  return { ...trial, detections: trial.detections.filter(({ outcome }) => outcome === 'black-box') };
 }
 
 /** A row of Markdown. */
@@ -25,7 +25,7 @@ export function rowOf(trial: Trial): string {
   const { listed, runs, detections } = trial;
   const why = listed.invisible === undefined ? '**missed**' : `Invisible. ${listed.invisible}`;
   const title = titleOf(listed) + ('variant' in listed ? ` (variant \`${listed.variant}\`)` : '');
-  const by = detections[0] === undefined ? why : `\`${detections[0].broken}\``;
+  const by = detections[0] === undefined ? why : `\`${detections[0].cause}\``;
   return `| ${[title, listed.set ?? '', runs, perHundred(trial), perHundred(blackBoxOnly(trial)), by].join(' | ')} |`;
 }
 

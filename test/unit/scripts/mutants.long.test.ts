@@ -4,7 +4,7 @@ import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scri
 import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/mutation/listed-bugs.ts';
 import { tallyOf, type Trial } from '../../../scripts/mutation/listed-bugs/table.ts';
 import { filesOf } from '../../../scripts/mutation/system-files.ts';
-import { tryMutant } from '../../../scripts/mutation/try-mutant.ts';
+import { inject, type Runner, withRunner } from '../../../scripts/mutation/runner.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
 import { systemNamed } from '../../helpers/bundled.ts';
 
@@ -114,7 +114,9 @@ describe('the tally of listed bugs', () => {
   const trial = (detections: number, runs: number, more: { invisible?: string; blackBox?: string } = {}): Trial => ({
     listed: { system: 's', bug: 'm', variant: 'v', ...more },
     runs,
-    detections: Array.from({ length: detections }, () => ({ broken: 'g', ...more })),
+    detections: Array.from({ length: detections }, () => ({
+      outcome: more.blackBox === undefined ? 'white-box' : 'black-box',
+    })),
   });
 
   test('omits bugs that clients cannot observe, unless they were detected', () => {
@@ -134,7 +136,7 @@ describe('the tally of listed bugs', () => {
   });
 });
 
-describe('tryMutant', () => {
+describe('the runner', () => {
   const file = 'src/models/parts/durable-log.ts';
   const mutants = injectMutants(file, readFileSync(file, 'utf8'));
   const requests = [1, 2, 3].map((seed): PlanRequest => {
@@ -151,10 +153,12 @@ describe('tryMutant', () => {
   test('a log that is never synced breaks a guarantee, and without the bug none is broken', async () => {
     const skipped = mutants.find(({ bug }) => bug === '`yield* this.host.sync(this.name)` is skipped');
     expect(skipped).toBeDefined();
-    const outcomes = await tryMutant(skipped, requests, 'test');
-    expect(outcomes.at(-1)?.broken).toMatch(/^[a-z-]+$/);
-    const right = await tryMutant(undefined, requests, 'test');
-    expect(right.map(({ broken }) => broken)).toEqual([null, null, null]);
-    expect(right[0]?.digest).not.toBe(outcomes[0]?.digest);
+    const runAll = async (runner: Runner): Promise<readonly string[]> => {
+      const outcomes: string[] = [];
+      for (const request of requests) outcomes.push((await runner.run(request)).outcome);
+      return outcomes;
+    };
+    expect(await withRunner(inject(skipped!), runAll)).toContainEqual(expect.stringMatching(/-box$/));
+    expect(await withRunner(undefined, runAll)).toEqual(['survived', 'survived', 'survived']);
   });
 });

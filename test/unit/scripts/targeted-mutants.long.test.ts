@@ -1,8 +1,8 @@
 import ts from 'typescript';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { findSites } from '../../../scripts/mutation/targeted/find-sites.ts';
 import { missingReset } from '../../../scripts/mutation/targeted/missing-reset.ts';
-import { bundle, Runner } from '../../../scripts/mutation/targeted/runner.ts';
+import { addSwitches, withRunner } from '../../../scripts/mutation/runner.ts';
 import { sitesOf } from '../../../scripts/mutation/targeted/site.ts';
 
 test('resets are mutated, and other changes only where a role changes', () => {
@@ -17,16 +17,14 @@ test('resets are mutated, and other changes only where a role changes', () => {
 });
 
 test('each reason names a mutant, and storms lose a view that is acknowledged before its sync', async () => {
-  const runner = new Runner(await bundle(await findSites()));
-  onTestFinished(() => runner.close());
-  const outcomesOf = async (mutant: string | null): Promise<ReadonlySet<string>> => {
-    const outcomes = new Set<string>();
-    for (let seed = 16; seed <= 25; seed++)
-      outcomes.add((await runner.run({ system: 'netflix', seed, mutant })).outcome);
-    return outcomes;
-  };
-  expect(
-    await outcomesOf('netflix/servers/profile-server.ts #consume: `this.#host.sync(LOG)` is not awaited'),
-  ).toContain('black-box');
-  expect(await outcomesOf(null)).toEqual(new Set(['survived']));
+  const mutant = 'netflix/servers/profile-server.ts #consume: `this.#host.sync(LOG)` is not awaited';
+  const outcomes = new Set<string>();
+  await withRunner(addSwitches(await findSites()), async (runner) => {
+    for (let seed = 1; seed <= 10; seed++) {
+      const request = { system: 'netflix', seed, preset: 'write-storm' };
+      expect((await runner.run(request)).outcome).toBe('survived');
+      outcomes.add((await runner.run({ ...request, mutant })).outcome);
+    }
+  });
+  expect(outcomes).toContain('black-box');
 });

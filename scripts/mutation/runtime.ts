@@ -1,30 +1,31 @@
-// The thread that runs the models with switches. It stays warm, since a new one costs as much as dozens of runs.
+// The thread that runs mutated models. It stays warm, since a new one costs as much as dozens of runs.
 import { parentPort } from 'node:worker_threads';
-import { HistoryError } from '../../../src/history/history-error.ts';
-import { SimulationError } from '../../../src/runners/run-phases.ts';
-import { tuneV8 } from '../../../src/search/engine/engine.ts';
-import { Disk } from '../../../src/simulation/disk.ts';
-import { Kernel } from '../../../src/simulation/kernel.ts';
-import type { Node } from '../../../src/simulation/node.ts';
-import { type Task, TaskRunner } from '../../../src/simulation/task.ts';
-import { drawPlan, simulatePlan } from '../../../test/helpers/bundled.ts';
+import type { PartialRequest } from '../../src/definition/plan.ts';
+import { HistoryError } from '../../src/history/history-error.ts';
+import { SimulationError } from '../../src/runners/run-phases.ts';
+import { tuneV8 } from '../../src/search/engine/engine.ts';
+import { Disk } from '../../src/simulation/disk.ts';
+import { Kernel } from '../../src/simulation/kernel.ts';
+import type { Node } from '../../src/simulation/node.ts';
+import { type Task, TaskRunner } from '../../src/simulation/task.ts';
+import { drawPlan, simulatePlan } from '../../test/helpers/bundled.ts';
 
-export interface Job {
-  readonly system: string;
-  readonly seed: number;
-  /** The key of a site; null for the correct system. */
-  readonly mutant: string | null;
+export interface Job extends PartialRequest {
+  /** The key of the site whose switch is on, in code with switches. */
+  readonly mutant?: string;
 }
 
 export interface Result {
   readonly outcome: 'black-box' | 'white-box' | 'livelock' | 'error' | 'timeout' | 'survived';
   /** The violated guarantee or the error. */
   readonly cause?: string;
+  /** For a run that survived. */
+  readonly digest?: string;
   /** For the correct system: the mutants that could have changed the run. */
   readonly reached?: readonly string[];
 }
 
-let active: string | null = null;
+let active: string | undefined;
 let kernel: Kernel;
 let node: Node;
 const reached = new Set<string>();
@@ -34,7 +35,7 @@ const mutation = {
   hasWritten: false,
 
   isOn(key: string): boolean {
-    if (active === null) reached.add(key);
+    if (active === undefined) reached.add(key);
     return key === active;
   },
 
@@ -61,14 +62,14 @@ function watch<T extends object>(prototype: T, method: keyof T, listener: (self:
   });
 }
 
-function run({ system, seed, mutant }: Job): Result {
+function run({ mutant, ...request }: Job): Result {
   active = mutant;
   reached.clear();
   try {
-    const { guarantees } = simulatePlan(drawPlan({ system, seed })).result.claimResult;
-    const violated = guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
+    const { claimResult, digest } = simulatePlan(drawPlan(request)).result;
+    const violated = claimResult.guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
     const found = violated.find(({ evidence }) => evidence === 'black-box') ?? violated[0];
-    if (found === undefined) return { outcome: 'survived', reached: [...reached] };
+    if (found === undefined) return { outcome: 'survived', digest, reached: [...reached] };
     return { outcome: found.evidence === 'black-box' ? 'black-box' : 'white-box', cause: found.name };
   } catch (error) {
     if (!(error instanceof SimulationError || error instanceof HistoryError)) throw error;
