@@ -1,8 +1,7 @@
 import assert from 'node:assert';
 import { channel } from 'node:diagnostics_channel';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { JitiOptions } from 'jiti';
+import { optionalCacheFolder } from './build-cache.ts';
 
 /** A channel also reaches another copy of this package, from which a test file may import. */
 const USES = channel('capcheck:assertion');
@@ -34,7 +33,7 @@ export function assertionOptions(): JitiOptions {
     virtualModules: { 'capcheck:assert': observed(assert), 'capcheck:assert/strict': observed(assert.strict) },
     transformOptions: { babel: { plugins: [RENAME_IMPORTS] } },
     // The keys of jiti's cache do not cover plugins, so it cannot be shared with other users of jiti.
-    fsCache: join(tmpdir(), `jiti-capcheck-${process.getuid?.() ?? 0}`),
+    fsCache: optionalCacheFolder('test-files') ?? false,
   };
 }
 

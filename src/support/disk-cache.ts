@@ -2,7 +2,8 @@ import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { nearestFile } from './nearest-file.ts';
+import { optionalCacheFolder } from './build-cache.ts';
+import { memoized } from './memoized.ts';
 import { CODE_ROOT } from './package-files.ts';
 
 export interface CacheEntry {
@@ -17,20 +18,19 @@ export function hashOf(inputs: readonly string[]): string {
   return hash.digest('hex');
 }
 
+const compiledFolder = memoized(() => optionalCacheFolder('compiled'));
+
 /**
- * The place for something that is derived from a file, in `node_modules/.cache` of the file's project. It holds only the
- * result for the latest inputs, so edits don't make the cache grow. A project without `node_modules` has no cache.
+ * The place for something that is derived from a file. It holds only the result for the latest inputs, so edits don't make
+ * the cache grow.
  *
  * @param kind distinguishes the entries of one file
  * @param inputs the contents of everything that the result depends on
  */
 export function cacheEntry(file: string, kind: string, inputs: readonly string[]): CacheEntry {
-  const installation = /^.*?[\\/]node_modules(?=[\\/])/.exec(file)?.[0] ?? nearestFile(dirname(file), 'node_modules');
-  if (installation === undefined) return { read: () => undefined, write: () => undefined };
-  return cacheEntryAt(
-    join(installation, '.cache', 'capcheck', hashOf([file, kind, CODE_ROOT.href, process.version])),
-    inputs,
-  );
+  const folder = compiledFolder();
+  if (folder === undefined) return { read: () => undefined, write: () => undefined };
+  return cacheEntryAt(join(folder, hashOf([file, kind, CODE_ROOT.href, process.version])), inputs);
 }
 
 /** An entry in the given file. */
@@ -57,7 +57,7 @@ export function cacheEntryAt(path: string, inputs: readonly string[]): CacheEntr
           rmSync(partial, { force: true });
         }
       } catch {
-        // A read-only installation only starts more slowly.
+        // Without the entry, the next start is only slower.
       }
     },
   };

@@ -15,9 +15,11 @@ test('the cache of compiled modules notices a change to an imported type', async
     'test.mjs': `import { defineTest, node, workloads } from 'capcheck';
       export default defineTest({ nodes: { api: node('./app.ts') }, workload: workloads.healthCheck(), client: () => ({}) });`,
   });
-  const output = async (): Promise<string> => (await runBuiltCli(['run', './test.mjs', '--seeds', '1'], { cwd })).err;
+  const env = { XDG_CACHE_HOME: join(cwd, 'cache') };
+  const output = async (): Promise<string> =>
+    (await runBuiltCli(['run', './test.mjs', '--seeds', '1'], { cwd, env })).err;
   expect(await output()).toContain('Number,String,Object,Team,Date role 13');
-  expect(readdirSync(join(cwd, 'node_modules/.cache/capcheck'))).not.toHaveLength(0);
+  expect(readdirSync(join(cwd, 'cache/capcheck/compiled'))).not.toHaveLength(0);
   writeProject(NUMERIC_ROLE, cwd);
   expect(await output()).toContain('Number,Number,Object,Team,Date role 13');
 });

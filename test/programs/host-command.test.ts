@@ -34,7 +34,7 @@ test('files and prepare see the environment, and give the same random data each 
   // The other user gets a copy of the supervisor, since compiling it takes longer than both runs.
   const cache = temporaryFolder();
   cpSync(buildSupervisor(), join(cache, 'capcheck', basename(buildSupervisor())));
-  execFileSync('chmod', ['-R', 'a+rwx', cache]);
+  if (asNobody().length > 0) execFileSync('chown', ['-R', 'nobody', cache]);
   const [first, second] = [[], asNobody()].map((prefix) => {
     const env = { SETTING: 'fast', ...(prefix.length > 0 && { XDG_CACHE_HOME: cache }) };
     const { status, stdout, stderr } = execute([...prefix, ...RUN, '--log-stderr'], env);

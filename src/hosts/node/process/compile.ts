@@ -54,7 +54,7 @@ let hasOwnProgram = false;
 const compiled = new Map<string, Map<string, CompiledModule>>();
 const commonJs = new Map<string, CompiledModule>();
 const unsaved: (() => void)[] = [];
-const jiti = memoized(() => createJiti(import.meta.url, { interopDefault: false, fsCache: false }));
+const jiti = memoized(() => createJiti(import.meta.url, { interopDefault: false }));
 
 /** Changes with the code that translates, and with the pinned versions of its libraries. */
 export const translatorVersion: () => string = memoized(() => {
