@@ -3,7 +3,10 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { formatMeasurements } from '../../bench/real-software/tables.ts';
+import { checkProperty, PROPERTIES } from '../../src/checkers/core/claims/properties.ts';
+import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
 import { LIMITS } from '../../src/definition/limits/limits.ts';
+import { systems } from '../../src/models/index.ts';
 import type { FaultFields } from '../../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
@@ -22,6 +25,8 @@ export const GENERATED: readonly GeneratedFile[] = [
   { path: 'histories/schema/scenario.schema.json', generate: generateScenarioSchema },
   { path: 'docs/reference/nemesis.md', generate: generateFaultTable },
   { path: 'docs/reference/limits.md', generate: generateLimits },
+  { path: 'docs/systems/README.md', generate: generateSystemTable },
+  { path: 'docs/systems/exaggerations.md', generate: generateExaggerations },
   { path: 'docs/explanation/real-software.md', generate: generateBugTables },
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
@@ -117,6 +122,38 @@ async function generateLimits(): Promise<string> {
       ([difference, group]) => `| ${group.map(({ feature }) => feature).join('; ')} | ${difference} |`,
     );
     return [`## ${heading}\n`, '| a host uses | in the simulation |', '| --- | --- |', ...rows].join('\n');
+  });
+  return formatted(path, [introduction, ...sections].join('\n\n'));
+}
+
+/** The page with its table of the systems' claims written again. */
+async function generateSystemTable(): Promise<string> {
+  const path = 'docs/systems/README.md';
+  const head = ['system', 'company', 'CAP choice', ...PROPERTIES.map(({ title }) => title)];
+  const rows = systems.flatMap(({ name, original, claim }) => {
+    const claimed = PROPERTIES.map((property) => checkProperty(property, claim, scoreRuns([]))?.of ?? '–');
+    return original ? [[name, original.company, `${claim.cap}, ${original.choice}`, ...claimed]] : [];
+  });
+  const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+  const page = await readFile(locationOf(path), 'utf8');
+  return formatted(
+    path,
+    page.replace(/(?<=^## What each system claims\n\n)(\|.*\n)+/m, () => table),
+  );
+}
+
+/** The introduction of the page, followed by a table for each system. */
+async function generateExaggerations(): Promise<string> {
+  const path = 'docs/systems/exaggerations.md';
+  const [introduction] = (await readFile(locationOf(path), 'utf8')).split(/^## /m);
+  const sections = systems.flatMap(({ name, original }) => {
+    if (original === undefined) return [];
+    const rows = original.exaggerations.map(
+      ({ setting, value, real = '–', reason }) => `| ${setting} | ${value} | ${real} | ${reason} |`,
+    );
+    return [`## ${name}\n`, '| setting | in the model | in reality | why |', '| --- | --- | --- | --- |', ...rows].join(
+      '\n',
+    );
   });
   return formatted(path, [introduction, ...sections].join('\n\n'));
 }

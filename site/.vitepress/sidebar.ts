@@ -36,7 +36,7 @@ const SIDEBARS = [
     },
   ],
   [{ folder: 'api', text: 'Entry points', first: ['index', 'capcheck'] }],
-  [{ folder: 'systems', text: 'Case studies', first: ['README', 'boundary'] }],
+  [{ folder: 'systems', text: 'Case studies', first: ['README', 'boundary', 'exaggerations'] }],
 ];
 
 /** Lists every page in `pages` under its first heading. No section collapses: the theme's toggle is not accessible. */

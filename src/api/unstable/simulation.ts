@@ -12,6 +12,7 @@ export type {
   SystemDefinition,
   VariantDefinition,
 } from '../../definition/systems/definition.ts';
+export type { Original } from '../../definition/systems/original.ts';
 export type { Override } from '../../definition/systems/overrides.ts';
 export type { Settings } from '../../definition/plan.ts';
 export { defineSystem } from '../../definition/systems/define-system.ts';

@@ -47,6 +47,7 @@ export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Gua
   const { settleMicros, replicas } = options;
   return {
     name: 'convergence',
+    property: { name: 'convergence', of: 'replicas' },
     promise:
       'Once faults and writes have stopped and the system has recovered, all copies of a key have the same value.',
     evidence: replicas === undefined ? 'black-box' : 'white-box',

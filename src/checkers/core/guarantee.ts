@@ -48,6 +48,17 @@ export interface Guarantee {
   readonly isRequired?: true;
   /** Set if it checks what a system does when it must choose between consistency and availability. */
   readonly choice?: ChoiceTest;
+  /** Set if it is an instance of one of the four properties by which reports compare systems. */
+  readonly property?: {
+    readonly name: 'linearizability' | 'external-consistency' | 'exactly-once' | 'convergence';
+    /** What has the property, in a few words, such as `charges`. */
+    readonly of: string;
+  };
+  /**
+   * Set if `check` decides the linearizability of registers: their operations `read`, `write` and `cas`, with the values
+   * `[key, value]`, so that another checker can confirm its verdict.
+   */
+  readonly registersOf?: (history: History) => History;
 }
 
 /** How reports state the result of a guarantee that tests a CAP choice: `120 requests SITUATION: OUTCOME`. */

@@ -45,6 +45,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
   const inOrder = order === undefined ? '' : ` in ${order} order`;
   return {
     name: options.name ?? (atLeastOnce ? 'at-least-once' : 'exactly-once'),
+    ...(!atLeastOnce && { property: { name: 'exactly-once', of: 'requests' } }),
     promise: `Every acknowledged request takes effect ${atLeastOnce ? 'at least' : 'exactly'} once${inOrder}, and nothing takes effect that was not requested or that failed.`,
     ...(reads !== undefined && (reads.complete ?? 'final') === 'final' && { fields: ['final?'] }),
     evidence: reads?.observed === true || deliveries?.observed === true ? 'white-box' : 'black-box',

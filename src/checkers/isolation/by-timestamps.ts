@@ -28,6 +28,9 @@ export function isolationByTimestamps(given: string, kind: TransactionKind): Gua
   };
   return {
     name,
+    ...((isExternal || name === 'strict-serializable') && {
+      property: { name: 'external-consistency', of: 'transactions' },
+    }),
     promise: isExternal
       ? EXTERNAL_CONSISTENCY.promise
       : `The store's timestamps order the transactions as ${name} requires.`,

@@ -19,6 +19,7 @@ export const ISOLATION_ANOMALIES: Guarantee['anomalies'] = {
 export function isolation(options: IsolationOptions): Guarantee {
   return {
     name: options.level,
+    ...(options.level === 'strict-serializable' && { property: { name: 'external-consistency', of: 'transactions' } }),
     promise: `Transactions show no anomaly that the isolation level ${options.level} forbids.`,
     evidence: 'black-box',
     isPrefixClosed: true,

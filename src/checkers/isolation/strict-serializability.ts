@@ -47,6 +47,7 @@ export const SERIALIZABILITY_ANOMALIES: Guarantee['anomalies'] = {
 export function strictSerializability({ txn }: { readonly txn: string }): Guarantee {
   return {
     name: 'strict-serializability',
+    property: { name: 'external-consistency', of: 'transactions' },
     promise: 'Transactions behave as if they ran one at a time, in an order consistent with real time.',
     evidence: 'black-box',
     isPrefixClosed: true,

@@ -3,7 +3,6 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Access, type KeyOperations, readAccesses } from '../core/operations/accesses.ts';
-import type { Verdict } from '../core/verdict.ts';
 import { checkLinearizability } from './check-linearizability.ts';
 import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
 
@@ -15,22 +14,29 @@ import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
 export function linearizableRegions(operations: KeyOperations): Guarantee {
   return {
     name: 'linearizable-regions',
+    property: { name: 'linearizability', of: 'keys within a region' },
     promise:
       'Within a region, each consistent read, write, delete or conditional write of a key behaves as if it took effect at one instant between its call and its return; a write of another region takes effect at some later time, or never.',
     evidence: 'black-box',
     isPrefixClosed: true,
     anomalies: REGISTER_ANOMALIES,
-    check: (history) => check(history, operations),
+    registersOf: (history) => registersOf(history, operations),
+    check: (history) =>
+      checkLinearizability(registersOf(history, operations), {
+        spec: 'cas-register',
+        independent: true,
+        requireConcurrency: true,
+      }),
   };
 }
 
 /**
- * Checks regions that each have a full copy of the data and replicate their writes to each other. There is a register
+ * Each region has a full copy of the data, and replicates its writes to the others. There is a register
  * for each key and region. Reads, writes and `cas` access the register of the client's region, which is the quorum
  * that serves it. A write from another region arrives at most once, at any time after its invocation, so it is modelled
  * as a write of unknown outcome.
  */
-function check(history: History, operations: KeyOperations): Verdict {
+function registersOf(history: History, operations: KeyOperations): History {
   const topology = readTopology(history);
   const regions = [...new Set(topology?.quorums ?? [undefined])];
   const { reads, writes } = readAccesses(history, operations);
@@ -53,11 +59,7 @@ function check(history: History, operations: KeyOperations): Verdict {
     for (const region of regions.filter((other) => other !== regionOf(write)))
       translated.push({ ...operation.invoke, f: 'write', value: [keyIn(region, write), value], process: ++process });
   }
-  return checkLinearizability(new History(translated.sort((a, b) => a.index - b.index)), {
-    spec: 'cas-register',
-    independent: true,
-    requireConcurrency: true,
-  });
+  return new History(translated.sort((a, b) => a.index - b.index));
 }
 
 function keyIn(region: string | undefined, { key }: Access): unknown {

@@ -49,14 +49,17 @@ export function linearizableRegisters({ read = 'read', write = 'write', ignore =
     const f = operation.f === read ? 'read' : 'write';
     return f === operation.f ? operation : { ...operation, f };
   };
+  const registersOf = ({ operations }: History): History => new History(operations.filter(isOfRegister).map(renamed));
   return {
     name: 'linearizable-registers',
+    property: { name: 'linearizability', of: 'single keys' },
     promise: 'Each read or write of a key behaves as if it took effect at one instant between its call and its return.',
     evidence: 'black-box',
     isPrefixClosed: true,
     anomalies: REGISTER_ANOMALIES,
-    check: ({ operations }) =>
-      checkLinearizability(new History(operations.filter(isOfRegister).map(renamed)), {
+    registersOf,
+    check: (history) =>
+      checkLinearizability(registersOf(history), {
         spec: REGISTER_SPEC,
         independent: true,
         requireConcurrency: true,

@@ -58,6 +58,7 @@ export function linearizable(options: LinearizabilityOptions & { readonly indepe
   rejectionsOf(spec, spec.initial, options);
   return {
     name: `linearizable-${spec.name}`,
+    property: { name: 'linearizability', of: `the ${spec.name}` },
     promise: 'Each operation behaves as if it took effect at one instant between its call and its return.',
     evidence: 'black-box',
     // Every read must be as current as a final one.

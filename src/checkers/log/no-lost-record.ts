@@ -10,6 +10,7 @@ import { partitionsOf, seeksToBeginning } from './steps.ts';
 
 export const NO_LOST_RECORD: LogGuarantee = {
   name: 'no-lost-record',
+  property: { name: 'exactly-once', of: 'records' },
   promise: 'Consumers can read every acknowledged record until retention removes it.',
   anomalies: {
     'lost-write': 'An acknowledged record was never polled, although consumers read past its offset.',

@@ -8,6 +8,7 @@ import type { LogGuarantee } from './log.ts';
 /** Values are unique, so none may be at two offsets of a partition (Jepsen: duplicate). O(records). */
 export const NO_DUPLICATE_RECORD: LogGuarantee = {
   name: 'no-duplicate-record',
+  property: { name: 'exactly-once', of: 'records' },
   promise: 'A record is in the log once, however often its producer retried.',
   anomalies: { duplicate: 'A record that was sent once is in the log more than once.' },
   usesRetention: false,

@@ -4,6 +4,7 @@ import { checkExternalConsistency } from './check-timestamps.ts';
 
 export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
   name: 'external-consistency',
+  property: { name: 'external-consistency', of: 'transactions' },
   promise:
     'Commit timestamps agree with real time, and every read sees exactly the transactions committed up to its own timestamp.',
   evidence: 'white-box',

@@ -1,4 +1,5 @@
 import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
+import { replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { selectSystems } from '../../runners/catalog.ts';
 import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/campaign/boundary.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -15,7 +16,10 @@ export const BOUNDARY: CommandDefinition<'seeds' | 'ops'> = {
   defaults: { seeds: '1..20', ops: String(DEFAULT_OPERATIONS) },
   examples: ['capcheck boundary SYSTEM --seeds 1..5'],
   async run({ args, flags, load, terminal }) {
-    const rows = await measureBoundary(selectSystems(await load(), args), flags.seeds, flags.ops);
+    const catalog = await load();
+    const rows = await measureBoundary(selectSystems(catalog, args), flags.seeds, flags.ops, (request) =>
+      replayCommand(catalog, request),
+    );
     if (flags.markdown !== undefined) writeAtomically(flags.markdown, formatMarkdown(rows));
     terminal.out(flags.json === true ? `${JSON.stringify(rows, undefined, 2)}\n` : formatLines(rows));
     return rows.every(isAsClaimed) ? 0 : 1;
@@ -28,7 +32,8 @@ function formatLines(rows: readonly BoundaryRow[]): string {
       const broken = Object.entries(row.violated).filter(([, count]) => count > 0);
       const text = broken.map(([name, count]) => `${name} ${count}`).join(', ') || 'no violations';
       const verdict = isAsClaimed(row) ? '' : '  UNEXPECTED';
-      return `${row.system}  ${row.fault ?? 'within the fault model'}  of ${row.runs} runs: ${text}${verdict}\n`;
+      const reproduce = row.reproduce === undefined ? '' : `  reproduce: ${row.reproduce}\n`;
+      return `${row.system}  ${row.fault ?? 'within the fault model'}  of ${row.runs} runs: ${text}${verdict}\n${reproduce}`;
     })
     .join('');
 }

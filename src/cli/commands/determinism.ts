@@ -55,6 +55,7 @@ async function prove(input: CommandInput<'seeds'>): Promise<number> {
   const onPair = (pair: Pair): void => {
     pairs.push(pair);
     terminal.err(`${pairs.length} of ${requests.length}: ${describePair(pair)}\n`);
+    terminal.err(`  reproduce: ${replayCommand(catalog, pair.request)}\n`);
   };
   for (const other of [flags.nodeBinary ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;

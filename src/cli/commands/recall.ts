@@ -1,7 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { describeUncalled } from '../../checkers/core/claims/claim-result.ts';
-import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
+import { completeRequest, DEFAULT_OPERATIONS } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
 import { type Catalog, selectSystems } from '../../runners/catalog.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
@@ -78,7 +79,7 @@ async function runRecall(
   folder: string | undefined,
 ): Promise<RecallDocument> {
   const onDone = (task: RecallTask, outcome: RecallOutcome): void => {
-    const line = describeDone(task, outcome);
+    const line = describeDone(catalog, task, outcome);
     if (line !== undefined) terminal.err(`${line}\n`);
   };
   const found = await recall(systems, { ...effort, modules: catalog.modules, signal: terminal.signal, onDone });
@@ -89,7 +90,10 @@ async function runRecall(
 }
 
 /** Progress line for a finished task; undefined for runs of a correct system without violation. */
-function describeDone(task: RecallTask, outcome: RecallOutcome): string | undefined {
+function describeDone(catalog: Catalog, task: RecallTask, outcome: RecallOutcome): string | undefined {
+  const setting = 'detect' in task ? task.detect : task.clean;
+  const reproduce = (seed: number): string =>
+    `\n  reproduce: ${replayCommand(catalog, completeRequest({ ...setting, seed }))}`;
   if ('detect' in task && 'detection' in outcome) {
     const { seed, seedsRun, cpuMicros, uncalledOverrides } = outcome.detection;
     const { system, variant, guarantee } = task.detect;
@@ -97,9 +101,10 @@ function describeDone(task: RecallTask, outcome: RecallOutcome): string | undefi
     if (uncalledOverrides) return `${system}/${variant}: MISSED, ${describeUncalled(uncalledOverrides)}`;
     if (seed === null)
       return `${system}/${variant}: MISSED, ${guarantee} was not violated in ${seedsRun} seeds, ${took}`;
-    return `${system}/${variant}: ${guarantee} violated at seed ${seed}, ${took}`;
+    return `${system}/${variant}: ${guarantee} violated at seed ${seed}, ${took}${reproduce(seed)}`;
   }
   if (!('clean' in task) || !('cleanRuns' in outcome) || outcome.cleanRuns.violatedSeeds.length === 0) return undefined;
   const { system, preset } = task.clean;
-  return `${system} under ${preset}: VIOLATED without an injected bug, seeds ${outcome.cleanRuns.violatedSeeds.join(', ')}`;
+  const { violatedSeeds } = outcome.cleanRuns;
+  return `${system} under ${preset}: VIOLATED without an injected bug, seeds ${violatedSeeds.join(', ')}${violatedSeeds.map(reproduce).join('')}`;
 }

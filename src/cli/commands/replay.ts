@@ -1,16 +1,21 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Run } from '../../definition/run.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
+import { partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import { DEFAULT_DIRECTORY } from '../../report/folders.ts';
-import { isViolated } from '../../report/html/report-view.ts';
+import { DEFAULT_DIRECTORY, REPLAYS_FOLDER } from '../../report/folders.ts';
+import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
+import { writeReportPage } from '../../report/html/write-report.ts';
 import type { ResultEntry } from '../../report/reporters/json.ts';
 import { describeFailure } from '../../report/reporters/text/failure-text.ts';
-import { nameSetting } from '../../report/reporters/text/reproduce.ts';
-import { formatScore } from '../../report/reporters/text/scorecard.ts';
+import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
+import { formatScore, notesOf } from '../../report/reporters/text/scorecard.ts';
+import { paintVerdict } from '../../report/reporters/text/words.ts';
 import { isSourceFile } from '../../report/run/find-modules.ts';
+import { failureOfCase } from '../../report/run/load-failure.ts';
 import { type Replayed, replayPlan, type Subject } from '../../report/run/replay-plan.ts';
 import { EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf } from '../../report/terminal.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
@@ -22,8 +27,10 @@ import { keepsOriginal } from '../../search/cases/confirm-failure.ts';
 import { canExplain } from '../../search/cases/recorded-case.ts';
 import { saveRun } from '../../search/cases/saved-run.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
+import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
@@ -35,7 +42,9 @@ import { PROGRAM_OPTIONS, TEST_OPTIONS } from '../options/test-options.ts';
 
 export const REPLAY: CommandDefinition<'attempts' | 'out'> = {
   description:
-    'Replays a case and compares every event with the recording; a seed, or a case without digests, is run twice. If ' +
+    'Replays a case or a seed, prints what it violated, and writes its page to --out; with --json, only if --out is given. ' +
+    'The default faults of a seed are those of its variant or test, or else the preset `everything`. ' +
+    'Compares every event with the recording; a seed, or a case without digests, is run twice. If ' +
     'the runs diverge, reports where, and which programs, files or variables have changed. For a model with the same ' +
     'code and plan, that is an internal error (exit 255). A run in real time cannot be repeated exactly: its plan is run in ' +
     'several attempts, which are saved in --out, and the failing ones are counted.',
@@ -48,12 +57,14 @@ export const REPLAY: CommandDefinition<'attempts' | 'out'> = {
     'attempts',
     'out',
     'json',
+    'verbose',
     'seed',
     ...optionNames(PLAN_OPTIONS),
     ...TEST_NAMES,
   ],
   defaults: { attempts: '3', out: DEFAULT_DIRECTORY },
   examples: [
+    'capcheck replay SYSTEM --seed 25',
     'capcheck replay reports/cases/CASE.json',
     'capcheck replay reports/cases/CASE.json --case reports/cases/CASE.json    record it again',
     'capcheck replay SYSTEM --seed 7 --faults partition --history run.jsonl',
@@ -65,14 +76,18 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
   const { flags, given, terminal } = input;
   const subject = await (flags.seed === undefined ? fromCase(input) : fromSeed(input, flags.seed));
   const { system, opened } = subject;
-  const { mayDiverge, usesKernelNetwork } = capabilitiesOf(system);
-  if (isExact(system))
-    refuseFlags(given, mayDiverge ? ['attempts'] : ['attempts', 'out'], 'applies only to runs in real time');
+  const { runsExperiments, usesKernelNetwork } = capabilitiesOf(system);
+  if (isExact(system)) refuseFlags(given, ['attempts'], 'applies only to runs in real time');
   else {
     refuseFlags(given, ['inspect'], 'applies only to exact replays');
     if (!usesKernelNetwork) refuseFlags(given, ['trace'], 'applies only to simulated runs');
   }
-  const replayed = await replayPlan(subject, { ...flags, isTraced: flags.trace !== undefined }, terminal);
+  if (flags.json === true) refuseFlags(given, ['verbose'], 'does not apply to --json, which has all statistics');
+  const pages = flags.json === true && given.out === undefined ? undefined : join(flags.out, REPLAYS_FOLDER);
+  if (pages !== undefined) prepareDirectory(pages);
+  // The page of experiments shows their calls, which are in the history.
+  const isTraced = flags.trace !== undefined || (pages !== undefined && !runsExperiments);
+  const replayed = await replayPlan(subject, { ...flags, isTraced }, terminal);
   if (replayed === undefined) return EXIT_INTERRUPTED;
   const { shown } = replayed;
   const { expected, shrunk } = opened?.recorded ?? {};
@@ -85,9 +100,19 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
   if (expected !== undefined && findAnomaly(shown.result.claimResult, expected) === undefined)
     terminal.err(`The case no longer reproduces its anomaly (${expected.kind} of ${expected.guarantee}).\n`);
   const score = scoreRuns(replayed.runs);
-  terminal.out(
-    flags.json === true ? formatDocument(subject, replayed, score) : formatText(subject, replayed, score, flags.case),
-  );
+  const failure = failureOf(subject, shown);
+  const page = pages === undefined ? undefined : writeReportPage(pages, failure, system);
+  if (flags.json === true) terminal.out(formatDocument(subject, replayed, score, page));
+  else {
+    const lines = [
+      isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, score),
+      ...(flags.verbose === true ? ['', formatScore('all verdicts:', score, system.claim)] : notesOf(score)),
+      replayed.conclusion,
+      `page: ${page}`,
+      ...suggestNext(subject, shown, flags.case),
+    ];
+    terminal.out(`${lines.join('\n')}\n`);
+  }
   return replayed.code ?? exitCodeOf(score.verdict);
 }
 
@@ -107,11 +132,15 @@ async function fromCase(input: CommandInput): Promise<Subject> {
 
 async function fromSeed({ args, flags, load }: CommandInput, seed: number): Promise<Subject> {
   const catalog = await load();
-  const [setting, ...others] = chooseSettings(catalog, args, flags);
-  if (setting === undefined || others.length > 0)
+  const settings = chooseSettings(catalog, args, flags);
+  const setting = settings.length === 1 ? settings[0] : settings.find(({ preset }) => preset === 'everything');
+  const names = [...new Set(settings.map(({ system }) => system))];
+  if (names.length > 1) throw new UsageError(`a seed is replayed on one system; name one of ${names.join(', ')}.`);
+  if (setting === undefined)
     throw new UsageError('replaying a seed requires --faults (see `capcheck list`) or --outside-fault-model.');
   const system = systemNamed(catalog.systems, setting.system);
-  return { system, plan: drawPlan(system, { ...setting, seed }) };
+  const request = { ...setting, seed };
+  return { system, plan: drawPlan(system, request), request };
 }
 
 function writeTrace(path: string, { trace }: Run): void {
@@ -119,25 +148,37 @@ function writeTrace(path: string, { trace }: Run): void {
   writeAtomically(path, trace.messages.map((message) => `${JSON.stringify(message)}\n`).join(''));
 }
 
-function formatText(
+function failureOf({ system, opened, request }: Subject, shown: CheckedRun): FailureCase {
+  if (opened !== undefined) return failureOfCase(opened, shown, explanationBeside(opened.path).explanation);
+  return {
+    ...shown,
+    caseFile: caseName(shown.result),
+    command: replayCommand(system, request!),
+    codeVersion: codeVersion(system),
+  };
+}
+
+/** The verdict of a run without a violation, and the guarantees that it did not test. */
+function describeVerdict({ result }: FailureCase, { verdict, guarantees }: Score): string {
+  const held = guarantees.filter((guarantee) => guarantee.verdict === 'holds');
+  const untested = guarantees.filter((guarantee) => guarantee.verdict === 'vacuous').map(({ name }) => name);
+  return (
+    `${nameSetting(result)}, seed ${result.seed}: ${paintVerdict(verdict)}\n` +
+    `  ${partOf(held.length, guarantees.length, 'guarantee')} held` +
+    `${untested.length === 0 ? '' : `; not tested: ${untested.join(', ')}`}.`
+  );
+}
+
+function suggestNext(
   { system, opened }: Subject,
-  { shown, conclusion }: Replayed,
-  score: Score,
+  { run, result }: CheckedRun,
   written: string | undefined,
-): string {
-  const { result } = shown;
-  const shrunk = opened?.recorded.shrunk;
-  const failure = { ...shown, ...(shrunk && { shrunk }), ...(opened && explanationBeside(opened.path)) };
+): readonly string[] {
   const caseFile = written ?? opened?.path;
-  const next = shrunk?.end !== 'minimal' && !capabilitiesOf(system).runsExperiments ? 'shrink' : 'explain';
-  const hasNext = isViolated(result) && caseFile !== undefined && (next === 'shrink' || canExplain(system, shown.run));
-  return [
-    formatScore(`${nameSetting(result)}, seed ${result.seed}`, score, system.claim),
-    ...(isViolated(result) ? [describeFailure(failure, system)] : []),
-    conclusion,
-    ...(hasNext ? [`${next}: ${caseCommand(system, next, caseFile)}`] : []),
-    '',
-  ].join('\n');
+  const next =
+    opened?.recorded.shrunk?.end !== 'minimal' && !capabilitiesOf(system).runsExperiments ? 'shrink' : 'explain';
+  const hasNext = isViolated(result) && caseFile !== undefined && (next === 'shrink' || canExplain(system, run));
+  return hasNext ? [`${next}: ${caseCommand(system, next, caseFile)}`] : [];
 }
 
 /** The output of `capcheck replay --json`: like that of `run`, for one plan. */
@@ -148,11 +189,18 @@ export interface ReplayDocument {
   readonly isSameRun: boolean;
   readonly digest: string;
   readonly events: number;
+  /** Path of the run's page, if `--out` was given. */
+  readonly page?: string;
   /** One entry, whose `runs` are the attempts. */
   readonly results: readonly ResultEntry[];
 }
 
-function formatDocument(subject: Subject, { runs, shown: { run, result }, isSame }: Replayed, score: Score): string {
+function formatDocument(
+  subject: Subject,
+  { runs, shown: { run, result }, isSame }: Replayed,
+  score: Score,
+  page: string | undefined,
+): string {
   const { digest, events } = run;
   const { system, variant, preset, outsideFaultModel, seed } = result;
   const setting = { system, variant, preset, outsideFaultModel, seeds: { first: seed, last: seed } };
@@ -163,6 +211,7 @@ function formatDocument(subject: Subject, { runs, shown: { run, result }, isSame
     isSameRun: isSame,
     digest,
     events,
+    ...(page !== undefined && { page }),
     results,
   };
   return `${JSON.stringify(document, undefined, 2)}\n`;

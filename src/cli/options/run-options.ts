@@ -24,7 +24,7 @@ export const PLAN_OPTIONS: Table<PlanFlags> = inGroup('Plans:', {
   ),
   scenario: text(
     '--scenario <name|file>',
-    'a script of faults instead of random ones: an incident from `capcheck list`, or a JSON file',
+    'a script of faults instead of random ones: an incident from `capcheck list`, a JSON file, or its text',
   ),
   ops: count(
     '--ops <count>',
@@ -113,7 +113,7 @@ export const OUTPUT_OPTIONS: Table<OutputFlags> = inGroup('Output:', {
     ),
   ),
   json: toggle('--json', 'print the result as JSON'),
-  verbose: toggle('--verbose', 'if runs fail, also print all verdicts and every kind of failure'),
+  verbose: toggle('--verbose', 'also print all verdicts with their statistics, and every kind of failure'),
 });
 
 /** Flags about the runs that are saved. */

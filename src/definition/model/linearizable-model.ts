@@ -98,6 +98,7 @@ export function linearizableModel<State extends object, Calls = UntypedCalls, Se
   });
   const guarantee: Guarantee = {
     ...{ name, promise, evidence, anomalies, fields: ['final?'], isPrefixClosed: true, isRequired: true },
+    property: { name: 'linearizability', of: 'the model' },
     check(history) {
       if (typeof initial !== 'function') return decide(history, initial, operations);
       const setup = history.nemesis().find(({ f }) => f === 'setup');

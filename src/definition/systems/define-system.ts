@@ -1,3 +1,4 @@
+import { PROPERTIES } from '../../checkers/core/claims/properties.ts';
 import { INVARIANTS } from '../../checkers/core/invariants.ts';
 import type { FaultModel } from '../../nemesis/fault-model.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
@@ -251,6 +252,9 @@ function checkReferences(system: System): void {
     findNamed(`${name} guarantee`, [...claim.guarantees, INVARIANTS], guarantee);
     presetNamed(system, preset);
   }
+  for (const variant of system.tourVariants ?? []) findNamed(`${name} variant`, variants, variant);
+  for (const { property } of claim.guarantees)
+    if (property !== undefined) findNamed('property', PROPERTIES, property.name);
   const known = [...FAULTS, ...faults].map(({ kind }) => kind);
   const used = [...claim.faultModel.faults, ...presets.flatMap(({ kinds, rareKinds }) => [...kinds, ...rareKinds])];
   const unknown = used.find((kind) => !known.includes(kind));

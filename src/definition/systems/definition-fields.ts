@@ -1,5 +1,7 @@
-import { checkOptionNames } from '../../support/unknown-name-error.ts';
+import { requireFields } from '../../support/module-error.ts';
+import { checkOptionNames, UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { ClaimDefinition, DefinedSystem, SystemDefinition, VariantDefinition } from './definition.ts';
+import type { Exaggeration, Original } from './original.ts';
 
 type AnyKey<Union> = Union extends unknown ? keyof Union : never;
 
@@ -17,6 +19,8 @@ const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
   ...(['drawTopology', 'drawSettings', 'drawCore', 'faults', 'presets', 'incidents', 'faultTargets', 'roles'] as const),
   ...(['primaries', 'whyImmune', 'defaultFaults', 'faultStyle', 'turns', 'hasUpgrade', 'source'] as const),
   ...([
+    'original',
+    'tourVariants',
     'runsByDefault',
     'defaults',
     'conditions',
@@ -56,7 +60,17 @@ export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>
   if (typeof (faultModel.hasPermanentFaults ?? false) !== 'boolean')
     throw new TypeError('"hasPermanentFaults" of a fault model must be true or false.');
   checkOptionNames('upgrade', upgrade, ['by', 'canRollBack']);
+  if (definition.original !== undefined) checkOriginal(definition.name, definition.original);
   for (const variant of variants) checkOptionNames(`variant ${variant.name}`, variant, VARIANT);
   if (typeof (definition.claim?.scope ?? '') !== 'string')
     throw new TypeError('the "scope" of a claim must be a sentence.');
+}
+
+function checkOriginal(system: string, original: Original): void {
+  checkOptionNames('original', original, keysOf<Original>()(['company', 'choice', 'exaggerations']));
+  requireFields(system, 'original', original, { company: 'string', choice: 'string', exaggerations: 'array' });
+  const choices = ['stated', 'inferred'];
+  if (!choices.includes(original.choice)) throw new UnknownNameError('original.choice', original.choice, choices);
+  const fields = keysOf<Exaggeration>()(['setting', 'value', 'real', 'reason', 'appliesTo']);
+  for (const exaggeration of original.exaggerations) checkOptionNames('an exaggeration', exaggeration, fields);
 }

@@ -17,6 +17,7 @@ import type { RunOptions, RunOutput } from '../run.ts';
 import type { Capabilities } from './capabilities.ts';
 import type { Claim } from './claim.ts';
 import type { CodeSource } from './code-source.ts';
+import type { Original } from './original.ts';
 import type { Override } from './overrides.ts';
 
 /**
@@ -94,6 +95,10 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly title: string;
   readonly claim: Claim;
   readonly variants: readonly Variant[];
+  /** Names of the variants that `capcheck tour` shows. A few seeds should reveal their bugs. Default: the first. */
+  readonly tourVariants?: readonly string[];
+  /** Set for a model of a real system. */
+  readonly original?: Original;
   /** Faults in addition to the built-in ones. They are part of the fault model, and of the preset `everything`. */
   readonly faults?: readonly AddedFault[];
   /** Presets in addition to the built-in ones. */

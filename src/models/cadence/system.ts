@@ -3,6 +3,7 @@ import { type DefinedSystem, defineSystem, isDiskDamage, positiveSettings } from
 import { CLAIM } from './claim.ts';
 import { TripClient } from './clients/client.ts';
 import { FREE_MEALS_2019 } from './incidents/free-meals-2019.ts';
+import { ORIGINAL } from './original.ts';
 import { PROVIDER } from './servers/config.ts';
 import { HistoryServer } from './servers/history-server.ts';
 import { PaymentProvider } from './servers/provider.ts';
@@ -15,8 +16,10 @@ import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 export const CADENCE: DefinedSystem = defineSystem({
   name: 'cadence',
   title: 'durable workflows that replay their history after a crash',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['token-per-attempt'],
   incidents: [FREE_MEALS_2019],
   phases: PHASES,
   faultTargets: (kind, topology) => storeFaultTargets(kind, topology, isDiskDamage(kind)),

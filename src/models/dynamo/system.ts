@@ -1,6 +1,7 @@
 import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Session, ShopClient } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import type { Seed } from './servers/membership.ts';
 import { Operator, OPERATOR } from './clients/operator.ts';
@@ -12,8 +13,10 @@ import { drawTopology, PHASES, smallWorkloads, WORKLOAD } from './workload.ts';
 export const DYNAMO: DefinedSystem = defineSystem({
   name: 'dynamo',
   title: 'a shopping cart that accepts every addition and merges later',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['no-anti-entropy'],
   phases: PHASES,
   /** All servers except W-1, so that a copy of every acknowledged write is among them. */
   drawCore: (random, { servers }) =>

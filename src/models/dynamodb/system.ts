@@ -11,6 +11,7 @@ import {
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Application } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { CAPACITIES, LEADER_LEASES_MICROS, type Regions, RETRY_QUOTAS } from './servers/config.ts';
 import { ControlPlane, controlPlaneOf } from './servers/control-plane.ts';
 import { Endpoint } from './clients/endpoint.ts';
@@ -25,6 +26,7 @@ import { DNS_RACE_2025 } from './incidents/dns-race-2025.ts';
 export const DYNAMODB: DefinedSystem = defineSystem({
   name: 'dynamodb',
   title: 'a global table: strong in a region, last writer wins across',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
   incidents: [METADATA_OVERLOAD_2015, PARTITION_2016, DNS_RACE_2025],

@@ -1,6 +1,7 @@
 import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { CacheClient } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { JOURNAL_COPIES, readConfig, SHADOW } from './servers/config.ts';
 import { type Placement, placementOf, regionOf } from './servers/placement.ts';
 import { CacheServer, ShadowServer } from './servers/server.ts';
@@ -11,8 +12,10 @@ import { VARIANTS } from './variants.ts';
 export const EVCACHE: DefinedSystem = defineSystem({
   name: 'evcache',
   title: 'a cache replicated across zones; stronger than real EVCache',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['no-journal'],
   phases: PHASES,
   /** The clocks that matter are those of the writers. */
   faultTargets: (kind, topology) =>

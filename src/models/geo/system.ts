@@ -3,6 +3,7 @@ import { NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { Region } from './servers/region.ts';
 import { GeoServer } from './servers/server.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
@@ -13,6 +14,7 @@ import { VARIANTS } from './variants.ts';
 export const GEO: DefinedSystem = defineSystem({
   name: 'geo',
   title: 'driver locations in map cells, sharded and handed over',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
   incidents: [NEW_YEARS_EVE_2016, MALFORMED_MAP_2019],

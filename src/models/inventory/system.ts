@@ -8,6 +8,7 @@ import {
   type Simulation,
   type SystemPlan,
 } from 'capcheck/unstable/simulation';
+import { ORIGINAL } from './original.ts';
 import { Catalog } from './servers/catalog.ts';
 import { CLAIM } from './claim.ts';
 import { Customer } from './clients/client.ts';
@@ -27,6 +28,7 @@ import { VARIANTS } from './variants.ts';
 export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
   name: 'inventory',
   title: 'reservations that never oversell the stock',
+  original: ORIGINAL,
   claim: CLAIM,
   mechanisms: { clockErrorMicros: CLOCK_ERROR_MICROS },
   variants: VARIANTS,

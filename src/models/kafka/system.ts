@@ -1,5 +1,6 @@
 import { PARTITION_2016 } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
+import { ORIGINAL } from './original.ts';
 import { Broker } from './servers/broker.ts';
 import { CLAIM } from './claim.ts';
 import { KafkaClient } from './clients/client.ts';
@@ -13,8 +14,10 @@ import { VARIANTS } from './variants.ts';
 export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem({
   name: 'kafka',
   title: 'a replicated log with transactions and consumer groups',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['no-sequence-numbers'],
   incidents: [SPLIT_BRAIN_2013, PARTITION_2016],
   phases: PHASES,
   drawTopology,

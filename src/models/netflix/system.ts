@@ -3,6 +3,7 @@ import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/
 import type { PlannedServer, Random, Settings, Simulation, SystemPlan } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { MAX_SLEEP_MICROS, readConfig } from './servers/config.ts';
 import { Gateway } from './servers/gateway.ts';
 import { ProfileServer } from './servers/profile-server.ts';
@@ -15,6 +16,7 @@ import { VARIANTS } from './variants.ts';
 export const NETFLIX: DefinedSystem = defineSystem({
   name: 'netflix',
   title: 'streaming that degrades instead of failing; views count once',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
   incidents: [CHRISTMAS_EVE_2012, NEW_YEARS_EVE_2016],

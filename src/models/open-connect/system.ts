@@ -1,6 +1,7 @@
 import { buildTopology, type DefinedSystem, defineSystem, zonePlace } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
+import { ORIGINAL } from './original.ts';
 import { Appliance } from './servers/appliance.ts';
 import { APPLIANCES, EMBEDDED, ORIGIN } from './servers/config.ts';
 import { Origin } from './servers/origin.ts';
@@ -11,9 +12,11 @@ import { WORKLOAD } from './workload.ts';
 export const OPEN_CONNECT: DefinedSystem = defineSystem({
   name: 'open-connect',
   title: 'video from prefilled caches, at a lower quality if necessary',
+  original: ORIGINAL,
   claim: CLAIM,
   workload: WORKLOAD,
   variants: VARIANTS,
+  tourVariants: ['fills-once'],
   /** Each provider has three devices. The origin is in another region, and serves them no video. */
   drawTopology() {
     const appliances = APPLIANCES.map((name, i) => ({ name, votes: true, ...zonePlace(i) }));

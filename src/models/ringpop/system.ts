@@ -2,6 +2,7 @@ import { PARTITION_2016 } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { type Config, DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import { RingpopServer } from './servers/server.ts';
 import { CELLS, drawTopology, PHASES, WORKLOAD } from './workload.ts';
@@ -18,8 +19,10 @@ const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-j
 export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem({
   name: 'ringpop',
   title: 'dispatch on gossip membership; one trip per driver at a time',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['hash-per-process'],
   incidents: [DOUBLE_DISPATCH_2010, PARTITION_2016],
   phases: PHASES,
   faultTargets(kind, { servers }) {

@@ -8,6 +8,7 @@ import {
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripService } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { Layout, ShardMap } from './servers/layout.ts';
 import { StorageServer } from './servers/storage-server.ts';
 import { TriggerRunner } from './servers/triggers.ts';
@@ -19,8 +20,10 @@ import { drawTopology, PHASES, TRIGGERS, WORKLOAD } from './workload.ts';
 export const SCHEMALESS: DefinedSystem = defineSystem({
   name: 'schemaless',
   title: 'immutable cells, buffered while their leader is unreachable',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['index-without-repair'],
   phases: PHASES,
   upgrade: { by: 'restart', canRollBack: true },
   faultTargets(kind, { servers }) {

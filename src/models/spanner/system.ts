@@ -18,6 +18,7 @@ import {
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { OPERATION_TIMEOUT_MICROS, SpannerClient } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import type { SpannerMessage } from './servers/messages.ts';
 import { contains, type Handover, type KeyRange } from './servers/tablet.ts';
 import { Spanserver, type TimeConfig } from './servers/spanserver.ts';
@@ -54,6 +55,7 @@ const GROUPS = [
 export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
   name: 'spanner',
   title: 'transactions in real-time order, with bounded clock error',
+  original: ORIGINAL,
   claim: CLAIM,
   mechanisms: { leapSecond: 'smear' },
   variants: VARIANTS,

@@ -2,6 +2,7 @@ import { PARTITION_2016, storeFaultTargets } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { MerchantClient, Sdk } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { ApiServer } from './servers/api-server.ts';
 import { CardNetwork } from './servers/card-network.ts';
 import {
@@ -26,9 +27,11 @@ const DEFAULT_SETTINGS: Settings = { shortTimeoutMicros: SDK_TIMEOUT_MICROS };
 export const STRIPE: DefinedSystem<Config> = defineSystem({
   name: 'stripe',
   title: 'payments that are charged once, however often clients retry',
+  original: ORIGINAL,
   claim: CLAIM,
   mechanisms: CONFIG,
   variants: VARIANTS,
+  tourVariants: ['check-then-set-key', 'booking-write-skew'],
   incidents: [PARTITION_2016],
   phases: PHASES,
   faultTargets(kind, topology) {

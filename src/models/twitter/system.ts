@@ -1,6 +1,7 @@
 import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { UserClient } from './clients/client.ts';
+import { ORIGINAL } from './original.ts';
 import { LEASE_MICROS, readConfig } from './servers/config.ts';
 import { TwitterServer } from './servers/server.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
@@ -13,8 +14,10 @@ import { VARIANTS } from './variants.ts';
 export const TWITTER: DefinedSystem = defineSystem({
   name: 'twitter',
   title: 'home timelines, fanned out on write or merged on read',
+  original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,
+  tourVariants: ['unfollowed-stay'],
   incidents: [LOST_LEASE_2010, LEAP_RESTARTS_2012, WORLD_CUP_2014],
   phases: PHASES,
   drawTopology,

@@ -2,6 +2,7 @@ import { storeFaultTargets } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
+import { ORIGINAL } from './original.ts';
 import { ChatServer } from './servers/chat-server.ts';
 import { CONFIG, type Config, IMPATIENT_TIMEOUTS_MICROS, PUSH_GATEWAY, SEND_TIMEOUT_MICROS } from './servers/config.ts';
 import { Directory } from './servers/directory.ts';
@@ -17,9 +18,11 @@ const DEFAULT_SETTINGS: Settings = { impatientTimeoutMicros: SEND_TIMEOUT_MICROS
 export const WHATSAPP: DefinedSystem<Config> = defineSystem({
   name: 'whatsapp',
   title: 'messages that arrive once and in order, with truthful ticks',
+  original: ORIGINAL,
   claim: CLAIM,
   mechanisms: CONFIG,
   variants: VARIANTS,
+  tourVariants: ['resend-without-dedupe'],
   phases: PHASES,
   upgrade: { by: 'hot-swap', canRollBack: true },
   faultTargets(kind, topology) {

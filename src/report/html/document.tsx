@@ -4,6 +4,7 @@ import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
 import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
 import { type GuaranteeTerms, termsText } from '../../history/text/guarantee-terms.ts';
 import { clipped, countedWords, countOf, countText, printable } from '../../history/text/plain-text.ts';
+import type { SystemFacts } from './report-view.ts';
 import { STYLESHEET } from './stylesheet.ts';
 
 /** The script of all pages, and the content security policy that allows it. */
@@ -77,6 +78,17 @@ export function VerdictMark({ verdict }: { readonly verdict: VerdictKind }): VNo
     <span class={`verdict ${verdict}`}>
       <span aria-hidden="true">{SIGNS[verdict]}</span> {verdict}
     </span>
+  );
+}
+
+/** A system's CAP choice and, for a model of a real system, whether it is stated or inferred. */
+export function CapMark({ system }: { readonly system: SystemFacts | undefined }): VNode | null {
+  if (system?.claim.cap === undefined) return null;
+  return (
+    <>
+      <span class="cap">{system.claim.cap}</span>
+      {system.original !== undefined && <span class="basis"> {system.original.choice}</span>}
+    </>
   );
 }
 

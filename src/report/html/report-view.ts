@@ -33,7 +33,16 @@ export interface ReportView {
 /** The parts of a system that a report shows. Plain data. */
 export type SystemFacts = Pick<
   System,
-  'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents' | 'expectedVerdict' | 'runner' | 'source'
+  | 'name'
+  | 'title'
+  | 'original'
+  | 'claim'
+  | 'variants'
+  | 'presets'
+  | 'incidents'
+  | 'expectedVerdict'
+  | 'runner'
+  | 'source'
 >;
 
 /** A failing run with the data of its page. */

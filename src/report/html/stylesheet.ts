@@ -1,4 +1,5 @@
 import { EXPERIMENTS } from './experiments/styles.ts';
+import { OVERVIEW } from './overview/styles.ts';
 
 /** Colours by meaning. Text has a contrast of at least 4.5 on the background, signs and bars at least 3. */
 export const COLOURS = `
@@ -34,7 +35,6 @@ main { max-width: 76rem; margin: 0 auto; padding: 2rem 1.25rem 5rem; }
 h1, .sentence { font-family: ui-serif, Charter, "Iowan Old Style", "Source Serif 4", Georgia, serif; }
 h1 { font-size: 2rem; line-height: 1.25; margin: .25rem 0 1rem; font-weight: 600; text-wrap: pretty; overflow-wrap: anywhere; }
 h1.sentence { font-size: 1.9rem; line-height: 1.25; max-width: 46rem; }
-.verdict-line { font-size: 1.2rem; margin: 0 0 .6rem; }
 .witness { font-size: 1.02rem; white-space: pre-line; overflow-wrap: anywhere; }
 .diff { display: block; margin-top: .5rem; padding: .3rem .6rem; background: var(--raised); border-radius: 4px; white-space: pre-wrap; }
 .diff > * { display: block; }
@@ -77,6 +77,7 @@ button.link { border: 0; padding: 0; background: none; color: var(--link); text-
 .copy-status { font-size: .875rem; color: var(--good); margin-left: .6rem; }
 .terms { display: block; font: 400 .8rem/1.4 system-ui, sans-serif; color: var(--quiet); }
 .cap { font: 600 .8rem/1 system-ui, sans-serif; letter-spacing: .04em; border: 1px solid var(--strong-rule); border-radius: 3px; padding: .1rem .35rem; vertical-align: .15em; }
+.basis { font: 400 .8rem/1 system-ui, sans-serif; color: var(--quiet); }
 summary { cursor: pointer; padding: .35rem 0; color: var(--link); }
 .standing { border-left: 4px solid var(--quiet); background: var(--raised); padding: .6rem .9rem; }
 .standing.bug { border-color: var(--bad); background: var(--bad-ground); }
@@ -164,15 +165,6 @@ th.wide { min-width: 15rem; max-width: 24rem; }
   .operations td:has(code) { display: block; }
   .operations tr { border-bottom: 1px solid var(--rule); padding: .4rem .5rem; }
 }
-.scorecard { margin: 0 0 1.75rem; }
-.scorecard .claim { margin: 0 0 .5rem; }
-.scores { display: grid; max-width: none; grid-template-columns: repeat(auto-fill, minmax(11rem, 1fr)); gap: .75rem 1.25rem; margin: 0; }
-@media (max-width: 40rem) { .scores { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
-.scores > div { border-top: 1px solid var(--rule); padding-top: .35rem; }
-.scores dt { color: var(--quiet); font-size: .875rem; }
-.scores dd { margin: 0; }
-.scorecard .claim a { font-weight: 600; font-size: 1.05rem; }
-.scorecard .statement { color: var(--quiet); font-size: .875rem; }
 .numbers td.name { text-align: left; }
 .boundary .expected { border: 1.5px solid var(--strong-rule); border-radius: 3px; padding: 0 .45em; }
 .boundary th[scope="row"] { min-width: 14rem; }
@@ -361,39 +353,5 @@ circle.likelihood.jump { fill: var(--bad); }
 .interval.wrong { stroke: var(--bad); stroke-width: 3; }
 `;
 
-/** The chart and the table of violations on the index page. */
-const INDEX = `
-.cap-chart { margin: .75rem 0 1.5rem; max-width: 57.5rem; }
-.cap-chart figcaption { margin-top: .5rem; font-size: .875rem; }
-.cap-chart svg { display: block; width: 100%; height: auto; }
-.cap-chart .narrow { display: none; max-width: 28rem; }
-@media (max-width: 50rem) { .cap-chart .wide { display: none; } .cap-chart .narrow { display: block; } }
-.cap-chart .grid { stroke: var(--rule); }
-.cap-chart .leader { stroke: var(--strong-rule); }
-.cap-chart .axis { font-size: 12px; font-weight: 600; }
-.cap-chart .cp { color: var(--network); }
-.cap-chart .ap { color: var(--ok); }
-.cap-chart .system { fill: currentColor; stroke: currentColor; stroke-width: 1.5; }
-.cap-chart .system.few { fill: none; }
-.cap-chart .system text { font-size: 12px; paint-order: stroke; stroke: var(--ground); stroke-width: 3px; }
-.cap-chart .system .violated { fill: var(--bad); }
-.heat td { text-align: center; font-variant-numeric: tabular-nums; padding: .4rem .3rem; border-left: 2px solid var(--ground); }
-.heat th[scope="row"] { font-weight: 400; white-space: nowrap; }
-.heat .correct th[scope="row"] { font-weight: 600; }
-.heat td .quiet { font-size: .8em; color: inherit; }
-.heat thead th + th { vertical-align: bottom; text-align: center; padding: .3rem 0; }
-.heat { width: auto; }
-.heat td { min-width: 5rem; }
-.heat.steep td { min-width: 0; }
-.heat.steep thead th + th span { writing-mode: vertical-rl; transform: rotate(180deg); white-space: nowrap; }
-.heat-none { color: var(--quiet); }
-.heat-0 { background: var(--raised); }
-.heat-1 { background: color-mix(in srgb, var(--bad) 12%, var(--ground)); }
-.heat-2 { background: color-mix(in srgb, var(--bad) 22%, var(--ground)); }
-.heat-3 { background: color-mix(in srgb, var(--bad) 32%, var(--ground)); }
-.heat-4 { background: color-mix(in srgb, var(--bad) 42%, var(--ground)); }
-.signatures th[scope="row"] { max-width: 26rem; }
-`;
-
 /** The stylesheet of all pages. */
-export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + INDEX + EXPERIMENTS;
+export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + OVERVIEW + EXPERIMENTS;

@@ -50,7 +50,7 @@ export function writeCasePage(besideFile: string, failure: FailureCase, system: 
 }
 
 /**
- * Writes the page of a failing case ahead of its report, under the name that it will have there.
+ * Writes the page of a run without a report, under the name that it would have in one.
  *
  * @returns the path of the page
  * @throws the error of the file system when it cannot be written

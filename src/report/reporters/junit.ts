@@ -99,12 +99,11 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   const seeds = failing.slice(0, SEEDS_NAMED).map(({ seed }) => seed);
   const more = failing.length > seeds.length ? ` and ${failing.length - seeds.length} more` : '';
   const own = groups.filter(({ signature }) => signature.guarantee === name && isOf(scored.setting, signature));
-  const [first] = failing;
   const text = [
     ...anomalies.slice(0, 1).map(({ message }) => message),
     `violated in ${count(runs.violated, 'run')}, seeds ${seeds.join(', ')}${more}`,
     ...noteLines(scored.score.caveats),
-    ...(first === undefined ? [] : [`reproduce: ${first.reproduce}`]),
+    ...failing.slice(0, SEEDS_NAMED).map(({ reproduce }) => `reproduce: ${reproduce}`),
     ...own.flatMap((group) => ['', describeGroup(group), `reproduce: ${group.reproduce}`]),
   ];
   const kind = anomalies[0]?.kind ?? 'violated';

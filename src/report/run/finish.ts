@@ -75,7 +75,8 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const originals: SeedResult[] = [];
   for (const whole of finished.results.outcomes()) {
     const outcome = narrowOutcome(whole, finished.guarantee);
-    tally.add(outcome);
+    const request = 'result' in outcome ? outcome.result : outcome.broken.request;
+    tally.add(outcome, replayCommand(systemNamed(systems, request.system), request));
     if (!('result' in outcome)) continue;
     const { original, ...result } = outcome.result;
     results?.push(result);

@@ -24,10 +24,18 @@ export async function loadFailureCase(
   const hasOriginal =
     keepsOriginal(system) && isEdited(recorded) === false && existsSync(fileBeside(caseFile, 'run.json'));
   const { runsExperiments } = capabilitiesOf(system);
-  const { run, result } = await ((isExact(system) || runsExperiments) && !hasOriginal
+  const checked = await ((isExact(system) || runsExperiments) && !hasOriginal
     ? runCase(opened, { trace: !runsExperiments })
     : confirmFailure(system, await readSavedRun(system, caseFile, recorded.plan), { trace: true }));
-  const { shrunk } = recorded;
+  return failureOfCase(opened, checked, explanation);
+}
+
+/** Like `loadFailureCase`, for a run of the case that has happened already. */
+export function failureOfCase(
+  { system, path: caseFile, recorded: { shrunk } }: Omit<OpenedCase, 'catalog'>,
+  { run, result }: CheckedRun,
+  explanation: Explanation | undefined,
+): FailureCase & CheckedRun {
   const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);
   return {
     caseFile,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { Plan } from '../../definition/plan.ts';
+import type { Plan, PlanRequest } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -28,6 +28,8 @@ export interface Subject {
   readonly plan: Plan;
   /** Undefined for a seed. */
   readonly opened?: OpenedCase;
+  /** Undefined for a case. */
+  readonly request?: PlanRequest;
 }
 
 /** The runs of a replay. */

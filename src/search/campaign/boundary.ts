@@ -1,7 +1,7 @@
 import { completeRequest, type PlanRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { runBatch } from '../engine/run-batch.ts';
-import type { RunResult } from '../plans/run-result.ts';
+import { type RunResult, violationsOf } from '../plans/run-result.ts';
 
 /** Results of one system with one fault outside its fault model, over a range of seeds. */
 export interface BoundaryRow {
@@ -14,6 +14,8 @@ export interface BoundaryRow {
   readonly runs: number;
   /** Number of runs that violated each guarantee of the claim. */
   readonly violated: Readonly<Record<string, number>>;
+  /** The command that replays the first run that violated the expected guarantee or, within the fault model, any. */
+  readonly reproduce?: string;
 }
 
 /** Runs each system within its fault model, and with each fault beyond it, to find the guarantees that break. */
@@ -21,6 +23,7 @@ export async function measureBoundary(
   systems: readonly System[],
   seeds: { readonly first: number; readonly last: number },
   operations: number,
+  commandOf: (request: PlanRequest) => string,
 ): Promise<readonly BoundaryRow[]> {
   const requests = systems.flatMap(({ name: system, claim }) =>
     [null, ...claim.outsideFaultModel.map(({ name }) => name)].flatMap((outsideFaultModel) =>
@@ -32,7 +35,7 @@ export async function measureBoundary(
   const results = (await runBatch(systems, requests)).map((outcome) => {
     if ('result' in outcome) return outcome.result;
     const { request, message } = outcome.broken;
-    throw new Error(`${request.system}, seed ${request.seed}: ${message}`);
+    throw new Error(`${request.system}, seed ${request.seed}: ${message}\nreproduce: ${commandOf(request)}`);
   });
   return systems.flatMap((system) => {
     const own = results.filter((result) => result.system === system.name);
@@ -40,7 +43,14 @@ export async function measureBoundary(
     const past = system.claim.outsideFaultModel.map(({ name, description, breaks }) =>
       rowOf(system, own, name, description, breaks),
     );
-    return [inside, ...past];
+    return [inside, ...past].map((row) => {
+      const example = own.find(
+        (result) =>
+          result.outsideFaultModel === row.fault &&
+          violationsOf(result).some(({ guarantee }) => row.expected === null || guarantee === row.expected),
+      );
+      return example === undefined ? row : { ...row, reproduce: commandOf(example) };
+    });
   });
 }
 

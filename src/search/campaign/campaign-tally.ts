@@ -37,7 +37,8 @@ export class CampaignTally {
     if (canary !== null) this.#canary = new Canary(systemNamed(systems, canary.system), canary);
   }
 
-  add(outcome: RunOutcome): void {
+  /** @param reproduce the command that replays the run */
+  add(outcome: RunOutcome, reproduce?: string): void {
     this.#finished++;
     if ('broken' in outcome) {
       this.broken.push(outcome.broken);
@@ -45,18 +46,18 @@ export class CampaignTally {
     }
     const { result } = outcome;
     if (this.#canary?.isOf(result) === true) this.#canary.add(result);
-    else this.#count(result);
+    else this.#count(result, reproduce);
   }
 
-  #count(result: SeedResult): void {
+  #count(result: SeedResult, reproduce: string | undefined): void {
     const setting = settingOf(requestOf(result));
-    this.#settings.get(settingKey(setting))?.tally.add(result);
+    this.#settings.get(settingKey(setting))?.tally.add(result, reproduce);
     const { system, variant, outsideFaultModel } = result;
     const key = JSON.stringify([system, variant, outsideFaultModel]);
     const known = this.#systems.get(key) ?? { presets: new Set(), tally: new SettingTally(), of: setting };
     this.#systems.set(key, known);
     known.presets.add(faultsName(result));
-    known.tally.add(result);
+    known.tally.add(result, reproduce);
     this.#groups.add(result);
   }
 
@@ -133,9 +134,9 @@ export class SettingTally {
   #first = Infinity;
   #last = -Infinity;
 
-  add(result: RunResult): void {
+  add(result: RunResult, reproduce?: string): void {
     this.#runs++;
-    this.#score.add(result);
+    this.#score.add({ ...result, reproduce });
     this.#marks.add(result);
     this.#first = Math.min(this.#first, result.seed);
     this.#last = Math.max(this.#last, result.seed);

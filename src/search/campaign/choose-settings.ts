@@ -155,9 +155,9 @@ function readScenario(
   return ScenarioFile.read(systems, scenario);
 }
 
-/** Built-in scenarios have names without dots and slashes; anything else is a path. */
+/** Built-in scenarios have names without dots, slashes and braces; anything else is a path or JSON. */
 function isScenarioFile(scenario: string | undefined): scenario is string {
-  return scenario !== undefined && /[./\\]/.test(scenario);
+  return scenario !== undefined && /[{./\\]/.test(scenario);
 }
 
 /**

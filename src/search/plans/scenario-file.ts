@@ -26,12 +26,12 @@ export class ScenarioFile {
   }
 
   /**
-   * Reads a scenario.
+   * Reads a scenario from a file, or from `source` itself if that is a JSON object.
    *
    * @throws ScenarioError for the first invalid field; errors of the file system
    */
-  static read(systems: readonly System[], path: string): ScenarioFile {
-    const text = readFileSync(path, 'utf8');
+  static read(systems: readonly System[], source: string): ScenarioFile {
+    const [path, text] = source.startsWith('{') ? ['--scenario', source] : [source, readFileSync(source, 'utf8')];
     const content = parse(path, text);
     const lines = linesOfJson(text);
     compiled ??= compileSchema<Scenario>('scenario');

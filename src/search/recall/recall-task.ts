@@ -41,6 +41,8 @@ export interface DetectTask {
   readonly sample: number;
   /** Maximum number of runs for shrinking the first failing seed; 0 disables shrinking. */
   readonly shrinkBudget: number;
+  /** See `ShrinkOptions`. */
+  readonly onlyRemoves?: boolean;
   /** Whether to search the range a second time, with the black-box guarantees alone. */
   readonly blackBox: boolean;
 }
@@ -89,7 +91,7 @@ async function detect(system: System, task: DetectTask): Promise<Detection> {
     const signature = { guarantee, kind: verdict.anomalies[0].kind };
     const alsoBroken = others.filter(({ check }) => check(history).verdict === 'violated').map(({ name }) => name);
     const cpuMicros = threadCpuMicros() - begun;
-    const shrunk = shrinkBudget === 0 ? null : await shrinkFound(system, plan, signature, shrinkBudget);
+    const shrunk = shrinkBudget === 0 ? null : await shrinkFound(system, plan, signature, task);
     return { seed: plan.seed, seedsRun: i + 1, cpuMicros, signature, alsoBroken, shrunk };
   }
   const cpuMicros = threadCpuMicros() - begun;
@@ -132,13 +134,13 @@ async function shrinkFound(
   system: System,
   plan: Plan,
   signature: Signature,
-  budget: number,
+  { shrinkBudget: budget, onlyRemoves = false }: DetectTask,
 ): Promise<DetectionShrunk | null> {
   const begun = threadCpuMicros();
   // The correct system nearly always passes, so it runs only the result, unless it fails that.
-  let shrunk = await shrinkPlan(system, plan, { signature, budget, isControlled: false });
+  let shrunk = await shrinkPlan(system, plan, { signature, budget, onlyRemoves, isControlled: false });
   if (shrunk !== undefined && !(await passesWithoutBug(system, shrunk.plan, signature)))
-    shrunk = await shrinkPlan(system, plan, { signature, budget });
+    shrunk = await shrinkPlan(system, plan, { signature, budget, onlyRemoves });
   if (shrunk === undefined) return null;
   const cpuMicros = threadCpuMicros() - begun;
   return { ...shrunkFrom(plan, shrunk, signature), plan: shrunk.plan, cpuMicros };

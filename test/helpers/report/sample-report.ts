@@ -3,6 +3,7 @@ import { composeRecall } from '../../../src/cli/recall/recall-document.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
 import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
 import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
+import { replayCommand } from '../../../src/report/reporters/text/reproduce.ts';
 import { loadFailureCase } from '../../../src/report/run/load-failure.ts';
 import { measureBoundary } from '../../../src/search/campaign/boundary.ts';
 import type { RunResult } from '../../../src/search/plans/run-result.ts';
@@ -50,7 +51,9 @@ export async function makeSampleReport(): Promise<SampleReport> {
   const cases = [...(await Promise.all(KEPT.map(keptCase))), wholeCase()];
   const results = [...correctRuns(), ...cases.map(({ result }) => result)];
   const measured = {
-    boundary: await measureBoundary([systemNamed('dynamo')], { first: 1, last: SEEDS }, OPERATIONS),
+    boundary: await measureBoundary([systemNamed('dynamo')], { first: 1, last: SEEDS }, OPERATIONS, (request) =>
+      replayCommand({}, request),
+    ),
     recall: composeRecall('0.0.0', await recall([systemNamed('synod')], RECALL), RECALL),
   };
   return { results, cases, measured, pages: renderReport(ALL_SYSTEMS, results, cases, measured) };

@@ -26,6 +26,8 @@ export interface ScoredRun {
   readonly claimResult: ClaimResult;
   /** The kinds of faults in its plan. */
   readonly faults?: readonly string[];
+  /** The command that replays it, for a caveat that names its seed. */
+  readonly reproduce?: string | undefined;
 }
 
 /** The results of many runs for one guarantee. */
@@ -86,11 +88,17 @@ interface CheckedSeed {
   readonly verdict: Verdict;
 }
 
+/** A caveat, the number of runs that have it, and the first of them. */
+interface CaveatCount extends Pick<ScoredRun, 'seed' | 'reproduce'> {
+  readonly text: string;
+  readonly runs: number;
+}
+
 /** Combines results one at a time. It stores only sums and the first run of each verdict. */
 export class ScoreTally {
   readonly #guarantees = new Map<string, GuaranteeTally>();
   readonly #tradeoffs = new Map<string, TradeoffMeasure>();
-  readonly #caveats = new Map<string, { readonly text: string; readonly runs: number; readonly seed: number }>();
+  readonly #caveats = new Map<string, CaveatCount>();
   readonly #skipped = new Map<string, SkippedFault>();
   readonly #injected = new Set<string>();
   readonly #effects = new Map<string, FaultEffect>();
@@ -101,7 +109,7 @@ export class ScoreTally {
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
-  add({ seed, claimResult, faults = [] }: ScoredRun): void {
+  add({ seed, claimResult, faults = [], reproduce }: ScoredRun): void {
     this.#runs++;
     for (const { verdict, ...guarantee } of claimResult.guarantees) {
       const { name } = guarantee;
@@ -114,7 +122,7 @@ export class ScoreTally {
       // Further lines quote a log, which differs in each run.
       const key = caveat.split('\n', 1)[0]!;
       const known = this.#caveats.get(key);
-      const first = known !== undefined && known.seed <= seed ? known : { text: caveat, seed };
+      const first = known !== undefined && known.seed <= seed ? known : { text: caveat, seed, reproduce };
       this.#caveats.set(key, { ...first, runs: (known?.runs ?? 0) + 1 });
     }
     const { skippedFaults = [], uncalledOverrides = [] } = claimResult;
@@ -135,9 +143,11 @@ export class ScoreTally {
 
   score(): Score {
     const guarantees = [...this.#guarantees.values()].map((tally) => tally.score());
-    const caveats = [...this.#caveats.values()].map(({ text, runs, seed }) =>
-      runs === this.#runs ? text : `${text} (${runs} of ${this.#runs} runs, first with seed ${seed})`,
-    );
+    const caveats = [...this.#caveats.values()].map(({ text, runs, seed, reproduce }) => {
+      if (runs === this.#runs) return text;
+      const counted = `${text} (${runs} of ${this.#runs} runs, first with seed ${seed})`;
+      return reproduce === undefined ? counted : `${counted}\n    that run: ${reproduce}`;
+    });
     if (this.#uncalled?.length) caveats.push(describeUncalled(this.#uncalled));
     const skippedFaults = [...this.#skipped.values()].filter(({ kind }) => !this.#injected.has(kind));
     return {

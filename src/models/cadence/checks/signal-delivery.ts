@@ -24,6 +24,7 @@ const { failed: _, ...ANOMALIES } = RECORDED_ONCE.anomalies;
 
 export const SIGNAL_DELIVERY: Guarantee = {
   name: 'signal-delivery',
+  property: { name: 'exactly-once', of: 'signals' },
   promise:
     'An accepted signal or cancellation reaches its workflow exactly once, and the workflow does not end before handling it.',
   evidence: 'black-box',

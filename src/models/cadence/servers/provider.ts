@@ -3,7 +3,7 @@ import { type Future, hashText, type Host, type Program, type Request } from 'ca
 import type { Charge, LookUpCharge } from './messages.ts';
 
 /** One in this many confirmations has an unusual text, and one in this many look-ups gets no answer. */
-const AWKWARD_ONE_IN = 4;
+export const AWKWARD_ONE_IN = 4;
 
 interface Payment {
   readonly token: string;

@@ -70,6 +70,7 @@ const serializable = strictSerializability({ txn: 'txn' });
 /** Transactions and plain appends share their lists. A repeated transaction must have no effect, so it is left out. */
 export const STRICT_SERIALIZABILITY: Guarantee = {
   ...serializable,
+  property: { name: 'external-consistency', of: 'transactions in a region' },
   check(history) {
     const attempts = [...groupBy(history.of('txn'), ({ invoke }) => tokenOf(invoke)).values()];
     const repeated = new Set(

@@ -40,7 +40,7 @@ export const CLOCK_ERROR_MICROS = 25_000;
 export const LEADER_LEASES_MICROS: readonly number[] = [720_000, 1_560_000, 1_560_000, 1_560_000];
 const IDLE_HEARTBEAT_MICROS = 30_000_000;
 /** Number of commands after which a snapshot replaces a partition's log. */
-const SNAPSHOT_EVERY = 24;
+export const SNAPSHOT_EVERY = 24;
 
 /** A request router's timeout for a request to the storage nodes, and for a read or merge on a single node. */
 export const STORAGE_TRY_MICROS = 600_000;

@@ -11,6 +11,7 @@ import {
 /** Convergence of the servers' final entries. A missing entry is always correct; a deleted one has the value null. */
 export const COHERENT_ZONES: Guarantee = {
   name: 'coherent-zones',
+  property: { name: 'convergence', of: 'cached values' },
   promise: 'After the recovery, no two copies of a cache have different values for a key, although some may have none.',
   evidence: 'white-box',
   anomalies: { 'incoherent-copies': 'Two copies of a cache still had different values for a key after the recovery.' },

@@ -19,6 +19,7 @@ import { readReports, type Report } from './places.ts';
 /** `convergence` would miss a location that every region lost, as in `acknowledged-before-synced`. */
 export const LOCATION_AGREEMENT: Guarantee = {
   name: 'location-agreement',
+  property: { name: 'convergence', of: 'locations' },
   promise:
     "Once the system has recovered, no quarter has two owners, and every region's index has each driver's latest location and no other.",
   evidence: 'white-box',

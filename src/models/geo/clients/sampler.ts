@@ -2,7 +2,7 @@ import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { Fix } from '../workload.ts';
 
 /** The time between two reports of a car that a rider is watching, and of one that is idle. */
-const ON_TRIP_MICROS = 500_000;
+export const ON_TRIP_MICROS = 500_000;
 const IDLE_MICROS = 4_000_000;
 
 /** Adaptive sampling: a driver's app reports only its newest position, and less often while nobody watches it. */

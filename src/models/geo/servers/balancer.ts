@@ -6,7 +6,7 @@ import { SERVER_MICROS } from './router.ts';
 import { driversIn, type Shard } from './shard.ts';
 
 /** Number of drivers from which a quarter is hot. One driver here stands for many. */
-const HOT_DRIVERS = 2;
+export const HOT_DRIVERS = 2;
 /** Minimum interval between two handovers that a server begins. */
 const PACE_MICROS = 200_000;
 

@@ -6,10 +6,10 @@ import type { Router } from './router.ts';
 import type { StreetMap } from './street-map.ts';
 
 /** Rate limit for searches of the index. Above it, a server repeats earlier answers. */
-const SEARCHES_PER_SECOND = 15;
+export const SEARCHES_PER_SECOND = 15;
 const SEARCHES_AT_ONCE = 8;
 /** Processor time per search. */
-const SEARCH_MICROS = 40_000;
+export const SEARCH_MICROS = 40_000;
 /** Time for which an answer may be repeated. */
 const REPEAT_MICROS = 1_000_000;
 

@@ -16,6 +16,7 @@ import { stockedItem } from './stocked-item.ts';
 
 export const LINEARIZABLE_STOCK: Guarantee = {
   name: 'linearizable-stock',
+  property: { name: 'linearizability', of: 'the stock of an item' },
   promise:
     'Each item behaves as if one server handled its requests one at a time, in an order that agrees with real time.',
   evidence: 'white-box',

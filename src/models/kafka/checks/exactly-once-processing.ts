@@ -16,6 +16,7 @@ import { DIALECT } from './log-guarantees.ts';
 
 export const EXACTLY_ONCE_PROCESSING: Guarantee = {
   name: 'exactly-once-processing',
+  property: { name: 'exactly-once', of: 'processing' },
   promise: 'Every consumed record produces exactly one result.',
   evidence: 'white-box',
   anomalies: {

@@ -62,7 +62,7 @@ export interface Config {
   readonly isCooperative: boolean;
 }
 
-const DURATIONS: Omit<Config, 'acks' | 'isCooperative' | 'isFailbackImmediate' | 'retainedRecords'> = {
+export const DURATIONS: Omit<Config, 'acks' | 'isCooperative' | 'isFailbackImmediate' | 'retainedRecords'> = {
   minInsyncReplicas: 2,
   brokerHeartbeatMicros: 150_000,
   brokerSessionMicros: 800_000,

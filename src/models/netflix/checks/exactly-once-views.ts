@@ -15,6 +15,7 @@ import {
 
 export const EXACTLY_ONCE_VIEWS: Guarantee = {
   name: 'exactly-once-views',
+  property: { name: 'exactly-once', of: 'views' },
   promise: 'Every view is eventually recorded in its profile exactly once.',
   evidence: 'black-box',
   anomalies: {

@@ -18,6 +18,7 @@ import {
 export const LOCAL_QUORUM: Guarantee = {
   ...boundedStaleness(regionalVersions),
   name: 'local-quorum',
+  property: { name: 'convergence', of: 'user records' },
   promise: 'A region immediately reads its own acknowledged writes, and eventually those of every region.',
   anomalies: {
     'stale-in-region': 'A region returned an older record than one that it had acknowledged.',

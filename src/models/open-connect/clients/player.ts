@@ -4,10 +4,10 @@ import { APPLIANCES, BASE_KBPS, BITRATES, SEGMENT_TRY_MICROS } from '../servers/
 import { type Manifest, type OriginRequest, urlOf } from '../servers/messages.ts';
 
 /** Runs are short, so titles are too. */
-const SEGMENTS = 4;
-const SEGMENT_MICROS = 250_000;
+export const SEGMENTS = 4;
+export const SEGMENT_MICROS = 250_000;
 /** The player requests the next segment when its buffer has drained to this. */
-const BUFFER_MICROS = 400_000;
+export const BUFFER_MICROS = 400_000;
 /** The share of the measured throughput that a bitrate may use. */
 const HEADROOM = 0.7;
 /** The viewer gives up after this many timeouts in a row. */

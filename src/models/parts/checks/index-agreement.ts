@@ -22,6 +22,7 @@ export interface IndexAnswer {
 export function indexAgreement(answersIn: (history: History) => readonly IndexAnswer[]): Guarantee {
   return {
     name: 'index-agreement',
+    property: { name: 'convergence', of: 'indexes' },
     promise: 'After the recovery, an index lists everything that is in the store and nothing else.',
     evidence: 'black-box',
     anomalies: {

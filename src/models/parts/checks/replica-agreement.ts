@@ -16,6 +16,7 @@ import { statesIn } from './replica-states.ts';
 export function replicaAgreement(observation: string): Guarantee {
   return {
     name: 'replica-agreement',
+    property: { name: 'convergence', of: 'replicas' },
     promise: 'After the recovery, all servers agree on who owns each key, and all owners have the same version of it.',
     evidence: 'white-box',
     anomalies: {

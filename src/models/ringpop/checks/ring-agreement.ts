@@ -21,6 +21,7 @@ import {
 
 export const RING_AGREEMENT: Guarantee = {
   name: 'ring-agreement',
+  property: { name: 'convergence', of: 'membership' },
   promise: 'Once the system has recovered, all nodes form one ring and agree on who owns each key.',
   evidence: 'white-box',
   anomalies: {

@@ -12,6 +12,7 @@ import { type CellReading, type Evidence, readCellReadings, readCellWrites, read
 
 export const LINEARIZABLE_CELLS: Guarantee = {
   name: 'linearizable-cells',
+  property: { name: 'linearizability', of: 'cells at the leader' },
   promise: "Reads from a shard's leader are up to date: they return every cell that existed when they began.",
   evidence: 'black-box',
   anomalies: {

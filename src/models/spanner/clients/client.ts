@@ -18,8 +18,8 @@ const RETRY_MICROS = 20_000;
  * Applications compute between their reads and the commit. Some take long, so that tablets move and leaders change
  * meanwhile.
  */
-const LONG_TRANSACTIONS_PERCENT = 20;
-const LONG_MICROS = 400_000;
+export const LONG_TRANSACTIONS_PERCENT = 20;
+export const LONG_MICROS = 400_000;
 const CANCELLED_PERCENT = 5;
 const REPEATED_TIMESTAMPS_PERCENT = 75;
 

@@ -10,7 +10,7 @@ const HANDOVER_TIMEOUT_MICROS = 500_000;
 const HANDOVER_PAUSE_MICROS = 20_000;
 const SIZE_CHECK_MICROS = 500_000;
 /** A replaced version counts toward the size for this long. Spanner keeps it for an hour by default. */
-const RETENTION_MICROS = 2_000_000;
+export const RETENTION_MICROS = 2_000_000;
 /** Begins the names of groups from splits by size. Only those are merged by size: an administrator's split points stay. */
 const BY_SIZE = 'size:';
 

@@ -6,8 +6,8 @@ import type { GroupRequest, LocateReply, SnapshotReply, SnapshotRequest, Spanner
 import { TabletReplica } from './tablet-replica.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 
-const POLL_MICROS = 3_000_000;
-const DRIFT_PPM = 2_000;
+export const POLL_MICROS = 3_000_000;
+export const DRIFT_PPM = 2_000;
 const FIRST_SYNC_RETRY_MICROS = 100_000;
 const SAFE_TIMEOUT_MICROS = 700_000;
 /** The most that the uncertainty of the clock may add to the requested staleness of a read. */

@@ -6,10 +6,10 @@ import { ABORTED, type Command, type Offspring, Tablet, type TabletState } from 
 import { TransactionManager } from './transaction-manager.ts';
 import type { ReplicaEnvironment } from './leader.ts';
 
-const LEASE_MICROS = 600_000;
+export const LEASE_MICROS = 600_000;
 const HEARTBEAT_MICROS = 150_000;
 const ELECTION_MICROS = 350_000;
-const SNAPSHOT_EVERY = 8;
+export const SNAPSHOT_EVERY = 8;
 
 /** Servers campaign in this order, the lowest first. It differs between groups, so that several servers lead. */
 function preferenceOf(server: string, group: string): number {

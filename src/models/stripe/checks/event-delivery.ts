@@ -20,6 +20,7 @@ import { DECLINED, MOVING, readPaymentKeys } from './payments.ts';
 
 export const EVENT_DELIVERY: Guarantee = {
   name: 'event-delivery',
+  property: { name: 'exactly-once', of: 'events' },
   promise: 'Every event of a charge reaches its consumer, which applies each event exactly once and in order.',
   evidence: 'white-box',
   anomalies: {

@@ -4,6 +4,7 @@ import type { NetworkEntry } from './payments.ts';
 export const EXACTLY_ONCE_CHARGE: Guarantee = {
   ...movedOnce(['charge', 'capture'], 'capture', sentence`captured by the card network`),
   name: 'exactly-once-charge',
+  property: { name: 'exactly-once', of: 'charges' },
   promise:
     'Each idempotency key is charged at most once, and for the requested amount: exactly once if a client saw ' +
     'success, and never if every request was rejected.',
@@ -12,6 +13,7 @@ export const EXACTLY_ONCE_CHARGE: Guarantee = {
 export const EXACTLY_ONCE_REFUND: Guarantee = {
   ...movedOnce(['refund'], 'refund', sentence`refunded by the card network`),
   name: 'exactly-once-refund',
+  property: { name: 'exactly-once', of: 'refunds' },
   promise:
     'Each refund is paid at most once, and for the requested amount: exactly once if a client saw success, and ' +
     'never if every request was rejected.',

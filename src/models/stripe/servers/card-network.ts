@@ -15,7 +15,7 @@ const DECLINED_CARD = 'declined';
 /** The issuer of this card executes the first request without an answer, and loses the first reversal. */
 const UNRELIABLE_CARD = 'unreliable';
 /** One in this many responses is late. */
-const SLOW_ONE_IN = 25;
+export const SLOW_ONE_IN = 25;
 const SLOW_MICROS = 900_000;
 
 /** An entry of the network's ledger. */

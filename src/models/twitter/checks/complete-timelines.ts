@@ -19,6 +19,7 @@ import { readMaxLength, readTweets, type ShownTimeline, timelineOf, type Tweeted
 /** The general checkers know neither follows nor a maximum length, so they would miss `unfollowed-stay`. */
 export const COMPLETE_TIMELINES: Guarantee = {
   name: 'complete-timelines',
+  property: { name: 'convergence', of: 'timelines' },
   promise:
     'Once the system has recovered, a timeline shows the newest tweets of the authors that its user follows, and nothing else.',
   evidence: 'black-box',

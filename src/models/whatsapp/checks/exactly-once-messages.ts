@@ -14,12 +14,15 @@ import { readDisplays, readMessages } from './messages.ts';
 
 const NONE_SHOWN = 'no message was shown';
 
-export const NO_DUPLICATE_MESSAGE: Guarantee = aboutDisplays(
-  'no-duplicate-message',
-  'No device shows a message twice, however often it was retransmitted.',
-  { 'duplicate-message': 'A device showed the same message more than once.' },
-  ({ effects }) => [{ shown: effects }, effects === 0 ? NONE_SHOWN : undefined],
-);
+export const NO_DUPLICATE_MESSAGE: Guarantee = {
+  ...aboutDisplays(
+    'no-duplicate-message',
+    'No device shows a message twice, however often it was retransmitted.',
+    { 'duplicate-message': 'A device showed the same message more than once.' },
+    ({ effects }) => [{ shown: effects }, effects === 0 ? NONE_SHOWN : undefined],
+  ),
+  property: { name: 'exactly-once', of: 'messages' },
+};
 
 export const NO_MISDELIVERY: Guarantee = aboutDisplays(
   'no-misdelivery',

@@ -13,6 +13,7 @@ import { keyOf, readDeadlines, readFirstDisplays, readLastLooks, readMessages, t
 
 export const NO_LOST_MESSAGE: Guarantee = {
   name: 'no-lost-message',
+  property: { name: 'exactly-once', of: 'messages' },
   promise: 'A message that has its first tick is shown to its recipient once their device is reachable.',
   evidence: 'black-box',
   anomalies: {

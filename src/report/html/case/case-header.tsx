@@ -6,7 +6,8 @@ import { combinedVerdict } from '../../../checkers/core/verdict.ts';
 import { asSentence, countOf, durationText, listText, printable, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { caseCommand } from '../../command-line.ts';
-import { Terms, VerdictMark } from '../document.tsx';
+import { CapMark, Terms, VerdictMark } from '../document.tsx';
+import { exaggerationsOf } from '../exaggerations.tsx';
 import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
 import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
@@ -29,6 +30,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const standing = standingOf(result, system, view.faults.length > 0);
   const name = result.system;
   const columns = callColumnsOf(view);
+  const exaggerated = exaggerationsOf(system, failure.run.plan).length;
   const remarks = (
     <>
       {(witness !== undefined || result.claimResult.verdict === 'holds') && (
@@ -60,8 +62,14 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         <dl class="card">
           <dt>System</dt>
           <dd>
-            {name} {system?.claim.cap !== undefined && <span class="cap">{system.claim.cap}</span>}
+            {name} <CapMark system={system} />
           </dd>
+          {exaggerated > 0 && <dt>Settings</dt>}
+          {exaggerated > 0 && (
+            <dd>
+              <a href="#exaggerations">{exaggerated} exaggerated</a>
+            </dd>
+          )}
           {witness !== undefined && <dt>Guarantee</dt>}
           {witness !== undefined && (
             <dd>

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { analysisOf } from '../../../checkers/atomicity/atomicity.ts';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { words } from '../../../history/text/plain-text.ts';
+import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { ExperimentsPage } from '../experiments/experiments-page.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
 import { LinearizationSection } from '../linearization/linearization-section.tsx';
@@ -95,6 +96,7 @@ function pageOf(
       {progress !== undefined && <ProgressSection progress={progress} />}
       <Observations view={view} />
       {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
+      <Exaggerations rows={exaggerationsOf(view.system, view.failure?.run.plan)} />
       <CaseFacts view={view} />
     </main>
   );

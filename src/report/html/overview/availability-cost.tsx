@@ -2,11 +2,10 @@ import type { VNode } from 'preact';
 import { countText, durationText, words } from '../../../history/text/plain-text.ts';
 import { VerdictMark } from '../document.tsx';
 import type { ReportView } from '../report-view.ts';
-import { CapChart } from './cap-chart.tsx';
 import { ShareBar, ShareText } from './share.tsx';
 import { costsOf, type SystemCost } from './system-cost.ts';
 
-/** Availability during partitions against anomalies, as a chart and a table. */
+/** Availability during partitions against anomalies. */
 export function CostSection({ view }: { readonly view: ReportView }): VNode | null {
   const costs = costsOf(view);
   if (costs.length === 0) return null;
@@ -16,12 +15,11 @@ export function CostSection({ view }: { readonly view: ReportView }): VNode | nu
       <h2 id="availability">{hasSplit ? 'Availability against anomalies' : 'Availability'}</h2>
       {hasSplit && (
         <p class="quiet">
-          These numbers count all requests, also those outside the scope of a stated choice: a CP system may buffer
-          writes, answer reads of the past, or answer until its leader's lease expires, and an AP system may need a
-          majority within one region.
+          These numbers count all requests, also those outside the scope of its choice: a CP system may buffer writes,
+          answer reads of the past, or answer until its leader's lease expires, and an AP system may need a majority
+          within one region.
         </p>
       )}
-      <CapChart costs={costs} />
       <table class="cost stacked">
         <caption>Client requests to the correct systems, in runs with faults</caption>
         <thead>

@@ -1,25 +1,37 @@
 import { scaleLinear } from 'd3-scale';
 import type { VNode } from 'preact';
 import { countText } from '../../../history/text/plain-text.ts';
+import type { ReportView } from '../report-view.ts';
 import { round } from '../timeline/layout.ts';
 import { placeLabels } from './place-labels.ts';
 import { MIN_SAMPLE } from './share.tsx';
-import { anomalyRate, type SystemCost } from './system-cost.ts';
+import { anomalyRate, costsOf, type SystemCost } from './system-cost.ts';
 
-/** A mark for each system: the writes that it answered while cut off, against its anomalies. Needs two systems. */
-export function CapChart({ costs }: { readonly costs: readonly SystemCost[] }): VNode | null {
-  const measured = costs.filter(({ writes }) => writes.of > 0);
-  if (measured.length < 2) return null;
+/** The systems that a chart can compare: those with writes while cut off, if there are at least two. */
+export function comparableCosts(view: ReportView): readonly SystemCost[] {
+  const measured = costsOf(view).filter(({ writes }) => writes.of > 0);
+  return measured.length < 2 ? [] : measured;
+}
+
+/** A mark for each system: the writes that it answered while cut off, against its anomalies. */
+export function CapChart({ costs }: { readonly costs: readonly SystemCost[] }): VNode {
   // Two layouts, since the text of a scaled-down picture would be illegible on a phone.
   return (
-    <figure class="cap-chart">
-      <Chart costs={measured} class="wide" width={920} height={400} />
-      <Chart costs={measured} class="narrow" width={358} height={440} />
-      <figcaption>
-        <span class="cp">■</span> CP, <span class="ap">●</span> AP. In parentheses, the number of writes that were sent
-        while cut off; the mark is hollow if there were fewer than {MIN_SAMPLE}.
-      </figcaption>
-    </figure>
+    <section aria-labelledby="availability">
+      <h2 id="availability">The cost of each choice</h2>
+      <p class="quiet">
+        The chart counts all writes, also those outside the scope of a choice: a CP system may buffer them, and an AP
+        system may need a majority within one region. Its anomalies are documented trade-offs, such as stale reads.
+      </p>
+      <figure class="cap-chart">
+        <Chart costs={costs} class="wide" width={920} height={400} />
+        <Chart costs={costs} class="narrow" width={358} height={440} />
+        <figcaption>
+          <span class="cp">■</span> CP, <span class="ap">●</span> AP. In parentheses, the number of writes that were
+          sent while cut off; the mark is hollow if there were fewer than {MIN_SAMPLE}.
+        </figcaption>
+      </figure>
+    </section>
   );
 }
 
@@ -51,7 +63,7 @@ function Chart({ costs, class: name, width, height }: ChartProps): VNode {
       class={name}
       viewBox={`0 0 ${width} ${height}`}
       role="img"
-      aria-label="Writes answered while cut off, against anomalies, for each system. The table below has the numbers."
+      aria-label="Writes answered while cut off, against anomalies, for each system. The systems' pages have the numbers."
     >
       <text class="axis" x={0} y={14}>
         ↑ anomalies per 1,000 answered requests

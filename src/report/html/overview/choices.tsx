@@ -2,10 +2,10 @@ import type { VNode } from 'preact';
 import { checkChoice, type ChoiceResult } from '../../../checkers/core/claims/choice.ts';
 import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
-import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
+import { listText } from '../../../history/text/plain-text.ts';
 import { VerdictMark } from '../document.tsx';
-import { systemPageName } from '../page-names.ts';
 import type { ReportView } from '../report-view.ts';
+import { heldText } from './guarantees.tsx';
 import { MIN_SAMPLE } from './share.tsx';
 
 interface Row extends ChoiceResult {
@@ -26,22 +26,22 @@ function collectRows({ names, groups, factsOf, measured }: ReportView): readonly
   return rows.toSorted((a, b) => Number(a.claim.cap === 'AP') - Number(b.claim.cap === 'AP'));
 }
 
-/** Such as `All 3 systems kept their stated CAP choice.` Undefined unless all did. */
+/** Such as `All 3 systems kept their CAP choice.` Undefined unless all did. */
 export function choiceSentence(view: ReportView): string | undefined {
   const rows = collectRows(view);
   if (rows.length < view.names.length || rows.some(({ verdict }) => verdict !== 'holds')) return undefined;
   const names = listText(rows.map(({ name, claim }) => `${name} (${claim.cap})`));
-  if (rows.length <= 1) return rows[0] && `${names} kept its stated CAP choice.`;
-  return `${rows.length > 2 ? `All ${rows.length} systems` : names} kept their stated CAP choice.`;
+  if (rows.length <= 1) return rows[0] && `${names} kept its CAP choice.`;
+  return `${rows.length > 2 ? `All ${rows.length} systems` : names} kept their CAP choice.`;
 }
 
-/** One row for each system: its stated choice, its scope, what was measured, and the verdict. */
+/** A system's choice, its scope, what was measured, and the verdict. */
 export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | null {
   const rows = collectRows(view);
   if (rows.length === 0) return null;
   return (
     <section aria-labelledby="choices">
-      <h2 id="choices">Did {rows.length === 1 ? 'it' : 'each system'} keep its stated choice?</h2>
+      <h2 id="choices">Did it keep its CAP choice?</h2>
       <p class="quiet">
         When the network is partitioned, a CP system stays consistent: the side with a minority of its servers refuses
         requests. An AP system stays available: every side answers, possibly with outdated data. A system's fault model
@@ -51,7 +51,7 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
         <caption>Runs without injected bugs, within the fault model</caption>
         <thead>
           <tr>
-            <th scope="col">stated choice</th>
+            <th scope="col">choice</th>
             <th scope="col">scope</th>
             <th scope="col">measured</th>
             <th scope="col">verdict</th>
@@ -65,18 +65,17 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
       </table>
       <p class="quiet">
         Each measurement counts only the operations listed below it. The verdict covers all guarantees of the system,
-        including consistency and convergence. It is vacuous if no request tested the stated choice.
+        including consistency and convergence. It is vacuous if no request tested the choice.
       </p>
     </section>
   );
 }
 
 function ChoiceRow({ row: { name, claim, score, measures, verdict } }: { readonly row: Row }): VNode {
-  const held = score.guarantees.filter(({ runs }) => runs.holds > 0 && runs.violated + runs.unknown === 0).length;
   return (
     <tr>
       <th scope="row">
-        <a href={systemPageName(name)}>{name}</a> <span class="cap">{claim.cap}</span>
+        {name} <span class="cap">{claim.cap}</span>
       </th>
       <td data-label="scope">{claim.scope ?? claim.statement}</td>
       <td data-label="measured">
@@ -98,10 +97,7 @@ function ChoiceRow({ row: { name, claim, score, measures, verdict } }: { readonl
       </td>
       <td data-label="verdict">
         <p>
-          <VerdictMark verdict={verdict} />{' '}
-          <span class="quiet">
-            {partOf(held, score.guarantees.length, 'guarantee')} held in {countOf(score.runs, 'run')}
-          </span>
+          <VerdictMark verdict={verdict} /> <span class="quiet">guarantees: {heldText(score)}</span>
         </p>
       </td>
     </tr>

@@ -1,36 +1,7 @@
 import type { VNode } from 'preact';
-import { countOf, countText } from '../../../history/text/plain-text.ts';
+import { countText } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { ScrollTable } from '../document.tsx';
-import type { ReportView } from '../report-view.ts';
-
-/** Coverage marks that no run of a correct system reached, by system. */
-export function NeverHit({ view }: { readonly view: ReportView }): VNode | null {
-  const { correct } = view.groups;
-  const rows = view.names.flatMap((name) => {
-    const marks = tallyCoverage(correct.filter(({ system }) => system === name));
-    return marks.length === 0 ? [] : [{ name, marks, missed: marks.filter(({ count }) => count === 0) }];
-  });
-  if (rows.length === 0) return null;
-  return (
-    <section aria-labelledby="never-hit">
-      <h2 id="never-hit">Unreached coverage marks</h2>
-      <p class="quiet">No run reached these code paths, so the verdicts say nothing about them.</p>
-      <dl class="facts">
-        {rows.map(({ name, marks, missed }) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd>
-              {missed.length === 0
-                ? `All ${countOf(marks.length, 'mark')} were reached.`
-                : `${missed.length} of ${countOf(marks.length, 'mark')}: ${missed.map((mark) => mark.name).join(', ')}.`}
-            </dd>
-          </div>
-        ))}
-      </dl>
-    </section>
-  );
-}
 
 /** Coverage marks of a system, with the number of hits. */
 export function CoverageTable({ results }: { readonly results: readonly RunResult[] }): VNode | null {
@@ -39,6 +10,7 @@ export function CoverageTable({ results }: { readonly results: readonly RunResul
   return (
     <section aria-labelledby="coverage">
       <h2 id="coverage">Coverage marks</h2>
+      <p class="quiet">The verdicts say nothing about a code path that no run reached.</p>
       <ScrollTable caption="Rare code paths and how often the runs reached them" class="numbers">
         <thead>
           <tr>

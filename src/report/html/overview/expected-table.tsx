@@ -1,13 +1,16 @@
 import type { VNode } from 'preact';
 import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
+import { replayCommandOf } from '../../reporters/text/reproduce.ts';
+import { failureHeadline } from '../case/headline.ts';
 import { ScrollTable } from '../document.tsx';
-import { type CaseLink, isViolated, type ReportView } from '../report-view.ts';
+import { type CaseLink, isViolated, type ReportView, type SystemFacts } from '../report-view.ts';
 
 /** A variant or a fault outside the fault model, which must violate a guarantee. */
 export interface Expected {
   readonly system: string;
   readonly name: string;
+  readonly facts: SystemFacts | undefined;
   readonly what: string;
   readonly guarantee: string;
   readonly results: readonly RunResult[];
@@ -20,7 +23,7 @@ export function expectedVariants(view: ReportView, isRunOnly: boolean): readonly
   const all = view.names.flatMap((system) =>
     (view.factsOf(system)?.variants ?? []).map(({ name, bug, guarantee }) => {
       const isOf = (result: RunResult): boolean => result.system === system && result.variant === name;
-      return { system, name, what: bug, guarantee, ...runsOf(view, variants, isOf) };
+      return { system, name, facts: view.factsOf(system), what: bug, guarantee, ...runsOf(view, variants, isOf) };
     }),
   );
   return isRunOnly ? all.filter(({ results }) => results.length > 0) : all;
@@ -34,6 +37,7 @@ export function expectedOutsideFault(view: ReportView, isRunOnly: boolean): read
       return {
         system,
         name,
+        facts: view.factsOf(system),
         what: description,
         guarantee: breaks,
         ...runsOf(view, view.groups.outsideFaultModel, isOf),
@@ -67,11 +71,11 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
           <th scope="col">{kind}</th>
           <th scope="col">expected violation</th>
           <th scope="col">caught</th>
-          <th scope="col">cases</th>
+          <th scope="col">anomaly</th>
         </tr>
       </thead>
       <tbody>
-        {rows.map(({ system, name, what, guarantee, results, cases }) => (
+        {rows.map(({ system, name, facts, what, guarantee, results, cases }) => (
           <tr key={`${system} ${name}`} data-filter={`${system} ${name} ${guarantee}`}>
             <th scope="row">{system}</th>
             <td>
@@ -81,7 +85,13 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
             <td data-label="caught">
               <CaughtText tally={tallyExpected(results, guarantee)} hasCase={cases.length > 0} />
             </td>
-            <td>{cases.length > 0 && <SeedLinks cases={cases} />}</td>
+            <td>
+              {cases.length > 0 ? (
+                <CaseLinks cases={cases} facts={facts} />
+              ) : (
+                <FirstCaught run={results.find((result) => violates(result, guarantee))} facts={facts} />
+              )}
+            </td>
           </tr>
         ))}
       </tbody>
@@ -91,12 +101,15 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
 
 const MAX_LINKS = 12;
 
-function SeedLinks({ cases }: { readonly cases: readonly CaseLink[] }): VNode {
+/** The first case by its headline, and further ones by their seeds. */
+function CaseLinks({ cases, facts }: Pick<Expected, 'cases' | 'facts'>): VNode {
   return (
-    <ul class="inline">
-      {cases.slice(0, MAX_LINKS).map(({ failure, page }) => (
+    <ul class="cases">
+      {cases.slice(0, MAX_LINKS).map(({ failure, page }, i) => (
         <li key={page}>
-          <a href={page}>seed {failure.result.seed}</a>
+          <a href={page}>
+            {i === 0 && isViolated(failure.result) ? failureHeadline(failure, facts) : `seed ${failure.result.seed}`}
+          </a>
         </li>
       ))}
       {cases.length > MAX_LINKS && <li class="quiet">{countOf(cases.length - MAX_LINKS, 'more page')}</li>}
@@ -104,17 +117,20 @@ function SeedLinks({ cases }: { readonly cases: readonly CaseLink[] }): VNode {
   );
 }
 
+/** For a run without a page: the command that writes one. */
+function FirstCaught({ run, facts }: Pick<Expected, 'facts'> & { readonly run: RunResult | undefined }): VNode | null {
+  return run === undefined ? null : <code>{replayCommandOf(facts, run)}</code>;
+}
+
 function CaughtText({ tally, hasCase }: { readonly tally: ExpectedTally; readonly hasCase: boolean }): VNode {
-  const { runs, caught, caughtOtherwise, firstSeed } = tally;
+  const { runs, caught, caughtOtherwise } = tally;
   if (runs === 0) return <span class="quiet">{hasCase ? 'in the saved case' : 'not run'}</span>;
   return (
     <>
       {caught === 0 ? (
         <strong class="bad">not caught in {countOf(runs, 'run')}</strong>
       ) : (
-        <>
-          {runs > 1 && `${partOf(caught, runs, 'run')}, first `}at seed {firstSeed}
-        </>
+        <span class="measure">{runs > 1 ? `in ${partOf(caught, runs, 'run')}` : 'yes'}</span>
       )}
       {caughtOtherwise > 0 && <span class="quiet">, {countText(caughtOtherwise)} violated only other guarantees</span>}
     </>
@@ -128,18 +144,18 @@ interface ExpectedTally {
   readonly caught: number;
   /** Number of runs that violated only other guarantees. */
   readonly caughtOtherwise: number;
-  /** The lowest seed that violated the expected guarantee. */
-  readonly firstSeed: number | undefined;
 }
 
 function tallyExpected(results: readonly RunResult[], guarantee: string): ExpectedTally {
-  const isCaught = ({ claimResult }: RunResult): boolean =>
-    claimResult.guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
+  const isCaught = (result: RunResult): boolean => violates(result, guarantee);
   const caught = results.filter(isCaught);
   return {
     runs: results.length,
     caught: caught.length,
     caughtOtherwise: results.filter((result) => isViolated(result) && !isCaught(result)).length,
-    firstSeed: caught.length === 0 ? undefined : Math.min(...caught.map(({ seed }) => seed)),
   };
+}
+
+function violates({ claimResult }: RunResult, guarantee: string): boolean {
+  return claimResult.guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
 }

@@ -20,7 +20,7 @@ const MESSAGE_LENGTH = 200;
 export function FailureList({ view }: { readonly view: ReportView }): VNode | null {
   const groups = failureGroups(view);
   const clean = cleanCases(view);
-  if (view.groups.correct.length + groups.length + clean.length === 0) return null;
+  if (!hasFailureList(view)) return null;
   return (
     <section aria-labelledby="failures">
       <h2 id="failures">Failures within the fault model</h2>
@@ -44,6 +44,11 @@ export function FailureList({ view }: { readonly view: ReportView }): VNode | nu
       )}
     </section>
   );
+}
+
+/** Whether there is any run of a correct system within its fault model. */
+export function hasFailureList({ groups, cases }: ReportView): boolean {
+  return groups.correct.length > 0 || cases.some(({ failure }) => isBug(failure.result));
 }
 
 function GroupOfFailures({ view, group }: { readonly view: ReportView; readonly group: FailureGroup }): VNode {
@@ -154,11 +159,7 @@ export function HeatMap({ view }: { readonly view: ReportView }): VNode | null {
         </thead>
         <tbody>
           {rows.map(({ system, variant, own }) => (
-            <tr
-              key={`${system}/${variant ?? ''}`}
-              class={variant === null ? 'correct' : undefined}
-              data-filter={`${system} ${variant ?? ''}`}
-            >
+            <tr key={`${system}/${variant ?? ''}`} class={variant === null ? 'correct' : undefined}>
               <th scope="row">
                 {variant === null ? <a href={systemPageName(system)}>{system}</a> : `${system} / ${variant}`}
               </th>
@@ -240,10 +241,7 @@ export function Signatures({ view }: { readonly view: ReportView }): VNode | nul
               return result.system === system && result.variant === variant && anomaly?.kind === kind;
             });
             return (
-              <tr
-                key={`${system} ${variant ?? ''} ${guarantee} ${kind}`}
-                data-filter={`${system} ${variant ?? ''} ${guarantee} ${kind}`}
-              >
+              <tr key={`${system} ${variant ?? ''} ${guarantee} ${kind}`}>
                 <th scope="row">
                   {kind} <span class="quiet">{anomalySentence(guarantee, kind, view.factsOf(system)?.claim)}</span>
                 </th>

@@ -2,16 +2,14 @@ import type { VNode } from 'preact';
 import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
 import { documentText } from '../page-html.ts';
 import { isViolated, type ReportView, type RunGroups } from '../report-view.ts';
-import { CostSection } from './availability-cost.tsx';
-import { ChoiceSection, choiceSentence } from './choices.tsx';
+import { CapChart, comparableCosts } from './cap-chart.tsx';
+import { choiceSentence } from './choices.tsx';
 import { Compared } from './compared.tsx';
-import { NeverHit } from './coverage.tsx';
 import { type Expected, expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
-import { FailureList, HeatMap, Signatures } from './failures.tsx';
-import { Incidents } from './incidents.tsx';
+import { FailureList, hasFailureList } from './failures.tsx';
+import { Guarantees } from './guarantees.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
-import { Scorecard } from './scorecard.tsx';
-import { TradeoffTable } from './tradeoffs.tsx';
+import { SystemsTable } from './systems-table.tsx';
 
 /** The index page as HTML. */
 export function indexPage(view: ReportView): string {
@@ -19,43 +17,76 @@ export function indexPage(view: ReportView): string {
   const { incomplete } = measured;
   const kept = choiceSentence(view);
   const verdict = `${incomplete === undefined ? '' : `Incomplete: ${incomplete}. `}${verdictSentence(groups)}`;
+  const sections = sectionsOf(view);
   return documentText(
     'capcheck report',
-    <main id="content">
+    <main id="content" class="index">
       <header>
         <p class="overline">capcheck report</p>
         <h1 class="sentence">{kept ?? verdict}</h1>
-        {kept !== undefined && <p class="sentence verdict-line">{verdict}</p>}
-        <p class="lead">{runsSentence(groups, names)}</p>
+        <p class="lead">{kept === undefined ? runsSentence(groups, names) : verdict}</p>
+        <div class="toolbar">
+          <nav aria-label="Sections">
+            <ul>
+              {sections.map(({ id, title }) => (
+                <li key={id}>
+                  <a href={`#${id}`}>{title}</a>
+                </li>
+              ))}
+            </ul>
+          </nav>
+          <div id="row-filter-place" class="filters" />
+        </div>
       </header>
-      <ChoiceSection view={view} />
-      <CostSection view={view} />
-      <div id="row-filter-place" class="filters" />
-      {measured.other !== undefined && <Compared results={view.results} other={measured.other} />}
-      <FailureList view={view} />
-      <Incidents view={view} />
-      <MeantToBreak view={view} />
-      {groups.correct.length > 0 && <Scorecard view={view} />}
-      <HeatMap view={view} />
-      <Signatures view={view} />
-      <TradeoffTable view={view} names={names} />
-      {measured.recall !== undefined && <RecallTable recall={measured.recall} />}
-      {measured.boundary !== undefined && <BoundaryTable rows={measured.boundary} />}
-      <NeverHit view={view} />
+      {sections.map(({ content }) => content)}
     </main>,
   );
 }
 
-function MeantToBreak({ view }: { readonly view: ReportView }): VNode | null {
-  const variants = expectedVariants(view, true);
-  const steps = expectedOutsideFault(view, true);
-  if (variants.length + steps.length === 0) return null;
+interface Section {
+  /** That of an element of its content. */
+  readonly id: string;
+  readonly title: string;
+  readonly content: VNode;
+}
+
+/** The answer and the anomalies, and what compares systems. All other details are on the systems' pages. */
+function sectionsOf(view: ReportView): readonly Section[] {
+  const {
+    names,
+    groups,
+    results,
+    measured: { other, recall, boundary },
+  } = view;
+  const costs = comparableCosts(view);
+  const [variants, steps] = [expectedVariants(view, true), expectedOutsideFault(view, true)];
+  return [
+    names.length > 0 && { id: 'systems', title: 'Verdicts', content: <SystemsTable view={view} /> },
+    other !== undefined && {
+      id: 'compared',
+      title: 'Comparison',
+      content: <Compared results={results} other={other} />,
+    },
+    hasFailureList(view) && { id: 'failures', title: 'Failures', content: <FailureList view={view} /> },
+    variants.length + steps.length > 0 && {
+      id: 'expected',
+      title: 'Anomalies that the checks caught',
+      content: <MeantToBreak variants={variants} steps={steps} />,
+    },
+    names.length === 1 &&
+      groups.correct.length > 0 && { id: 'guarantees', title: 'Guarantees', content: <Guarantees view={view} /> },
+    costs.length > 0 && { id: 'availability', title: 'The cost of each choice', content: <CapChart costs={costs} /> },
+    recall !== undefined && { id: 'recall', title: 'Recall', content: <RecallTable recall={recall} /> },
+    boundary !== undefined && { id: 'boundary', title: 'Limits', content: <BoundaryTable rows={boundary} /> },
+  ].filter((section) => section !== false);
+}
+
+function MeantToBreak({ variants, steps }: Readonly<Record<'variants' | 'steps', readonly Expected[]>>): VNode {
   return (
     <section aria-labelledby="expected">
-      <h2 id="expected">Expected violations</h2>
+      <h2 id="expected">Anomalies that the checks caught</h2>
       <p class="quiet">
-        These runs have an injected bug or a fault outside the fault model. They show that the checkers detect
-        violations.
+        These runs have an injected bug or a fault outside the fault model, so they are expected to fail.
       </p>
       <Rows caption="Injected bugs" kind="bug" rows={variants} />
       <Rows caption="Outside the fault model" kind="fault" rows={steps} />

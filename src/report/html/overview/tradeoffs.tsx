@@ -6,15 +6,9 @@ import { ScrollTable } from '../document.tsx';
 import type { ReportView } from '../report-view.ts';
 import { MIN_SAMPLE, ShareText } from './share.tsx';
 
-/** The documented trade-offs of some systems, with and without faults. They are neither a pass nor a failure. */
-export function TradeoffTable({
-  view,
-  names,
-}: {
-  readonly view: ReportView;
-  readonly names: readonly string[];
-}): VNode | null {
-  const rows = names.flatMap((system) => {
+/** The documented trade-offs of a system, with and without faults. They are neither a pass nor a failure. */
+export function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
+  const rows = view.names.flatMap((system) => {
     const results = view.groups.correct.filter((result) => result.system === system);
     const isFaultFree = ({ faults }: (typeof results)[number]): boolean => faults.length === 0;
     const faulty = scoreRuns(results.filter((result) => !isFaultFree(result))).tradeoffs;
@@ -37,7 +31,6 @@ export function TradeoffTable({
       <ScrollTable caption="Trade-offs observed within the fault model" class="numbers stacked">
         <thead>
           <tr>
-            <th scope="col">system</th>
             <th scope="col" class="name">
               trade-off
             </th>
@@ -50,8 +43,7 @@ export function TradeoffTable({
         </thead>
         <tbody>
           {rows.map(({ system, name, faulty, faultFree }) => (
-            <tr key={`${system} ${name}`} data-filter={`${system} ${name}`}>
-              <th scope="row">{system}</th>
+            <tr key={`${system} ${name}`}>
               <th scope="row">{words(name)}</th>
               <MeasureCell label="with faults" measure={faulty} />
               <MeasureCell label="without faults" measure={faultFree} />

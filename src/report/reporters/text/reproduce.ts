@@ -2,6 +2,8 @@ import { faultsName } from '../../../checkers/core/claims/faults-name.ts';
 import type { PlanRequest } from '../../../definition/plan.ts';
 import type { HasSource } from '../../../definition/systems/code-source.ts';
 import { fileNameOf } from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import { quoted } from '../../../support/shell-words.ts';
 import { commandLine } from '../../command-line.ts';
 
 /** Name of a setting, such as `SYSTEM/VARIANT under everything`. */
@@ -25,14 +27,21 @@ export function caseName(request: Omit<PlanRequest, 'operations'>): string {
   return `${fileNameOf(parts.join('-'))}.json`;
 }
 
-/** The command that repeats a run from its seed. For a scenario, it assumes that the file has the scenario's name. */
+/** The command that repeats a run from its seed. It spells out a scenario, which may have no file. */
 export function replayCommand(code: HasSource, request: PlanRequest): string {
   const { system, variant, preset, outsideFaultModel, scenario, seed, operations } = request;
-  const faults = scenario === undefined ? ['--faults', preset] : ['--scenario', `${scenario.name}.json`];
+  const faults =
+    scenario === undefined ? ['--faults', quoted(preset)] : ['--scenario', quoted(JSON.stringify(scenario))];
   const flags = [
     ...(variant === null ? [] : ['--variant', variant]),
     ...(outsideFaultModel === null ? faults : ['--outside-fault-model', outsideFaultModel]),
     ...(operations === 0 ? [] : ['--ops', String(operations)]),
   ];
-  return commandLine(code, ['replay', system, '--seed', String(seed), ...flags]);
+  return commandLine(code, ['replay', quoted(system), '--seed', String(seed), ...flags]);
+}
+
+/** Like `replayCommand`. Undefined for the result of a case, whose plan its seed may not give. */
+export function replayCommandOf(code: HasSource | undefined, result: RunResult): string | undefined {
+  const { operations } = result;
+  return operations === undefined ? undefined : replayCommand(code ?? {}, { ...result, operations });
 }

@@ -24,7 +24,7 @@ export function formatTable(
 export function wrapLine(line: string, max: number, hanging: number): readonly string[] {
   const parts: string[] = [];
   let rest = line;
-  while (rest.length > max) {
+  while (widthOf(rest) > max) {
     const end = rest.lastIndexOf(' ', max);
     if (end <= hanging) break;
     parts.push(rest.slice(0, end));

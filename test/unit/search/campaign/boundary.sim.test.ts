@@ -23,7 +23,7 @@ test('within the fault model nothing may break', () => {
 });
 
 test('one row for the fault model and one for each fault outside it, over the same seeds', async () => {
-  const rows = await measureBoundary([DYNAMO], { first: 1, last: 2 }, 60);
+  const rows = await measureBoundary([DYNAMO], { first: 1, last: 2 }, 60, ({ seed }) => `seed ${seed}`);
   expect(rows.map(({ fault, runs }) => [fault, runs])).toEqual(
     [null, ...DYNAMO.claim.outsideFaultModel.map(({ name }) => name)].map((name) => [name, 2]),
   );

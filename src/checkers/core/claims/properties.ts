@@ -1,0 +1,63 @@
+import type { Guarantee } from '../guarantee.ts';
+import type { VerdictKind } from '../verdict.ts';
+import type { Score } from './scorecard.ts';
+import type { HistoryClaim } from './vocabulary.ts';
+
+/** A well-known property, of which guarantees declare themselves instances. */
+export interface Property {
+  readonly name: NonNullable<Guarantee['property']>['name'];
+  readonly title: string;
+  readonly meaning: string;
+}
+
+/** The four properties by which the tour and the report compare systems. */
+export const PROPERTIES: readonly Property[] = [
+  {
+    name: 'linearizability',
+    title: 'linearizability',
+    meaning: 'each operation takes effect at one instant while it runs',
+  },
+  {
+    name: 'external-consistency',
+    title: 'external consistency',
+    meaning: 'transactions take effect in an order that agrees with real time',
+  },
+  {
+    name: 'exactly-once',
+    title: 'exactly-once charging',
+    meaning: 'a charge, or another named effect, happens once despite retries',
+  },
+  { name: 'convergence', title: 'convergence', meaning: 'all copies agree after the faults end' },
+];
+
+/** Whether a system has a property that it claims. */
+export interface PropertyResult {
+  /** What the system claims it for, such as `charges, refunds`. */
+  readonly of: string;
+  /** It holds only if every instance does. Undefined if no run checked any. */
+  readonly verdict: VerdictKind | undefined;
+}
+
+const WORST_FIRST: readonly VerdictKind[] = ['violated', 'unknown', 'vacuous', 'holds'];
+
+/** The guarantees of a claim that are instances of a property. */
+export function instancesOf(
+  { name }: Property,
+  claim: Pick<HistoryClaim, 'guarantees'> | undefined,
+): readonly Guarantee[] {
+  return claim?.guarantees.filter(({ property }) => property?.name === name) ?? [];
+}
+
+/** Undefined if the claim has no instance of the property. */
+export function checkProperty(
+  property: Property,
+  claim: Pick<HistoryClaim, 'guarantees'>,
+  score: Score,
+): PropertyResult | undefined {
+  const instances = instancesOf(property, claim);
+  if (instances.length === 0) return undefined;
+  const of = [...new Set(instances.map((instance) => instance.property!.of))].join(', ');
+  const verdicts = instances.map(({ name }) => score.guarantees.find((scored) => scored.name === name)?.verdict);
+  if (verdicts.every((verdict) => verdict === undefined)) return { of, verdict: undefined };
+  return { of, verdict: WORST_FIRST.find((kind) => verdicts.some((verdict) => (verdict ?? 'vacuous') === kind)) };
+}

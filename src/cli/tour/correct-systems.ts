@@ -1,0 +1,151 @@
+import { checkChoice } from '../../checkers/core/claims/choice.ts';
+import { minorityShares } from '../../checkers/core/claims/claim-result.ts';
+import { checkProperty, PROPERTIES } from '../../checkers/core/claims/properties.ts';
+import type { Score } from '../../checkers/core/claims/scorecard.ts';
+import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { countOf, listText } from '../../history/text/plain-text.ts';
+import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import { commandLine } from '../../report/command-line.ts';
+import { formatTable } from '../../report/reporters/text/table.ts';
+import { paintVerdict } from '../../report/reporters/text/words.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { chooseSettings } from '../../search/campaign/choose-settings.ts';
+import type { CampaignSummary } from '../../search/campaign/summary.ts';
+import type { Setting } from '../../search/plans/setting.ts';
+
+/** Random partitions are short, and leave too few requests on a minority side to measure anything. */
+const LONG_PARTITION: Scenario = {
+  format: 'capcheck-scenario/1',
+  name: 'long-partition',
+  description: 'One zone and its clients are cut off from the others for nine seconds.',
+  steps: [{ at: '0.9s', for: '9s', fault: 'partition', target: 'zone' }],
+};
+
+/** The system that shows the cost of a choice. */
+function exampleOf({ defaults }: Catalog, cap: CapChoice): System | undefined {
+  return defaults.find(({ claim }) => claim.cap === cap);
+}
+
+/** For each system, a long partition and a mix of all faults. The example of AP also runs without faults, for comparison. */
+export function chooseTourSettings(catalog: Catalog): readonly Setting[] {
+  return chooseSettings(catalog, [], {})
+    .filter(({ preset }) => preset === 'everything')
+    .flatMap((setting) => {
+      const { faults } = systemNamed(catalog.systems, setting.system).claim.faultModel;
+      if (!faults.includes('partition')) return [setting];
+      const undisturbed = { ...setting, preset: 'none' };
+      const both = [{ ...undisturbed, scenario: LONG_PARTITION }, setting];
+      return setting.system === exampleOf(catalog, 'AP')?.name ? [...both, undisturbed] : both;
+    });
+}
+
+interface Scored {
+  readonly system: System;
+  readonly score: Score;
+}
+
+/** The verdicts on the correct systems, and the next commands to try. */
+export function describeSystems(catalog: Catalog, summary: CampaignSummary): string {
+  const scored = summary.systems.map(({ system, score }) => ({ system: systemNamed(catalog.systems, system), score }));
+  const name = scored[0]?.system.name ?? 'SYSTEM';
+  const next = [
+    ['Next:', commandLine(catalog, ['list']), '# systems, presets and incidents'],
+    ['', commandLine(catalog, ['replay', name, '--seed', '25']), '# one run and its page'],
+    ['', commandLine(catalog, ['run', name, '--seeds', '1..10']), '# every preset of faults'],
+    ['', 'npx capcheck run examples/lock/lock.ts', '# in a checkout: a real Node service'],
+  ];
+  const paragraphs = [
+    describeChoices(scored),
+    describeCosts(catalog, summary),
+    describeProperties(scored),
+    conclude(summary),
+    formatTable(next),
+  ];
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => `${lines.join('\n')}\n`)
+    .join('\n');
+}
+
+function describeChoices(scored: readonly Scored[]): readonly string[] {
+  const rows = scored.flatMap(({ system: { name, claim, original }, score }) => {
+    if (claim.cap === undefined) return [];
+    const { measures, verdict } = checkChoice(claim, score);
+    return [[name, `${claim.cap} ${original?.choice ?? ''}`, paintVerdict(verdict), measures[0]?.text ?? '']];
+  });
+  if (rows.length === 0) return [];
+  return [
+    'In a partition, a CP system refuses the requests that need a majority; an AP system answers, possibly with outdated data. ' +
+      'A choice is stated in the case study of a system, or inferred from its design.',
+    '',
+    ...formatTable([['system', 'CAP choice', 'verdict', 'requests that the choice covers'], ...rows], '  '),
+  ];
+}
+
+/** Compares a store that refuses writes during the long partition with one that accepts them. */
+function describeCosts(catalog: Catalog, { settings }: CampaignSummary): readonly string[] {
+  const [cp, ap] = [exampleOf(catalog, 'CP'), exampleOf(catalog, 'AP')];
+  if (cp === undefined || ap === undefined) return [];
+  const scoreOf = ({ name }: System, scenario?: Scenario): Score | undefined =>
+    settings.find(
+      ({ setting }) =>
+        setting.system === name && setting.preset === 'none' && setting.scenario?.name === scenario?.name,
+    )?.score;
+  const [refusing, answering, undisturbed] = [scoreOf(cp, LONG_PARTITION), scoreOf(ap, LONG_PARTITION), scoreOf(ap)];
+  if (refusing === undefined || answering === undefined || undisturbed === undefined) return [];
+  const accepted = ({ name, claim }: System, { availabilityCost }: Score): string => {
+    const { observed, of } = minorityShares(availabilityCost).writes;
+    return `  ${name} (${claim.cap}) accepted ${observed} of ${countOf(of, 'write')} on the minority side.`;
+  };
+  return [
+    'What does each choice cost? In the long partition:',
+    accepted(cp, refusing),
+    accepted(ap, answering),
+    ...costOfAnswers(ap, answering, undisturbed).map((line) => `    ${line}`),
+  ];
+}
+
+/** Anomalies that clients of the available store saw during the partition, compared with runs without one. */
+function costOfAnswers({ claim }: System, split: Score, undisturbed: Score): readonly string[] {
+  const costs = claim.tradeoffs.flatMap(({ name, meaning }) => {
+    const [during, without] = [split, undisturbed].map(({ tradeoffs }) => tradeoffs.find((one) => one.name === name));
+    if (during === undefined || without === undefined || during.observed <= without.observed) return [];
+    return `- ${meaning}: ${during.observed} of ${during.of} (${without.observed} of ${without.of} without the partition)`;
+  });
+  return costs.length === 0
+    ? ['Its clients saw no more anomalies than without the partition.']
+    : ['In return, its clients saw:', ...costs];
+}
+
+function describeProperties(scored: readonly Scored[]): readonly string[] {
+  const effects: string[] = [];
+  const rows = scored.map(({ system: { name, claim, original }, score }) => {
+    const cells = PROPERTIES.map((property) => {
+      const result = checkProperty(property, claim, score);
+      if (result === undefined) return '-';
+      if (property.name === 'exactly-once') effects.push(`${name} (${result.of})`);
+      return result.verdict === undefined ? 'not run' : paintVerdict(result.verdict);
+    });
+    return [name, original?.company ?? '', ...cells];
+  });
+  // With one word of each title in a line, the table fits 80 columns.
+  const titles = ['system', 'company', ...PROPERTIES.map(({ title }) => title)];
+  const head = [-2, -1].map((word) => titles.map((title) => title.split(' ').at(word) ?? ''));
+  return [
+    'The four checks; a dash marks a property that a system does not claim:',
+    '',
+    ...formatTable([...head, ...rows], ' '),
+    ...(effects.length === 0 ? [] : ['', `Exactly-once covers the effects of each system: ${listText(effects)}.`]),
+  ];
+}
+
+function conclude({ failures, finished, report, verdict }: CampaignSummary): readonly string[] {
+  const outcome = verdict === 'holds' ? 'No guarantee was violated in' : `The verdict is ${verdict} after`;
+  return [
+    `${outcome} ${countOf(finished, 'run')} without injected bugs.`,
+    ...failures.map(({ signature, reproduce }) => `${signature.system} violated ${signature.guarantee}: ${reproduce}`),
+    ...(report === null ? [] : [`Open the report: ${report}`]),
+  ];
+}

@@ -1,0 +1,24 @@
+import type { Settings } from '../plan.ts';
+import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+
+/** The real system that a model follows, and what the model adds to its description. Reports show it. */
+export interface Original {
+  readonly company: string;
+  /** Whether the description of the real system names the CAP choice of the claim, or the model's author concluded it. */
+  readonly choice: 'stated' | 'inferred';
+  readonly exaggerations: readonly Exaggeration[];
+}
+
+/** A setting that is unrealistic on purpose, usually so that a rare event happens within a short run. */
+export interface Exaggeration {
+  /** Such as `leader lease`. */
+  readonly setting: string;
+  /** Its values in the model, with their unit. */
+  readonly value: string;
+  /** Omitted if the real value is not known. */
+  readonly real?: string;
+  /** One sentence. */
+  readonly reason: string;
+  /** Set if only some plans have it. The page of a run leaves it out if this returns false. */
+  appliesTo?(plan: { readonly settings: Settings; readonly operations: readonly PlannedOperation[] }): boolean;
+}

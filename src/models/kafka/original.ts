@@ -1,0 +1,59 @@
+import { durationText } from 'capcheck/unstable/checkers';
+import type { Original } from 'capcheck/unstable/simulation';
+import { DURATIONS } from './servers/config.ts';
+
+export const ORIGINAL: Original = {
+  company: 'LinkedIn',
+  choice: 'stated',
+  exaggerations: [
+    {
+      setting: 'lag after which a follower is out of sync',
+      value: '250 or 600 ms',
+      real: '30 s by default',
+      reason: 'The in-sync replicas change within a short fault.',
+    },
+    {
+      setting: 'heartbeat and session of a broker',
+      value: `${durationText(DURATIONS.brokerHeartbeatMicros)} and ${durationText(DURATIONS.brokerSessionMicros)}`,
+      real: '2 s and 9 s by default',
+      reason: 'Several failovers fit into a run.',
+    },
+    {
+      setting: 'return to the preferred leader',
+      value: `every ${durationText(DURATIONS.preferredLeaderMicros)}, or at once`,
+      real: 'every 5 minutes by default',
+      reason: 'Leaders change in quick succession.',
+    },
+    {
+      setting: 'transaction timeout',
+      value: durationText(DURATIONS.transactionTimeoutMicros),
+      real: '60 s by default',
+      reason: 'Transactions time out during a fault.',
+    },
+    {
+      setting: 'session and rebalance timeout of a consumer',
+      value: `${durationText(DURATIONS.memberSessionMicros)} and ${durationText(DURATIONS.rebalanceTimeoutMicros)}`,
+      real: '45 s and 5 minutes by default',
+      reason: 'Groups rebalance several times in a run.',
+    },
+    {
+      setting: 'timeout of a send',
+      value: `${durationText(DURATIONS.requestTimeoutMicros)}; ${durationText(DURATIONS.impatientTimeoutMicros)} for impatient clients`,
+      real: '2 minutes by default',
+      reason: 'Requests end within a partition.',
+    },
+    {
+      setting: 'retention',
+      value: '6 to 14 records, in two of five runs',
+      real: '7 days by default',
+      reason: 'Retention overtakes consumers and followers.',
+      appliesTo: ({ settings }) => settings['retainedRecords'] !== undefined,
+    },
+    {
+      setting: 'size of a fetch',
+      value: '4 records, in a third of the runs',
+      reason: 'Followers catch up in several steps.',
+      appliesTo: ({ settings }) => settings['fetchRecords'] === 4,
+    },
+  ],
+};

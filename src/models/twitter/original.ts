@@ -1,0 +1,33 @@
+import { durationText } from 'capcheck/unstable/checkers';
+import type { Original } from 'capcheck/unstable/simulation';
+import { TICK_MICROS } from './servers/id-worker.ts';
+
+export const ORIGINAL: Original = {
+  company: 'Twitter',
+  choice: 'inferred',
+  exaggerations: [
+    {
+      setting: 'followers of a celebrity',
+      value: '2 or 4',
+      reason: 'Authors cross the threshold in both directions.',
+    },
+    {
+      setting: 'length of a timeline',
+      value: '12 tweets, in half of the runs',
+      real: '800 tweets',
+      reason: 'Timelines overflow.',
+      appliesTo: ({ settings }) => Number(settings['timelineLength']) < 800,
+    },
+    {
+      setting: 'time to copy a tweet into a timeline',
+      value: '10 or 30 ms',
+      reason: 'One follower stands for many.',
+    },
+    {
+      setting: 'resolution of ids',
+      value: durationText(TICK_MICROS),
+      real: '1 ms',
+      reason: 'Several tweets share a tick, although there are few.',
+    },
+  ],
+};

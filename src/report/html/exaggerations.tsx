@@ -1,0 +1,43 @@
+import type { VNode } from 'preact';
+import type { Plan } from '../../definition/plan.ts';
+import type { Exaggeration } from '../../definition/systems/original.ts';
+import { ScrollTable } from './document.tsx';
+import type { SystemFacts } from './report-view.ts';
+
+/** The exaggerated settings of a model: all of them, or those that a plan may have. */
+export function exaggerationsOf(system: SystemFacts | undefined, plan?: Plan): readonly Exaggeration[] {
+  return (system?.original?.exaggerations ?? []).filter((one) => plan === undefined || one.appliesTo?.(plan) !== false);
+}
+
+export function Exaggerations({ rows }: { readonly rows: readonly Exaggeration[] }): VNode | null {
+  if (rows.length === 0) return null;
+  return (
+    <section aria-labelledby="exaggerations">
+      <h2 id="exaggerations">Exaggerated settings</h2>
+      <p class="quiet">
+        A run has few servers, clients and keys, short timeouts, and far more faults than production. The frequency of
+        an anomaly here says nothing about the real system.
+      </p>
+      <ScrollTable caption="Settings that make rare events frequent" class="stacked">
+        <thead>
+          <tr>
+            <th scope="col">setting</th>
+            <th scope="col">in the model</th>
+            <th scope="col">in reality</th>
+            <th scope="col">why</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ setting, value, real, reason }) => (
+            <tr key={setting}>
+              <th scope="row">{setting}</th>
+              <td data-label="in the model">{value}</td>
+              <td data-label="in reality">{real ?? <span class="quiet">not known</span>}</td>
+              <td>{reason}</td>
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}

@@ -1,0 +1,139 @@
+import type { VNode } from 'preact';
+import { describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
+import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
+import { PROPERTIES } from '../../../checkers/core/claims/properties.ts';
+import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { Claim } from '../../../definition/systems/claim.ts';
+import { countOf, words } from '../../../history/text/plain-text.ts';
+import { replayCommandOf } from '../../reporters/text/reproduce.ts';
+import { ExercisedList, RunCounts, ScrollTable, Terms, VerdictMark } from '../document.tsx';
+import { describeClientView } from '../faults.ts';
+import type { ReportView } from '../report-view.ts';
+
+/** Each guarantee of the view's only system, with its meaning, its verdict, and how often it was exercised. */
+export function Guarantees({ view }: { readonly view: ReportView }): VNode {
+  const claim = view.factsOf(view.names[0]!)?.claim;
+  const score = partialScore(scoreRuns(view.groups.correct), view.measured.incomplete);
+  const all = [...new Set([...(claim?.guarantees ?? []), ...score.guarantees].map(({ name }) => name))];
+  const groups = [...PROPERTIES, undefined]
+    .map((property) => ({
+      property,
+      names: all.filter((name) => findGuarantee(name, claim)?.property?.name === property?.name),
+    }))
+    .filter(({ names }) => names.length > 0);
+  return (
+    <section aria-labelledby="guarantees">
+      <h2 id="guarantees">Guarantees</h2>
+      <p class="quiet">
+        A run is vacuous for a guarantee that it did not test. Black-box checks use only what clients saw; white-box
+        checks also use the records of servers.
+      </p>
+      <ScrollTable caption="Verdicts over all runs of the correct system within its fault model" class="stacked">
+        <thead>
+          <tr>
+            <th scope="col">guarantee</th>
+            <th scope="col">verdict</th>
+            <th scope="col">exercised</th>
+          </tr>
+        </thead>
+        {groups.map(({ property, names }) => (
+          <tbody key={property?.name} id={property?.name}>
+            {(property !== undefined || groups.length > 1) && (
+              <tr>
+                <th scope="rowgroup" colSpan={3}>
+                  {property?.title ?? 'other guarantees'}
+                </th>
+              </tr>
+            )}
+            {names.map((name) => (
+              <GuaranteeRow key={name} name={name} claim={claim} score={score} />
+            ))}
+          </tbody>
+        ))}
+      </ScrollTable>
+      <Notes view={view} />
+    </section>
+  );
+}
+
+interface RowProps {
+  readonly name: string;
+  readonly claim: Claim | undefined;
+  readonly score: Score;
+}
+
+function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
+  const guarantee = findGuarantee(name, claim);
+  const score = guarantees.find((known) => known.name === name);
+  return (
+    <tr>
+      <th scope="row" class="wide">
+        {words(name)} <span class="quiet">{guarantee?.promise}</span>
+        <Terms of={guarantee} />
+      </th>
+      <td>
+        {score === undefined ? (
+          <span class="quiet">not run</span>
+        ) : (
+          <>
+            <VerdictMark verdict={score.verdict} />
+            <div class="strength">
+              <RunCounts score={score} />
+            </div>
+          </>
+        )}
+      </td>
+      <td>{score !== undefined && <ExercisedList exercised={score.exercised} />}</td>
+    </tr>
+  );
+}
+
+/** Such as `11 of 12 held in 14 runs`, of guarantees. */
+export function heldText({ guarantees, runs }: Score): string {
+  const held = guarantees.filter(({ runs: own }) => own.holds > 0 && own.violated + own.unknown === 0).length;
+  return `${held} of ${guarantees.length} held in ${countOf(runs, 'run')}`;
+}
+
+/** The faults that were skipped, the caveats, and the errors of clients. */
+export function notesOn(score: Score): readonly string[] {
+  return [...describeSkipped(score.skippedFaults), ...(score.caveats ?? []), ...describeClientView(score)];
+}
+
+function Notes({ view: { results, groups, factsOf, measured } }: { readonly view: ReportView }): VNode {
+  // A fault that only a variant has met must still count as skipped.
+  const runs = (groups.correct.length > 0 ? groups.correct : results).map((result) => ({
+    ...result,
+    reproduce: replayCommandOf(factsOf(result.system), result),
+  }));
+  const score = partialScore(scoreRuns(runs), measured.incomplete);
+  return (
+    <div id="notes">
+      {notesOn(score).map((note) => (
+        <p key={note}>
+          <b>Note:</b> {note}
+        </p>
+      ))}
+      <NeverFailed score={score} />
+    </div>
+  );
+}
+
+function NeverFailed({ score: { calls = [] } }: { readonly score: Score }): VNode | null {
+  const never = calls.filter(({ failed }) => failed === 0);
+  if (never.length === 0) return null;
+  return (
+    <details>
+      <summary>
+        {never.length} of {countOf(calls.length, 'distinct call')} never failed
+      </summary>
+      <p class="quiet">No run with the fault lost-call lost their request or reply. More seeds may reach them.</p>
+      <ul>
+        {never.map(({ from, to, call, count }, i) => (
+          <li key={i}>
+            {from} → {to}, {countOf(count, 'time')}: <code>{call}</code>
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}

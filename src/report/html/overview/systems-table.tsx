@@ -1,0 +1,186 @@
+import type { VNode } from 'preact';
+import { checkChoice } from '../../../checkers/core/claims/choice.ts';
+import { checkProperty, instancesOf, PROPERTIES, type Property } from '../../../checkers/core/claims/properties.ts';
+import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { VerdictKind } from '../../../checkers/core/verdict.ts';
+import { countOf } from '../../../history/text/plain-text.ts';
+import { violationsOf } from '../../../search/plans/run-result.ts';
+import { witnessOf } from '../case/case-view.ts';
+import { CapMark, ScrollTable, VerdictMark } from '../document.tsx';
+import { systemPageName } from '../page-names.ts';
+import type { CaseLink, ReportView } from '../report-view.ts';
+import { heldText, notesOn } from './guarantees.tsx';
+
+/** A row for each system, with its verdicts on its CAP choice, the four properties, and all its guarantees. */
+export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
+  const systems = view.names.flatMap((name) => view.factsOf(name) ?? []);
+  const hasChoices = systems.some(({ claim }) => claim.cap !== undefined);
+  const hasProperties = systems.some(({ claim }) => claim.guarantees.some(({ property }) => property !== undefined));
+  const properties = hasProperties ? PROPERTIES : [];
+  const caption = 'Runs without injected bugs, within the fault model. A verdict leads to its evidence';
+  const hasBugs = properties.some((property) => caughtBy(view, property).some(isInjected));
+  return (
+    <section id="systems">
+      <ScrollTable
+        caption={hasBugs ? `${caption}, and “injected bug” to an anomaly that the check caught.` : `${caption}.`}
+        class="systems stacked"
+      >
+        <thead>
+          <tr>
+            <th scope="col">system</th>
+            {hasChoices && (
+              <th scope="col">
+                CAP choice <small>consistent (CP) or available (AP)</small>
+              </th>
+            )}
+            {properties.map(({ title, meaning }) => (
+              <th key={title} scope="col">
+                {title} <small>{meaning}</small>
+              </th>
+            ))}
+            <th scope="col">all guarantees</th>
+          </tr>
+        </thead>
+        <tbody>
+          {view.names.map((name) => {
+            const results = view.groups.correct.filter(({ system }) => system === name);
+            const row = { view, name, score: partialScore(scoreRuns(results), view.measured.incomplete) };
+            const company = view.factsOf(name)?.original?.company;
+            return (
+              <tr key={name} data-filter={`${name} ${company ?? ''}`}>
+                <th scope="row">
+                  <a href={systemPageName(name)}>{name}</a> <small>{company}</small>
+                </th>
+                {hasChoices && (
+                  <td data-label="CAP choice">
+                    <ChoiceCell {...row} />
+                  </td>
+                )}
+                {properties.map((property) => (
+                  <td key={property.name} data-label={property.title}>
+                    <PropertyCell {...row} property={property} />
+                  </td>
+                ))}
+                <td data-label="all guarantees">
+                  <TotalCell {...row} />
+                </td>
+              </tr>
+            );
+          })}
+        </tbody>
+      </ScrollTable>
+      {systems.some(({ original }) => original !== undefined) && (
+        <p class="quiet">
+          These are small models, not the companies' products; their pages list the settings that they exaggerate. A CAP
+          choice is stated if the case study that a model follows names it, and otherwise inferred from the design.
+        </p>
+      )}
+    </section>
+  );
+}
+
+interface Row {
+  readonly view: ReportView;
+  readonly name: string;
+  readonly score: Score;
+}
+
+function ChoiceCell({ view, name, score }: Row): VNode | null {
+  const system = view.factsOf(name);
+  if (system === undefined) return null;
+  if (system.claim.cap === undefined) return <span class="quiet">not claimed</span>;
+  const verdict = score.runs === 0 ? undefined : checkChoice(system.claim, score).verdict;
+  return (
+    <>
+      <Evidence name={name} section="choices" verdict={verdict} />{' '}
+      <small>
+        <CapMark system={system} />
+      </small>
+    </>
+  );
+}
+
+function PropertyCell({ view, name, score, property }: Row & { readonly property: Property }): VNode | null {
+  const system = view.factsOf(name);
+  if (system === undefined) return null;
+  const result = checkProperty(property, system.claim, score);
+  if (result === undefined) return <span class="quiet">not claimed</span>;
+  const example = chooseExample(caughtBy(view, property), name, result.verdict);
+  return (
+    <>
+      <Evidence name={name} section={property.name} verdict={result.verdict} />{' '}
+      {example !== undefined && (
+        <a class="example" href={example.page}>
+          {example.label}
+        </a>
+      )}{' '}
+      <small>for {result.of}</small>
+    </>
+  );
+}
+
+function TotalCell({ name, score }: Row): VNode {
+  if (score.runs === 0) return <span class="quiet">not run</span>;
+  const notes = notesOn(score).length;
+  return (
+    <>
+      <Evidence name={name} section="guarantees" verdict={score.verdict} />{' '}
+      {notes > 0 && (
+        <a class="example" href={`${systemPageName(name)}#notes`}>
+          {countOf(notes, 'note')}
+        </a>
+      )}{' '}
+      <small>{heldText(score)}</small>
+    </>
+  );
+}
+
+interface EvidenceProps {
+  readonly name: string;
+  /** An id on the system's page. */
+  readonly section: string;
+  readonly verdict: VerdictKind | undefined;
+}
+
+function Evidence({ name, section, verdict }: EvidenceProps): VNode {
+  if (verdict === undefined) return <span class="quiet">not run</span>;
+  return (
+    <a href={`${systemPageName(name)}#${section}`}>
+      <VerdictMark verdict={verdict} />
+    </a>
+  );
+}
+
+/** The cases within the fault model that violate a property; first those whose page is about that violation. */
+function caughtBy({ cases, factsOf }: ReportView, property: Property): readonly CaseLink[] {
+  const isInstance = (system: string, guarantee: string | undefined): boolean =>
+    instancesOf(property, factsOf(system)?.claim).some(({ name }) => name === guarantee);
+  const isAboutIt = ({ failure: { result } }: CaseLink): boolean =>
+    isInstance(result.system, witnessOf({ result }, factsOf(result.system))?.guarantee);
+  return cases
+    .filter(({ failure: { result } }) => result.outsideFaultModel === null)
+    .filter(({ failure: { result } }) =>
+      violationsOf(result).some(({ guarantee }) => isInstance(result.system, guarantee)),
+    )
+    .toSorted((a, b) => Number(isAboutIt(b)) - Number(isAboutIt(a)));
+}
+
+function isInjected({ failure }: CaseLink): boolean {
+  return failure.result.variant !== null;
+}
+
+/** For a violation, its own page. Otherwise an injected bug, of the same system if there is one. */
+function chooseExample(
+  cases: readonly CaseLink[],
+  system: string,
+  verdict: VerdictKind | undefined,
+): { readonly page: string; readonly label: string } | undefined {
+  const isOwn = ({ failure }: CaseLink): boolean => failure.result.system === system;
+  if (verdict === 'violated') {
+    const failing = cases.find((link) => isOwn(link) && !isInjected(link));
+    return failing && { page: failing.page, label: 'anomaly' };
+  }
+  const injected = cases.filter(isInjected);
+  const link = injected.find(isOwn) ?? injected[0];
+  return link && { page: link.page, label: isOwn(link) ? 'injected bug' : `example: ${link.failure.result.system}` };
+}
