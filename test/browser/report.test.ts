@@ -112,7 +112,11 @@ describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMI
 
   test('from the index to a case and back to its system', async () => {
     const page = await visit('index.html');
-    await page.getByRole('link', { name: 'seed 17', exact: true }).click();
+    await page
+      .locator('.systems')
+      .getByRole('link', { name: /injected bug|anomaly/ })
+      .first()
+      .click();
     expect(await page.locator('h1').innerText()).toContain('already been overwritten');
     await page.getByRole('navigation').getByRole('link', { name: 'spanner' }).click();
     expect(await page.locator('h1').innerText()).toContain('spanner');

@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { between, rowsOf } from '../helpers/report/html.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
+import { runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 import { readCase, SYSTEMS } from '../helpers/bundled.ts';
 
@@ -13,22 +15,39 @@ describe('capcheck tour', () => {
     toured = await runBuiltCli(['tour'], { cwd });
   });
 
-  test('begins by comparing a store that rejects requests with one that serves them', () => {
-    // Without a majority, spanner commits nothing, but may still serve reads under a lease or at an old timestamp.
+  test('is ordered by the four checks', () => {
+    const sections = toured.out.split(/^== /m).slice(1);
+    expect(sections[0]).toMatch(/^linearizability: .*dynamodb --variant/s);
+    expect(sections[1]).toMatch(/^external consistency: .*spanner --variant/s);
+    expect(sections[2]).toMatch(/^exactly-once charging: .*stripe --variant/s);
+    expect(sections[3]).toMatch(/^convergence: .*dynamo --variant/s);
+    expect(toured.out).not.toContain('NOT FOUND');
+  });
+
+  test('has Porcupine confirm the stale read', () => {
+    const [, page = ''] = /already been overwritten.*\n.*\n.*\n +Porcupine.* confirms it: (.*)/.exec(toured.out) ?? [];
+    expect(readFileSync(join(cwd, page), 'utf8')).toContain('Porcupine');
+  });
+
+  test('compares a store that rejects writes with one that accepts them', () => {
+    expect(toured.out).toMatch(/spanner \(CP\) accepted 0 of [1-9]\d+ writes/);
     expect(toured.out).toMatch(
-      /spanner \(CP\) answered 0 of \d+ writes and \d+ of \d+ reads on the minority side.*\n.*reads of a past snapshot/,
-    );
-    expect(toured.out).toMatch(
-      /dynamo \(AP\) answered (\d+) of \1 writes and (\d+) of \2 reads.*\n.*\n +- removed items that reappear.*: \d+ of \d+ \(\d+ of \d+ without/,
+      /dynamo \(AP\) accepted (\d+) of \1 writes.*\n.*\n +- removed items that reappear.*: \d+ of \d+ \(\d+ of \d+ without/,
     );
   });
 
+  test('each claimed property holds in the first table of the report, and links an anomaly', () => {
+    const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
+    const rows = rowsOf(between(index, '<table', '</table>')).slice(1);
+    expect(rows).toHaveLength(SYSTEMS.length);
+    for (const cell of rows.flatMap((row) => row.slice(2, 6)))
+      expect(cell).toMatch(/^not claimed$|^✓ holds (injected bug|example: )/);
+  });
+
   test('finds a bug in every system, and writes its page, which the index links', () => {
-    const pages = [...toured.out.matchAll(/ {2}([\w-]+) --variant .*\n.*\n +reports\/(case-\1-.*\.html)/g)];
+    const pages = [...toured.out.matchAll(/ {2}([\w-]+) --variant .*\n.*\n +page: reports\/(case-\1-.*\.html)/g)];
     expect(new Set(pages.map(([, system]) => system))).toEqual(new Set(SYSTEMS.map(({ name }) => name)));
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
-    // One run of each bug says nothing about fault presets.
-    expect(index.includes('Violations by fault preset')).toBe(false);
     for (const [, , page = ''] of pages) {
       expect(existsSync(join(cwd, 'reports', page))).toBe(true);
       expect(index.includes(page)).toBe(true);
@@ -37,28 +56,35 @@ describe('capcheck tour', () => {
   });
 
   test('describes the cause of each failure, in the same words on the console, on its page and in a replay', async () => {
-    const found = [...toured.out.matchAll(/Found with seed \d+: (.*)\n +reports\/case-(.*)\.html/g)];
-    expect(found).toHaveLength(SYSTEMS.length);
-    for (const [, headline = '', name] of found) {
+    const found = [
+      ...toured.out.matchAll(
+        /Found with seed \d+: (.*)\n +page: reports\/case-(.*)\.html\n +reproduce: npx capcheck (.*)/g,
+      ),
+    ];
+    expect(found).toHaveLength(toured.out.match(/ --variant /g)!.length);
+    for (const [, headline = '', name, command = ''] of found) {
       const { plan, shrunk } = readCase(join(cwd, `reports/cases/${name}.json`));
       expect(shrunk?.end).toBe('minimal');
       expect(headline).toMatch(plan.faults.length === 0 ? /; no fault was required\.$/ : /; triggered by .*\.$/);
       expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
+      expect((await runCliIn(cwd, command.split(' '))).out).toContain(headline);
     }
-    const [, headline, name] = found[0]!;
-    expect((await runBuiltCli(['replay', `reports/cases/${name}.json`], { cwd })).out).toContain(headline);
   });
 
   test('ends with the correct systems, whose guarantees all hold', () => {
     expect(toured.code).toBe(0);
-    for (const { name, claim } of SYSTEMS) expect(toured.out).toMatch(new RegExp(` ${name} +${claim.cap} +holds `));
-    expect(toured.out).toContain('Every guarantee held in ');
+    for (const { name, claim } of SYSTEMS)
+      expect(toured.out).toMatch(new RegExp(` ${name} +${claim.cap} (stated|inferred) +holds `));
+    expect(toured.out).toContain('No guarantee was violated in ');
   });
 
-  test('tests every stated choice on enough requests', () => {
+  test('tests every choice on enough requests', () => {
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
-    expect(index.includes(`All ${SYSTEMS.length} systems kept their stated CAP choice.`)).toBe(true);
-    expect(index.match(/[^>]*(?:small sample|: not tested)/g)).toBeNull();
+    expect(index.includes(`All ${SYSTEMS.length} systems kept their CAP choice.`)).toBe(true);
+    for (const { name } of SYSTEMS)
+      expect(
+        readFileSync(join(cwd, `reports/system-${name}.html`), 'utf8').match(/[^>]*(?:small sample|: not tested)/g),
+      ).toBeNull();
   });
 });
 
@@ -67,7 +93,7 @@ test('a tour that is interrupted while it looks for bugs ends at once, and says 
   const interrupted = await runBuiltCli(['tour'], {
     cwd,
     onOutput: (out, interrupt) => {
-      if (out.includes('One is injected into each system')) interrupt();
+      if (out.includes('== linearizability')) interrupt();
     },
   });
   expect(interrupted).toMatchObject({ code: 130, err: 'capcheck: interrupted.\n' });

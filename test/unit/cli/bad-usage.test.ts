@@ -84,8 +84,8 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['replay', 'a', 'b'], "too many arguments for 'replay'. Expected 1 argument but got 2."],
     [['replay', 'dynamo'], 'replaying dynamo requires a seed, as in: capcheck replay dynamo --seed 1.'],
     [
-      ['replay', 'dynamo', '--seed', '1'],
-      'replaying a seed requires --faults (see `capcheck list`) or --outside-fault-model.',
+      ['replay', 'dynamo', '--seed', '1', '--json', '--verbose'],
+      '--verbose does not apply to --json, which has all statistics.',
     ],
     [['replay', 'no.json', '--variant', 'x'], '--variant requires --seed; a case file has its own plan.'],
     [['replay', 'no.json', '--scenario', 'x'], '--scenario requires --seed; a case file has its own plan.'],

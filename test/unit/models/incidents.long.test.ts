@@ -61,8 +61,8 @@ test('dns-race-2025: long after the repair of DNS, health checks leave the regio
 test('the index shows both runs of one plan side by side, on the same axes', () => {
   const sectionOf = (...plans: Plan[]): string | undefined => {
     const cases = plans.map((plan, i) => ({ caseFile: `${i}.case.json`, ...simulatePlan(plan) }));
-    const index = renderReport(SYSTEMS, [], cases).find(({ file }) => file === 'index.html');
-    return index?.html.match(/id="incidents".*?<\/section>/s)?.[0];
+    const page = renderReport(SYSTEMS, [], cases).find(({ file }) => file === 'system-twitter.html');
+    return page?.html.match(/id="incidents".*?<\/section>/s)?.[0];
   };
   const plan = planOf('twitter', 'unbounded-fan-out', 'world-cup-2014');
   const [shipped = '', fixed = ''] = sectionOf(plan, { ...plan, variant: null })?.split('>Fixed<') ?? [];

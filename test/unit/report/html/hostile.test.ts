@@ -26,7 +26,8 @@ test('what could deceive a reader is shown as an escape', () => {
 
 test('links lead into the report only', () => {
   for (const { html } of PAGES)
-    for (const href of everyMatch(markupOf(html), /href="([^"]*)"/g)) expect(href).toMatch(/^(#[\w-]+|[\w-]+\.html)$/);
+    for (const href of everyMatch(markupOf(html), /href="([^"]*)"/g))
+      expect(href).toMatch(/^(#[\w-]+|[\w-]+\.html(#[\w-]+)?)$/);
 });
 
 test('files are named safely', () => {

@@ -20,6 +20,10 @@ const RESULTS = [
 ];
 const PAGES = renderReport(SAMPLE_SYSTEMS, RESULTS, CASES);
 
+function systemOf(name: string, results: typeof RESULTS, systems = SAMPLE_SYSTEMS): string {
+  return renderReport(systems, results, []).find(({ file }) => file === `system-${name}.html`)!.html;
+}
+
 function indexOf(results: typeof RESULTS): string {
   return renderReport(SAMPLE_SYSTEMS, results, []).at(-1)!.html;
 }
@@ -66,6 +70,13 @@ test('every link leads to a page of the report', () => {
   for (const { html } of PAGES) for (const href of everyMatch(html, /href="([^"#]+)"/g)) expect(files).toContain(href);
 });
 
+test('every link of the index to a section leads to an element', () => {
+  for (const href of everyMatch(markupOf(page('index.html')), /href="([^"]*#[^"]+)"/g)) {
+    const [file, id] = href.split('#');
+    expect(page(file || 'index.html').includes(` id="${id}"`), href).toBe(true);
+  }
+});
+
 test('every case is linked from the index and from the page of its system', () => {
   for (const { file } of PAGES.filter((one) => one.file.startsWith('case-'))) {
     expect(page('index.html')).toContain(`href="${file}"`);
@@ -82,18 +93,18 @@ test('the same run saved twice, perhaps shrunk, has two pages', () => {
   ]);
 });
 
-test('the scorecard checks the correct systems within their fault models only', () => {
-  const cells = textOf(between(page('index.html'), 'CP: consistent under partitions</h3>', '<h3>'));
+test('the table of guarantees counts the correct systems within their fault models only', () => {
+  const cells = textOf(between(page('system-spanner.html'), 'id="guarantees"', '</table>'));
   // Four runs of the correct spanner, of which seed 99 violates its registers; variants and runs outside the fault
   // model don't count.
   expect(cells).toContain('✕ violated in 1 of 4 runs, 3 holds 388 operations');
   expect(cells).toContain('✓ holds in 4 runs 480 acknowledged');
-  expect(cells).toContain('○ vacuous in 4 runs liveness');
+  expect(cells).toContain('○ vacuous in 4 runs nothing liveness');
 });
 
-test('an index of runs with an injected bug alone has no scorecard, and counts nothing that was not run', () => {
+test('an index of runs with an injected bug alone has no table of guarantees, and counts nothing that was not run', () => {
   const index = renderReport(SAMPLE_SYSTEMS, [sampleResult({ variant: 'unsafe-snapshot' })], []).at(-1)?.html ?? '';
-  expect(index).not.toContain('id="scorecard"');
+  expect(index).not.toContain('id="guarantees"');
   expect(textOf(between(index, '<p class="lead">', '</p>')).trim()).toBe('1 run with an injected bug (spanner).');
 });
 
@@ -105,9 +116,11 @@ test('the index opens with the verdict on the CAP choices, unless a guarantee wa
   const guarantees = [
     { name: 'minority-refuses', verdict: { verdict: 'holds', exercised: { minorityOperations: 9 } } },
   ] as const;
-  const index = indexOf([sampleResult({ claimResult: { ...sampleResult().claimResult, guarantees } })]);
-  expect(opening(index)).toContain('spanner (CP) kept its stated CAP choice.');
-  expect(textOf(index)).toContain('9 requests on a minority side: none succeeded (small sample)');
+  const results = [sampleResult({ claimResult: { ...sampleResult().claimResult, guarantees } })];
+  expect(opening(indexOf(results))).toContain('spanner (CP) kept its CAP choice.');
+  expect(textOf(systemOf('spanner', results))).toContain(
+    '9 requests on a minority side: none succeeded (small sample)',
+  );
 });
 
 test('a saved passing run of a correct system is linked, and is not a failure', () => {
@@ -122,13 +135,21 @@ test('trade-offs are shown with and without faults, and a small sample has no pe
   const { claimResult } = sampleDynamoResult();
   const tradeoffs = [{ name: 'resurrected-items', observed: 1, of: 2, example: undefined }];
   const faultFree = sampleDynamoResult({ preset: 'none', faults: [], claimResult: { ...claimResult, tradeoffs } });
-  const table = between(indexOf([...RESULTS, faultFree]), 'observed within the fault model</caption>', '</table>');
-  expect(rowsOf(table)[1]?.slice(0, 4)).toEqual(['dynamo', 'resurrected items', '7.3 % 6 of 82', '1 of 2']);
+  const table = between(
+    systemOf('dynamo', [...RESULTS, faultFree]),
+    'observed within the fault model</caption>',
+    '</table>',
+  );
+  expect(rowsOf(table)[1]?.slice(0, 3)).toEqual(['resurrected items', '7.3 % 6 of 82', '1 of 2']);
 });
 
 test('availability counts the runs with faults of the correct systems, with writes and reads apart', () => {
-  const index = indexOf([...RESULTS, sampleResult({ preset: 'none', faults: [], seed: 9 })]);
-  expect(rowsOf(between(index, '<table class="cost stacked">', '</table>')).slice(1)).toEqual([
+  const results = [...RESULTS, sampleResult({ preset: 'none', faults: [], seed: 9 })];
+  expect(
+    ['spanner', 'dynamo'].map(
+      (name) => rowsOf(between(systemOf(name, results), '<table class="cost stacked">', '</table>'))[1],
+    ),
+  ).toEqual([
     ['spanner ✕ violated', '0 % 0 of 60', '0 of 20', 'none 0 in 724 answers', '420 ms', '90.5 % 724 of 800'],
     ['dynamo', '100 % 30 of 30', '10 of 10', 'stale reads 18 in 398 answers', 'no data', '99.5 % 398 of 400'],
   ]);
@@ -155,18 +176,22 @@ test('a trade-off that is declared not to be an anomaly is not counted as one', 
     };
     return { ...system, claim: { ...system.claim, tradeoffs: [slow] } };
   });
-  expect(textOf(renderReport(systems, RESULTS, []).at(-1)!.html)).toContain('resurrected items 6 in 398 answers');
+  expect(textOf(systemOf('dynamo', RESULTS, systems))).toContain('resurrected items 6 in 398 answers');
 });
 
 test('expected violations show in how many runs they occurred', () => {
   const bugs = rowsOf(between(page('index.html'), 'Injected bugs</caption>', '</table>'));
-  expect(bugs[1]?.slice(2)).toEqual(['linearizable registers', '1 of 2 runs, first at seed 17', 'seed 17']);
+  expect(bugs[1]?.slice(2)).toEqual([
+    'linearizable registers',
+    'in 1 of 2 runs',
+    expect.stringContaining('already been overwritten'),
+  ]);
   const steps = textOf(between(page('index.html'), 'Outside the fault model</caption>', '</table>'));
   expect(steps).toContain('not caught in 1 run, 1 violated only other guarantees');
 });
 
 test('coverage marks that no run reached are named', () => {
-  expect(textOf(page('index.html'))).toContain('spanner 1 of 3 marks: lease expires in a commit.');
+  expect(textOf(page('system-spanner.html'))).toContain('lease expires in a commit never');
   expect(textOf(page('system-dynamo.html'))).toContain('merkle trees differ never');
 });
 

@@ -104,6 +104,8 @@ test('a failing campaign', () => {
           <failure message="external-consistency violated, stale-order" type="violated">transaction 7 &lt;after&gt; "8" &amp; before 9, 100%
     violated in 3 runs, seeds 7, 8, 9
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json
+    reproduce: npx capcheck replay spanner --seed 8 --faults everything --ops 200
+    reproduce: npx capcheck replay spanner --seed 9 --faults everything --ops 200
 
     external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 &lt;after&gt; "8" &amp; before 9, 100%
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json</failure>

@@ -3,6 +3,7 @@ import type { ClaimResult, AvailabilityCost } from '../../../../../src/checkers/
 import { type ScoredRun, scoreRuns } from '../../../../../src/checkers/core/claims/scorecard.ts';
 import { overallVerdict, type Verdict } from '../../../../../src/checkers/core/verdict.ts';
 import { prose } from '../../../../helpers/anomalies.ts';
+import { sampleResult } from '../../../../helpers/report/sample-results.ts';
 
 const COST: AvailabilityCost = {
   operations: 10,
@@ -90,4 +91,13 @@ test('availability costs and trade-offs add up, and the longest recovery time is
 
 test('no runs give an empty score', () => {
   expect(scoreRuns([])).toMatchObject({ verdict: 'vacuous', runs: 0, guarantees: [] });
+});
+
+test('a caveat of some runs has the command of the first, since other presets have the same seeds', () => {
+  const { claimResult } = sampleResult();
+  const { caveats } = scoreRuns([
+    { seed: 1, claimResult, reproduce: 'replay under none' },
+    { seed: 1, claimResult: { ...claimResult, caveats: ['n1 exited.'] }, reproduce: 'replay under crash' },
+  ]);
+  expect(caveats).toEqual([expect.stringMatching(/seed 1\)\s+that run: replay under crash$/)]);
 });

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { defineSystem } from '../../../src/definition/systems/define-system.ts';
+import { DYNAMO } from '../../../src/models/dynamo/system.ts';
+import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
+import { SYSTEMS } from '../../helpers/bundled.ts';
+
+test('only the choices that the case studies name are stated', () => {
+  const stated = SYSTEMS.filter(({ original }) => original?.choice !== 'inferred').map(({ name }) => name);
+  expect(stated.sort()).toEqual(['dynamo', 'dynamodb', 'kafka', 'netflix', 'spanner', 'whatsapp']);
+});
+
+// A condition on a setting that has been renamed would hide its row from every page.
+test.each(SYSTEMS)('each exaggerated setting of $name applies to some plan', (system) => {
+  const seeds = Array.from({ length: 100 }, (_, i) => i + 1);
+  const unused = system.original!.exaggerations.filter((one) =>
+    seeds.every((seed) => one.appliesTo?.(drawPlan(system, { seed, preset: 'none' })) === false),
+  );
+  expect(unused).toEqual([]);
+});
+
+test.each([
+  ['no-such-variant', { tourVariants: ['no-such-variant'] }],
+  ['guessed', { original: { ...DYNAMO.original, choice: 'guessed' } }],
+  [
+    'tidiness',
+    {
+      claim: {
+        ...DYNAMO.claim,
+        guarantees: [{ ...DYNAMO.claim.guarantees[0], name: 'tidy', property: { name: 'tidiness', of: 'carts' } }],
+      },
+    },
+  ],
+])('a definition with the unknown name %s is refused', (name, fields: object) => {
+  expect(() => defineSystem({ ...DYNAMO.definition, ...fields })).toThrow(name);
+});
