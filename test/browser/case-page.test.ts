@@ -230,7 +230,7 @@ describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no 
       all.map((row) => `${row.dataset['filter'] ?? ''} ${row.textContent}`),
     );
     for (const row of looked) expect(row).toContain('dynamo');
-    await page.locator('.signatures tr[data-filter]:visible').first().getByRole('link').first().click();
+    await page.locator('[aria-labelledby=expected] tr[data-filter]:visible').first().getByRole('link').first().click();
     await page.waitForSelector('html.ready');
     expect(await page.locator('h1').count()).toBe(1);
   });

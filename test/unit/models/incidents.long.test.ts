@@ -58,7 +58,7 @@ test('dns-race-2025: long after the repair of DNS, health checks leave the regio
   expect(east!.completion!.time - east!.invoke.time).toBeLessThan(ATTEMPT_MICROS * 1000);
 });
 
-test('the index shows both runs of one plan side by side, on the same axes', () => {
+test('the page of a system shows both runs of one plan side by side, on the same axes', () => {
   const sectionOf = (...plans: Plan[]): string | undefined => {
     const cases = plans.map((plan, i) => ({ caseFile: `${i}.case.json`, ...simulatePlan(plan) }));
     const page = renderReport(SYSTEMS, [], cases).find(({ file }) => file === 'system-twitter.html');

@@ -106,7 +106,10 @@ function Cause({
       </p>
       <p class="reproduce">
         <span>Reproduce:</span>{' '}
-        <code>{caseCommand(view.system ?? {}, 'replay', causeFile(failure.caseFile, failure.run.plan, position))}</code>
+        <code>
+          {failure.command ??
+            caseCommand(view.system ?? {}, 'replay', causeFile(failure.caseFile, failure.run.plan, position))}
+        </code>
       </p>
     </section>
   );

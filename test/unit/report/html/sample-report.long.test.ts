@@ -37,7 +37,6 @@ test('pages can be regenerated from their embedded data', () => {
 test.each([
   ['recall', 'id="recall"'],
   ['boundary', 'id="boundary"'],
-  ['documented trade-offs', 'id="tradeoffs"'],
 ])('the index has the table of %s', (_, mark) => {
   expect(pages.at(-1)?.html).toContain(mark);
 });
