@@ -51,7 +51,7 @@ export interface Guarantee {
   /** Set if it is an instance of one of the four properties by which reports compare systems. */
   readonly property?: {
     readonly name: 'linearizability' | 'external-consistency' | 'exactly-once' | 'convergence';
-    /** What has the property, in a few words, such as `charges`. */
+    /** The subject of the property, in a few words, such as `charges`. */
     readonly of: string;
   };
   /**

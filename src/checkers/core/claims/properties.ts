@@ -32,7 +32,7 @@ export const PROPERTIES: readonly Property[] = [
 
 /** Whether a system has a property that it claims. */
 export interface PropertyResult {
-  /** What the system claims it for, such as `charges, refunds`. */
+  /** The subjects of its instances, such as `charges, refunds`. */
   readonly of: string;
   /** It holds only if every instance does. Undefined if no run checked any. */
   readonly verdict: VerdictKind | undefined;

@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { checkChoice, type ChoiceResult } from '../../../checkers/core/claims/choice.ts';
 import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
-import { listText } from '../../../history/text/plain-text.ts';
+import { countOf, listText } from '../../../history/text/plain-text.ts';
 import { VerdictMark } from '../document.tsx';
 import type { ReportView } from '../report-view.ts';
 import { heldText } from './guarantees.tsx';
@@ -97,7 +97,10 @@ function ChoiceRow({ row: { name, claim, score, measures, verdict } }: { readonl
       </td>
       <td data-label="verdict">
         <p>
-          <VerdictMark verdict={verdict} /> <span class="quiet">guarantees: {heldText(score)}</span>
+          <VerdictMark verdict={verdict} />{' '}
+          <span class="quiet">
+            guarantees: {heldText(score)} in {countOf(score.runs, 'run')}
+          </span>
         </p>
       </td>
     </tr>

@@ -88,10 +88,10 @@ function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
   );
 }
 
-/** Such as `11 of 12 held in 14 runs`, of guarantees. */
-export function heldText({ guarantees, runs }: Score): string {
-  const held = guarantees.filter(({ runs: own }) => own.holds > 0 && own.violated + own.unknown === 0).length;
-  return `${held} of ${guarantees.length} held in ${countOf(runs, 'run')}`;
+/** Such as `11 of 12 held`, of guarantees. */
+export function heldText({ guarantees }: Score): string {
+  const held = guarantees.filter(({ runs }) => runs.holds > 0 && runs.violated + runs.unknown === 0).length;
+  return `${held} of ${guarantees.length} held`;
 }
 
 /** The faults that were skipped, the caveats, and the errors of clients. */

@@ -13,7 +13,7 @@ main.index { padding-top: 0; }
 .systems .example { font-size: .78rem; margin-left: .4rem; white-space: nowrap; }
 .systems a { display: inline-block; min-height: 1.5rem; }
 @media (min-width: 48.01rem) {
-  .systems tbody th, .systems td { padding-block: .05rem; white-space: nowrap; }
+  .systems tbody th, .systems td { padding: .05rem .6rem .05rem 0; white-space: nowrap; }
   .systems small { display: block; }
   .systems tbody small { margin-top: -.4rem; }
 }
