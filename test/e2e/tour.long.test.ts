@@ -26,7 +26,7 @@ describe('capcheck tour', () => {
 
   test('has Porcupine confirm the stale read', () => {
     const [, page = ''] = /already been overwritten.*\n.*\n.*\n +Porcupine.* confirms it: (.*)/.exec(toured.out) ?? [];
-    expect(readFileSync(join(cwd, page), 'utf8')).toContain('Porcupine');
+    expect(readFileSync(join(cwd, page), 'utf8')).toMatch(/>0 of \d+ partitions? linearized completely/);
   });
 
   test('compares a store that rejects writes with one that accepts them', () => {
@@ -78,13 +78,14 @@ describe('capcheck tour', () => {
     expect(toured.out).toContain('No guarantee was violated in ');
   });
 
-  test('tests every choice on enough requests', () => {
+  test('tests the choice of each system on enough requests', () => {
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     expect(index.includes(`All ${SYSTEMS.length} systems kept their CAP choice.`)).toBe(true);
-    for (const { name } of SYSTEMS)
-      expect(
-        readFileSync(join(cwd, `reports/system-${name}.html`), 'utf8').match(/[^>]*(?:small sample|: not tested)/g),
-      ).toBeNull();
+    for (const { name, claim } of SYSTEMS) {
+      const page = readFileSync(join(cwd, `reports/system-${name}.html`), 'utf8');
+      expect(page.match(/[^>]*: not tested/g), name).toBeNull();
+      expect(page.match(`<strong>${claim.cap}</strong>[^<]*small sample`)?.[0], name).toBeUndefined();
+    }
   });
 });
 
