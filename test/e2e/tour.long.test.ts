@@ -83,7 +83,7 @@ describe('capcheck tour', () => {
     expect(index.includes(`All ${SYSTEMS.length} systems kept their CAP choice.`)).toBe(true);
     for (const { name, claim } of SYSTEMS) {
       const page = readFileSync(join(cwd, `reports/system-${name}.html`), 'utf8');
-      expect(page.match(/[^>]*: not tested/g), name).toBeNull();
+      expect(page.includes(': not tested'), name).toBe(false);
       expect(page.match(`<strong>${claim.cap}</strong>[^<]*small sample`)?.[0], name).toBeUndefined();
     }
   });
