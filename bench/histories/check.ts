@@ -1,44 +1,64 @@
-// Compares the cost of `capcheck check`, including startup and parsing, between this build and another. The builds
-// alternate, and each figure is the median over the rounds. A ratio above 1 is an improvement.
-// Run: npm run bench -- check FOLDER [rounds] [formats]   FOLDER is a checkout of another commit after `npm ci`
+// Measures whole processes, from the file to the verdict: this build, another one, and Porcupine in Go. They alternate, and
+// each figure is the median over the rounds. Requires perf, GNU time and Go.
+// Run: npm run bench -- check FOLDER [rounds] [part of a name]   FOLDER is a checkout of another commit after `npm ci`
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { COMMAND, type Used, useNode, writeLines } from '../linearizability/file.ts';
-import { generate, registers, withStaleRead } from '../linearizability/histories.ts';
+import { COMMAND } from '../linearizability/file.ts';
+import { buildPorcupine } from '../peers/porcupine/peer.ts';
 import { median } from '../support/measure.ts';
+import { type Row, ROWS } from './check-rows.ts';
 
-const [other, rounds = '5', formats = 'jsonl,edn'] = process.argv.slice(2);
+/** Porcupine needs all memory for some histories. */
+const MAX_PEER_SECONDS = 10;
+
+const [other, rounds = '5', part = ''] = process.argv.slice(2);
 if (other === undefined) throw new Error('missing directory of the other build: npm run bench -- check FOLDER');
-const commands = [join(other, 'dist/cli/main.js'), COMMAND];
+const builds = [COMMAND, join(other, 'dist/cli/main.js')];
 
-function inRounds<Result>(measure: () => Result): readonly Result[] {
-  return Array.from({ length: Number(rounds) }, measure);
+interface Usage {
+  readonly seconds: number;
+  readonly mebibytes: number;
+  readonly isStopped: boolean;
 }
 
-function compare(what: string, args: readonly string[], verdict?: string): void {
-  const pairs = inRounds(() => commands.map((command) => useNode([command, ...args])));
-  const wrong = pairs.flat().find((used) => verdict !== undefined && used.verdict !== verdict);
-  if (wrong !== undefined) throw new Error(`${what}: expected ${verdict}, found ${wrong.verdict}`);
-  const report = (figure: Exclude<keyof Used, 'verdict'>, unit: string): string => {
-    const [before = 0, now = 0] = [0, 1].map((build) => median(pairs.map((pair) => pair[build]![figure])));
-    return `${before.toFixed(0)} → ${now.toFixed(0)} ${unit}: ${(before / now).toFixed(2)}×`;
-  };
-  console.log(what.padEnd(40) + report('cpuMs', 'CPU ms').padEnd(32) + report('mebibytes', 'MiB'));
+function measure(command: readonly string[], { name, verdict }: Row): Usage {
+  const args = ['stat', '-x,', '-e', 'task-clock', 'time', '-f', 'peak %M', ...command];
+  // Extra certificates take Node longer to load than a short check.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  const { stdout, stderr, error } = spawnSync('perf', args, { encoding: 'utf8', env });
+  if (error !== undefined) throw error;
+  const isStopped = stderr.includes('terminated by signal 9');
+  if (!isStopped && /\b(holds|violated|unknown)\b/.exec(stdout)?.[1] !== verdict)
+    throw new Error(`${name}: expected ${verdict}, but ${command.join(' ')} printed:\n${stdout}${stderr}`);
+  const [millis, kibibytes] = [/([\d.]+),msec/, /peak (\d+)/].map((figure) => Number(figure.exec(stderr)![1]));
+  return { seconds: millis! / 1_000, mebibytes: kibibytes! / 1_024, isStopped };
+}
+
+function compare(row: Row, path: string, porcupine: string): readonly string[] {
+  const commands = builds.map((build) => [process.execPath, build, 'check', path, ...row.flags]);
+  if (row.model !== undefined) commands.push(['prlimit', `--cpu=${MAX_PEER_SECONDS}`, porcupine, row.model, path]);
+  const samples = commands.map((): Usage[] => []);
+  for (let round = 0; round < Number(rounds); round++)
+    for (const [i, command] of commands.entries())
+      if (samples[i]!.at(-1)?.isStopped !== true) samples[i]!.push(measure(command, row));
+  const seconds = samples.map((all) => median(all.map((usage) => usage.seconds)));
+  return samples.map((all, i) => {
+    if (all.at(-1)!.isStopped) return `stopped after ${all.at(-1)!.seconds.toFixed(0)} s`;
+    const ratio = i === 0 ? '' : ` (${(seconds[i]! / seconds[0]!).toFixed(2)}×)`;
+    return `${seconds[i]!.toFixed(2)} s${ratio}, ${median(all.map(({ mebibytes }) => mebibytes)).toFixed(0)} MiB`;
+  });
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));
 try {
-  console.log(`${'Node by itself'.padEnd(40)}${median(inRounds(() => useNode(['-e', '0']).cpuMs)).toFixed(0)} CPU ms`);
-  for (const command of ['--version', 'list']) compare(command, [command]);
-  for (const operations of [200, 1_000_000]) {
-    const holds = generate({ operations, clients: 10, seed: 1 }, registers());
-    for (const [verdict, columns] of Object.entries({ holds, violated: withStaleRead(holds) }))
-      for (const format of formats.split(',')) {
-        const path = join(folder, `history.${format}`);
-        writeLines(path, columns);
-        compare(`${operations} operations, ${format}, ${verdict}`, ['check', path, '--spec', 'register'], verdict);
-      }
+  const porcupine = buildPorcupine(folder);
+  const path = join(folder, 'history');
+  console.log('| history | this build | the other build | Porcupine |\n| --- | --: | --: | --: |');
+  for (const row of ROWS.filter(({ name }) => name.includes(part))) {
+    row.write(path);
+    console.log(`| ${[row.name, ...compare(row, path, porcupine)].join(' | ')} |`);
   }
 } finally {
   rmSync(folder, { recursive: true });

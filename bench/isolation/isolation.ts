@@ -17,7 +17,9 @@ function measure(name: string, transactions: Transactions, level: IsolationLevel
   const seconds: number[] = [];
   let reported = '';
   for (let round = 0; round < ROUNDS; round++) {
-    const measured = cpuSeconds(() => checkTransactions(transactions, { level, workload: 'list-append' }));
+    const measured = cpuSeconds(() =>
+      checkTransactions(transactions, { level, workload: 'list-append', allLevels: true }),
+    );
     const { result } = measured;
     seconds.push(measured.seconds);
     reported = result.verdict;

@@ -147,7 +147,7 @@ function ring(transactions: number, isBackward: (t: number) => boolean): History
 
 for (const level of ['monotonic-atomic-view', 'strong-session-read-atomic', 'causal'] as const)
   measure(`100,000 x 10 register operations, ${level}`, registerColumns, (registers) =>
-    checkTransactions(registers, { level, workload: 'rw-register', onlyRequested: true }),
+    checkTransactions(registers, { level, workload: 'rw-register' }),
   );
 const strictly = { level: 'strict-serializable', workload: 'list-append' } as const;
 measure(

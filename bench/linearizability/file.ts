@@ -13,7 +13,7 @@ export const COMMAND: string = fileURLToPath(packageFile('dist/cli/main.js'));
 /** Prints the process's resource usage on exit. */
 const REPORT_USAGE = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
 
-/** Writes a history of integers as JSON lines or, if the path ends in `.edn`, as Jepsen does. */
+/** Writes a history of integers as JSON lines. */
 export function writeLines(path: string, columns: Columns): void {
   const file = openSync(path, 'w');
   let lines: string[] = [];
@@ -27,11 +27,8 @@ export function writeLines(path: string, columns: Columns): void {
     const f = columns.fNames[columns.f[row]!]!;
     const value = columns.values[columns.value[row]!];
     const time = row * 1_000;
-    lines.push(
-      path.endsWith('.edn')
-        ? `{:index ${row}, :time ${time}, :type :${type}, :process ${process}, :f :${f}, :value ${value === null ? 'nil' : JSON.stringify(value)}}\n`
-        : `${JSON.stringify({ index: row, time, process, type, f, value })}\n`,
-    );
+    const key = columns.keys[columns.key[row]!];
+    lines.push(`${JSON.stringify({ index: row, time, process, type, f, value, key })}\n`);
     if (lines.length === LINES_AT_ONCE) flush();
   }
   flush();
@@ -56,7 +53,7 @@ export function checkByCommand(path: string, spec: string): Used {
  * Measures Node with these arguments, in a clean environment: extra certificates take longer to load than a short
  * command.
  */
-export function useNode(args: readonly string[]): Used {
+function useNode(args: readonly string[]): Used {
   const started = performance.now();
   const { stdout, stderr } = spawnSync(process.execPath, ['--import', REPORT_USAGE, ...args], {
     encoding: 'utf8',

@@ -7,6 +7,8 @@ export interface Load {
   readonly clients: number;
   readonly seed: number;
   readonly keys?: number;
+  /** Whether all clients use one key after another, as in Jepsen, instead of random ones. */
+  readonly rotatesKeys?: boolean;
   /** Number of calls that never return. */
   readonly crashed?: number;
   /** Calls that one more client makes in a row after 80 % of the others, on key 0. The object does not apply them. */
@@ -80,7 +82,12 @@ export function generate(load: Load, workload: Workload): Columns {
       }
       const process = idle.splice(below(idle.length), 1)[0]!;
       const crashes = ++started % crashEvery === 0;
-      const key = load.keys === undefined ? 0 : below(load.keys);
+      const key =
+        load.keys === undefined
+          ? 0
+          : load.rotatesKeys === true
+            ? Math.floor(((started - 1) * load.keys) / load.operations)
+            : below(load.keys);
       const request = workload.request(random, started);
       const call: Open = { process, request, key, crashes, isApplied: false, result: undefined };
       push(call, INVOKE, request.argument);

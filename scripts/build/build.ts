@@ -31,9 +31,7 @@ function removeOutputs(pattern: RegExp): void {
 async function bundle(): Promise<void> {
   removeOutputs(/\.(c?js|map)$/);
   const common = { absWorkingDir: ROOT, outbase: 'src', outdir: DIST, format: 'esm', platform: 'node' } as const;
-  const { command, ...programs } = PROGRAMS;
-  await build({ ...common, entryPoints: [sourceOf(command)] });
-  const entries = [...Object.values(publicEntries()), ...Object.values(programs), ...STORE_NAMES.map(storeEntry)];
+  const entries = [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)];
   // The nodes of a test load these at each start, so they must not import the shared chunk.
   const runsOnNodes = (entry: string): boolean =>
     entry === 'api/runtime' || entry.startsWith('hosts/guest/') || entry === PROGRAMS.tlsFront;

@@ -1,4 +1,6 @@
-// The build adds this import to every module, so that the modules of the stable entry form one chunk. Otherwise they
-// form more than a hundred, and Node takes a millisecond for each, in every thread.
-// oxlint-disable-next-line import/no-unassigned-import
-import '../../src/api/index.ts';
+// The build adds these imports to every module, so that the code of a small `check` forms one chunk. Otherwise it forms
+// dozens, and Node takes a millisecond for each. Nearly every other command and thread needs most of that code too.
+/* oxlint-disable import/no-unassigned-import -- the imports exist for the bundler */
+import '../../src/cli/bind-command.ts';
+import '../../src/cli/commands/check.ts';
+import '../../src/history/json/read-jsonl.ts';

@@ -1,6 +1,18 @@
 #!/usr/bin/env node
-import { extname } from 'node:path';
+import { guardExitCode } from '../report/guard-exit-code.ts';
+import { processTerminal } from '../report/terminal.ts';
+import { entryFile } from '../support/package-files.ts';
+import { onSlowStep } from '../support/slow-steps.ts';
 
-// This applies only to modules that are loaded later. So this file imports none, and the build bundles nothing into it.
+// This applies to the modules that are loaded later, such as the models. For the shared chunk too, which takes longer than
+// a small check, run Node with --enable-source-maps.
 process.setSourceMapsEnabled(true);
-await import(new URL(`start${extname(import.meta.url)}`, import.meta.url).href);
+
+const argv = process.argv.slice(2);
+const terminal = processTerminal();
+onSlowStep((line) => terminal.err(`${line}\n`));
+await guardExitCode(terminal, argv, async () => {
+  // Imported here, so that the guard also covers errors of loading.
+  const { runCli } = await import('./run-cli.ts');
+  return runCli(argv, terminal, entryFile('models/index'));
+});

@@ -106,16 +106,19 @@ export async function buildProgram(
     )
     .version(readManifest().version)
     .addHelpText('after', HELP)
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .exitOverride()
     .configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => undefined });
   const all = Object.entries(GROUPS).flatMap(([group, entries]) =>
     Object.entries(entries).map(([name, entry]) => ({ ...entry, name, group })),
   );
   const requested = all.filter(({ name }) => name === first);
-  const isVersion = first === '--version' || first === '-V';
-  for (const { name, group, summary, load } of requested.length > 0 || isVersion ? requested : all) {
+  const needsOnlySummaries = ['--version', '-V', '--help', '-h'].includes(first ?? '');
+  for (const { name, group, summary, load } of requested.length > 0 ? requested : all) {
+    const command = program.command(name).helpGroup(group).summary(summary);
+    if (needsOnlySummaries) continue;
     const [definition, { describeCommand, invoke }] = await Promise.all([load(), import('./bind-command.ts')]);
-    const command = describeCommand(program.command(name).helpGroup(group).summary(summary), definition);
+    describeCommand(command, definition);
     command.action(async () => exit(await invoke(command, definition, terminal, { bundled, programArgs })));
   }
   return program.commandsGroup('Help:').helpCommand(true);

@@ -7,7 +7,8 @@ export const NESTING_LIMIT = 500;
  * Text that is equal for two values exactly if they are equal: JSON with sorted object keys. Strings are quoted, so `1`
  * and `"1"` differ. Integers beyond 2^53 are exact if they are `bigint`; a small `bigint` equals its number.
  *
- * @throws HistoryError for a value nested deeper than `NESTING_LIMIT`, or one that is not data (a function, a symbol)
+ * @throws HistoryError for a value nested deeper than `NESTING_LIMIT`, or one that is not data (a function, a symbol, or an
+ *   instance of a class without `toJSON`)
  */
 export function canonicalText(value: unknown, depth = 0): string {
   if (typeof value === 'string') return JSON.stringify(value);
@@ -19,19 +20,29 @@ export function canonicalText(value: unknown, depth = 0): string {
   if (depth >= NESTING_LIMIT)
     throw new HistoryError(`a value nests deeper than ${NESTING_LIMIT} levels`, { field: 'value' });
   if (Array.isArray(value)) return `[${value.map((item) => canonicalText(item, depth + 1)).join(',')}]`;
-  // A custom spec may use these as states, and they have no fields to compare.
-  if (value instanceof Map || value instanceof Set)
-    return `#{${[...(value as Iterable<unknown>)]
-      .map((item) => canonicalText(item, depth + 1))
-      .sort()
-      .join(',')}}`;
+  if (!isPlainObject(value)) return textOfInstance(value, depth);
   let fields = '';
   for (const key of Object.keys(value).sort()) {
-    const item = (value as Readonly<Record<string, unknown>>)[key];
+    const item = value[key];
     if (item !== undefined)
       fields += `${fields === '' ? '' : ','}${JSON.stringify(key)}:${canonicalText(item, depth + 1)}`;
   }
   return `{${fields}}`;
+}
+
+/** Histories that a program builds may contain instances. Their fields do not show their content, which may be private. */
+function textOfInstance(value: object, depth: number): string {
+  const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  const inner = (item: unknown): string => canonicalText(item, depth + 1);
+  if (type === 'Map' || type === 'Set')
+    return `#${type}{${[...(value as Iterable<unknown>)].map(inner).sort().join(',')}}`;
+  if (ArrayBuffer.isView(value))
+    return `#${type}[${new Uint8Array(value.buffer, value.byteOffset, value.byteLength).join(',')}]`;
+  if ('toJSON' in value && typeof value.toJSON === 'function') return `#${type}(${inner(value.toJSON())})`;
+  throw new HistoryError(
+    `cannot compare an instance of ${value.constructor.name}; record plain data, or give the class a toJSON method`,
+    { field: 'value' },
+  );
 }
 
 /** Compares values in a total order: numbers by size, then everything else by canonical text. */
@@ -105,7 +116,8 @@ export function narrow(value: bigint): bigint | number {
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
+  // Each realm has an `Object.prototype` of its own.
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
 /** Sets an own property of any name. An assignment to `__proto__` would not create one. */
@@ -125,7 +137,9 @@ function canonicalScalar(value: unknown): unknown {
   return value ?? null;
 }
 
-/** A `Map` key under which equal JSON values are equal: primitives as they are, all else as canonical text. */
+/** A `Map` key under which equal JSON values are equal: most primitives as they are, all else as canonical text. */
 export function identityOf(value: unknown): unknown {
-  return typeof value === 'object' && value !== null ? canonicalText(value) : value;
+  // A string such as `[1]` must differ from the text of the list.
+  const needsText = typeof value === 'string' ? /^["#[{]/.test(value) : typeof value === 'object' && value !== null;
+  return needsText ? canonicalText(value) : value;
 }

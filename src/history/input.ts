@@ -25,6 +25,8 @@ export interface ReadOptions extends Conversion {
   readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
   /** Called with each field of a client's operation that only some checks read, such as `final?` or `commitTimestamp`. */
   readonly onOtherField?: (name: string) => void;
+  /** Called with what a verdict must assume if the file may be incomplete: it has a gap in its indices, or ends within a line. */
+  readonly onIncomplete?: (assumption: string) => void;
   /** Called with the outcomes of all operations, each time that the whole file has been read. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
   /** Makes those outcomes detailed enough to find each longer period without answers. */
@@ -108,6 +110,22 @@ export interface Input {
 /** Formats that do not define the unit of their times. */
 const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'edn'];
 
+/** Formats in which the beginning of a line may be a valid line. */
+const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
+const NEWLINE = 10;
+
+async function* watchEnd(
+  chunks: AsyncIterable<Uint8Array>,
+  onIncomplete: (assumption: string) => void,
+): AsyncGenerator<Uint8Array> {
+  let lastByte = NEWLINE;
+  for await (const chunk of chunks) {
+    lastByte = chunk.at(-1) ?? lastByte;
+    yield chunk;
+  }
+  if (lastByte !== NEWLINE) onIncomplete('the last line is not truncated, although its newline is missing');
+}
+
 /** Detects the format and the unit of time. Closes the source if that fails. */
 export async function inputOf({ size, head, chunks, close }: OpenedSource, options: ReadOptions): Promise<Input> {
   try {
@@ -115,14 +133,15 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
     const hasFreeUnit = FORMATS_WITHOUT_UNIT.includes(format);
     if (!hasFreeUnit && options.timeUnit !== undefined)
       throw new HistoryError(`--time-unit (\`timeUnit\`) does not apply to the format ${format}`);
-    const { renumber = true, independent = false, onOtherField } = options;
-    const intake = new Intake({ renumber, independent, onOtherField });
+    const { renumber = true, independent = false, onOtherField, onIncomplete } = options;
+    const intake = new Intake({ renumber, independent, onOtherField, onIncomplete });
     const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head) : [];
     const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
     const needsConversion =
       options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || isForeign(sample);
     const lines = needsConversion ? undefined : await lineFormat(format, head);
-    return { size, head, format, chunks, intake, conversion: { ...options, timeUnit }, lines };
+    const watched = onIncomplete && FORMATS_WITH_OPEN_LINES.includes(format) ? watchEnd(chunks, onIncomplete) : chunks;
+    return { size, head, format, chunks: watched, intake, conversion: { ...options, timeUnit }, lines };
   } catch (error) {
     await close();
     throw error;

@@ -1,4 +1,5 @@
 import { isPlainObject, setOwn } from './canonical.ts';
+import { isNemesis } from './fault-names.ts';
 import { HistoryError, show } from './history-error.ts';
 import type { Operation, Process } from './operation.generated.ts';
 import { codeOfType, INFO, INVOKE, splitPair } from './operation.ts';
@@ -13,6 +14,8 @@ interface IntakeOptions {
   readonly independent: boolean;
   /** Called with each field of a client's operation that only some checks read, such as `final?`. */
   readonly onOtherField?: ((name: string) => void) | undefined;
+  /** See `ReadOptions.onIncomplete`. */
+  readonly onIncomplete?: ((assumption: string) => void) | undefined;
 }
 
 /** The fields that all checks honour or refuse, and those that say where and how an operation ran. */
@@ -31,11 +34,11 @@ export class Intake {
   #anonymous: number | undefined;
   #anonymousCount = 0;
 
-  constructor({ renumber, independent, onOtherField }: IntakeOptions) {
+  constructor({ renumber, independent, onOtherField, onIncomplete }: IntakeOptions) {
     this.#onOtherField = onOtherField;
     this.renumber = renumber;
     this.independent = independent;
-    this.sequence = new Sequence(renumber);
+    this.sequence = new Sequence(renumber, onIncomplete);
   }
 
   /** @throws HistoryError without file and line, for a field that violates the schema or the order of the history */
@@ -55,7 +58,11 @@ export class Intake {
     } else if (this.#isClient(process, type)) {
       operation['client'] ??= process;
       operation.process = this.#renumbering.rename(process, codeOfType(type));
-    }
+    } else if (this.renumber && type !== 'info' && !isNemesis(process))
+      throw new HistoryError(
+        `process ${show(process)} completes (${type}) without an invocation; a client must have the same name or number in both, and other processes record the type info`,
+        { field: 'process' },
+      );
     if (typeof operation.process === 'number') this.#inspectOtherFields(operation);
     const pair = this.independent ? splitPair(operation) : undefined;
     if (pair !== undefined) [operation['key'], operation.value] = pair;
@@ -151,8 +158,10 @@ export class Sequence {
   #beforeRestart = -Infinity;
   #timed = false;
   #length = 0;
+  #onFirstGap: IntakeOptions['onIncomplete'];
 
-  constructor(approximate: boolean) {
+  constructor(approximate: boolean, onFirstGap?: IntakeOptions['onIncomplete']) {
+    this.#onFirstGap = onFirstGap;
     this.#approximate = approximate;
   }
 
@@ -198,6 +207,10 @@ export class Sequence {
     if (index < next)
       throw new HistoryError(`${index} comes after ${this.#index}; expected ${next}${hint}`, { field: 'index' });
     if (!this.#approximate) throw new HistoryError(`${index} leaves a gap; expected ${next}`, { field: 'index' });
+    // Some tools count from 1.
+    if (index === 1) return;
+    this.#onFirstGap?.(`no operation is missing, although the indices have a gap before ${index}`);
+    this.#onFirstGap = undefined;
   }
 
   /**

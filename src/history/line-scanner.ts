@@ -1,9 +1,9 @@
-import { viewOf } from './bytes.ts';
 import { INVOKE, OPERATION_TYPES } from './operation.ts';
 
 const [NEWLINE, CARRIAGE_RETURN] = [10, 13];
 const [SPACE, QUOTE, MINUS, ZERO, NINE, SEMICOLON] = [32, 34, 45, 48, 57, 59];
 const [OPEN_BRACKET, BACKSLASH, CLOSE_BRACKET, LETTER_N, ASCII_END] = [91, 92, 93, 110, 128];
+const [COMMA, OPEN_BRACE, CLOSE_BRACE] = [44, 123, 125];
 /** Integers with at most this many digits are exact as numbers. */
 const DIGIT_LIMIT = 15;
 
@@ -17,6 +17,21 @@ export interface ScannedValue {
   start: number;
   end: number;
 }
+
+/** How a format writes the parts of a line. */
+interface Notation {
+  /** The text before the content of a field. */
+  field(name: string): string;
+  type(name: string): string;
+  readonly null: string;
+  /** The character between the items of an array. */
+  readonly separator: string;
+}
+
+/** A bit for each field that a scanner reads, in ascending order. */
+export const FIELD = { f: 1, type: 2, value: 4, process: 8, index: 16, time: 32, key: 64, node: 128 } as const;
+const FIELD_NAMES = Object.keys(FIELD);
+const REQUIRED_FIELDS = FIELD.f | FIELD.type | FIELD.value | FIELD.process;
 
 /**
  * Reads a typical line of a format byte by byte and without objects. It rejects every other line, valid or not, and
@@ -37,37 +52,39 @@ export abstract class LineScanner {
   readonly pairs: boolean;
   readonly key: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
   readonly value: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
+  readonly node: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
+  /** The bits of the fields that the line has. */
+  fields = 0;
   protected bytes: Uint8Array = new Uint8Array(0);
   /** The integer that was read last. */
   protected integer = 0;
   readonly #types: readonly Literal[];
+  readonly #names: readonly Literal[];
+  /** For each place in a line, the name that it had last. */
+  readonly #lastNames = new Uint8Array(FIELD_NAMES.length);
   readonly #nothing: Literal;
   readonly #separator: number;
-  #view: DataView = new DataView(new ArrayBuffer(0));
 
-  /**
-   * @param types see `typeLiterals`
-   * @param nothing how the format writes null
-   * @param separator the byte between the items of an array
-   */
-  constructor(pairs: boolean, types: readonly Literal[], nothing: Literal, separator: number) {
+  constructor(pairs: boolean, notation: Notation) {
     this.pairs = pairs;
-    this.#types = types;
-    this.#nothing = nothing;
-    this.#separator = separator;
+    this.#names = FIELD_NAMES.map((name) => literal(notation.field(name)));
+    this.#types = OPERATION_TYPES.map((name) => literal(notation.type(name)));
+    this.#nothing = literal(notation.null);
+    this.#separator = notation.separator.charCodeAt(0);
   }
 
   /** Sets the bytes that contain the next lines. */
   open(bytes: Uint8Array): void {
     this.bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
   /** Reads a usual line into the fields, and returns the start of the next. Finding its end first would be 10 % slower. */
   scan(start: number): number {
     const { bytes } = this;
-    let end = this.readOperation(start);
-    if (end === NO_MATCH) return NO_MATCH;
+    this.fields = 0;
+    this.index = this.time = -1;
+    let end = this.#readOperation(start);
+    if (end === NO_MATCH || (this.fields & REQUIRED_FIELDS) !== REQUIRED_FIELDS) return NO_MATCH;
     if (bytes[end] === CARRIAGE_RETURN) end++;
     return end === bytes.length || bytes[end] === NEWLINE ? end + 1 : NO_MATCH;
   }
@@ -81,27 +98,63 @@ export abstract class LineScanner {
     return end !== NO_MATCH && this.bytes[end] === CLOSE_BRACKET ? [first, this.integer] : undefined;
   }
 
-  protected abstract readOperation(start: number): number;
-
-  protected skip({ length, text }: Literal, position: number): number {
+  /** Reads fields in any order. Those of a file nearly always have the same one, so each search begins at the last match. */
+  #readOperation(start: number): number {
     const { bytes } = this;
-    for (let i = 0; i < length; i++) if (bytes[position + i] !== text[i]) return NO_MATCH;
-    return position + length;
+    if (bytes[start] !== OPEN_BRACE) return NO_MATCH;
+    for (let position = start + 1, place = 0; place < FIELD_NAMES.length; place++) {
+      let name = this.#lastNames[place]!;
+      let content = this.#skip(this.#names[name]!, position);
+      if (content === NO_MATCH) {
+        name = this.#findName(position);
+        if (name === NO_MATCH) return NO_MATCH;
+        this.#lastNames[place] = name;
+        content = position + this.#names[name]!.length;
+      }
+      position = this.#readField(1 << name, bytes[content] === SPACE ? content + 1 : content);
+      if (position === NO_MATCH) return NO_MATCH;
+      const next = bytes[position++];
+      if (next === CLOSE_BRACE) return position;
+      if (next !== COMMA && next !== this.#separator) return NO_MATCH;
+      if (bytes[position] === SPACE) position++;
+    }
+    return NO_MATCH;
   }
 
-  /** `skip` for 8 to 16 bytes, in two comparisons. */
-  protected skipLong({ length, first, last }: Literal, position: number): number {
-    const end = position + length;
-    const view = this.#view;
-    const isThere =
-      end <= this.bytes.length && view.getFloat64(position, true) === first && view.getFloat64(end - 8, true) === last;
-    return isThere ? end : NO_MATCH;
+  #findName(position: number): number {
+    return this.#names.findIndex((name) => this.#skip(name, position) !== NO_MATCH);
   }
 
-  protected readType(position: number): number {
+  /** Reads the name of an operation into `fStart` and `fEnd`. */
+  protected abstract readName(position: number): number;
+
+  /** Reads the content of a field, given by its bit. A repeated field is left to the parser. */
+  #readField(field: number, position: number): number {
+    if ((this.fields & field) !== 0) return NO_MATCH;
+    this.fields |= field;
+    if (field === FIELD.f) return this.readName(position);
+    if (field === FIELD.type) return this.#readType(position);
+    if (field === FIELD.value) return this.#readContent(position);
+    if (field === FIELD.key) return this.pairs ? NO_MATCH : this.readValue(position, this.key);
+    if (field === FIELD.node)
+      return this.bytes[position] === OPEN_BRACKET ? NO_MATCH : this.readValue(position, this.node);
+    const end = this.readInteger(position);
+    if (field === FIELD.process) this.process = this.integer;
+    else if (this.integer < 0) return NO_MATCH;
+    else if (field === FIELD.index) this.index = this.integer;
+    else this.time = this.integer;
+    return end;
+  }
+
+  #skip(text: Literal, position: number): number {
+    const { bytes } = this;
+    for (let i = 0; i < text.length; i++) if (bytes[position + i] !== text[i]) return NO_MATCH;
+    return position + text.length;
+  }
+
+  #readType(position: number): number {
     for (let type = 0; type < this.#types.length; type++) {
-      const name = this.#types[type]!;
-      const end = name.length < 8 ? this.skip(name, position) : this.skipLong(name, position);
+      const end = this.#skip(this.#types[type]!, position);
       if (end === NO_MATCH) continue;
       this.type = type;
       return end;
@@ -138,7 +191,7 @@ export abstract class LineScanner {
   }
 
   /** The value of a line: a pair if pairs are split. */
-  protected readContent(position: number): number {
+  #readContent(position: number): number {
     if (!this.pairs) return this.readValue(position, this.value);
     if (this.bytes[position] !== OPEN_BRACKET) return NO_MATCH;
     const separator = this.readValue(position + 1, this.key);
@@ -151,7 +204,7 @@ export abstract class LineScanner {
     const first = this.bytes[position]!;
     if (first === LETTER_N) {
       into.kind = 'null';
-      return this.skip(this.#nothing, position);
+      return this.#skip(this.#nothing, position);
     }
     if (first === QUOTE) {
       into.kind = 'string';
@@ -188,22 +241,9 @@ export abstract class LineScanner {
   }
 }
 
-/** A string to match. */
-export interface Literal {
-  readonly length: number;
-  readonly text: Uint8Array;
-  /** The first and the last eight bytes of a long one, as numbers. Those of printable ASCII are never zero or NaN. */
-  readonly first: number;
-  readonly last: number;
-}
+/** The bytes of a string to match. */
+type Literal = Uint8Array;
 
-export function literal(ascii: string): Literal {
-  const text = new TextEncoder().encode(ascii.padEnd(8));
-  const view = viewOf(text);
-  return { length: ascii.length, text, first: view.getFloat64(0, true), last: view.getFloat64(text.length - 8, true) };
-}
-
-/** The names of the types by their codes, each with the text that follows it in a line. */
-export function typeLiterals(following: string): readonly Literal[] {
-  return OPERATION_TYPES.map((type) => literal(type + following));
+function literal(ascii: string): Literal {
+  return new TextEncoder().encode(ascii);
 }

@@ -4,6 +4,7 @@ import { HistoryError, type HistoryPlace } from './history-error.ts';
 const NEWLINE = 10;
 const OPERATION_LIMIT_MEBIBYTES = 32;
 const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
+const LENIENT_UTF8 = new TextDecoder();
 
 /** Whole lines of a file. `ended` is false for a last line without a newline, which may be truncated. */
 interface LineBlock {
@@ -55,10 +56,14 @@ export async function forEachLine(
 ): Promise<void> {
   let line = 0;
   for await (const { bytes, ended } of lineBlocks(chunks)) {
+    // In ASCII, each byte is a character, so one call of the decoder serves all lines.
+    const block = LENIENT_UTF8.decode(bytes);
+    const isAscii = block.length === bytes.length && !block.includes('\uFFFD');
     for (let start = 0; start < bytes.length;) {
-      const newline = bytes.indexOf(NEWLINE, start);
+      const newline = isAscii ? block.indexOf('\n', start) : bytes.indexOf(NEWLINE, start);
       const end = newline < 0 ? bytes.length : newline;
-      const text = decodeLine(bytes, start, end, ++line);
+      line++;
+      const text = isAscii ? block.slice(start, end).trim() : decodeLine(bytes, start, end, line);
       if (text !== '') take(text, line, ended);
       start = end + 1;
     }

@@ -2,7 +2,7 @@ import { ValueTable } from './canonical.ts';
 import type { ColumnsBuilder } from './columns.ts';
 import { locate } from './history-error.ts';
 import type { Intake } from './intake.ts';
-import { type LineScanner, NO_MATCH, type ScannedValue } from './line-scanner.ts';
+import { FIELD, type LineScanner, NO_MATCH, type ScannedValue } from './line-scanner.ts';
 import type { Operation } from './operation.generated.ts';
 import type { OutcomeLog } from './outcome-log.ts';
 import { decodeLine, lineBlocks } from './lines.ts';
@@ -121,17 +121,20 @@ export class RowReader implements UsualLines {
     const { kind, integer } = scanner.value;
     const isPlain = kind === 'null' || kind === 'integer';
     if (!isPlain && !this.#values.take(this.#bytes, scanner.value)) return NO_MATCH;
-    if (scanner.pairs && !this.#keys.take(this.#bytes, scanner.key)) return NO_MATCH;
+    const hasKey = scanner.pairs || (scanner.fields & FIELD.key) !== 0;
+    if (hasKey && !this.#keys.take(this.#bytes, scanner.key)) return NO_MATCH;
     const index = this.#intake.sequence.advance(scanner.index, scanner.time, scanner.type);
     const builder = this.#builder;
     const client = this.#intake.nameClient(scanner.process, scanner.type);
     const process = builder.processes.idOf(client);
     const f = this.#fs.idOf(this.#bytes, scanner.fStart, scanner.fEnd);
-    const key = scanner.pairs ? this.#keys.id() : -1;
+    const key = hasKey ? this.#keys.id() : -1;
     const value = kind === 'null' ? 0 : isPlain ? builder.values.idOf(integer) : this.#values.id();
     builder.pushRow(index, process, scanner.type, f, value, key);
     const time = this.#intake.sequence.lastTime ?? index;
-    this.#outcomes?.pushRow(index, time, client, scanner.type, builder.fs.values[f] as string, scanner.process);
+    const name = builder.fs.values[f] as string;
+    const node = (scanner.fields & FIELD.node) === 0 ? undefined : scalarOf(this.#bytes, scanner.node);
+    this.#outcomes?.pushRow(index, time, client, scanner.type, name, scanner.process, undefined, node);
     return next;
   }
 }
@@ -170,7 +173,8 @@ export class OperationReader implements UsualLines {
     if (next === NO_MATCH && !independent) next = (this.#scanner = this.#plain).scan(start);
     if (next === NO_MATCH) return NO_MATCH;
     const scanner = this.#scanner;
-    const key = scanner.pairs ? this.#valueOf(scanner.key) : null;
+    const hasKeyField = (scanner.fields & FIELD.key) !== 0;
+    const key = scanner.pairs || hasKeyField ? this.#valueOf(scanner.key) : null;
     const value = this.#valueOf(scanner.value);
     if (key === undefined || value === undefined) return NO_MATCH;
     const index = sequence.advance(scanner.index, scanner.time, scanner.type);
@@ -183,24 +187,29 @@ export class OperationReader implements UsualLines {
       value: scanner.pairs && !independent ? [key, value] : value,
     };
     if (operation.process !== scanner.process) operation['client'] = `client ${scanner.process}`;
-    if (independent) operation['key'] = key;
+    if (independent || hasKeyField) operation['key'] = key;
+    if ((scanner.fields & FIELD.node) !== 0) operation['node'] = scalarOf(this.#bytes, scanner.node);
     this.#take(operation, line);
     return next;
   }
 
   /** Undefined if the text cannot be parsed. */
-  #valueOf({ kind, integer, start, end }: ScannedValue): unknown {
-    if (kind === 'integer') return integer;
-    if (kind === 'null') return null;
-    const pair = kind === 'array' ? this.#scanner.integerPairAt(start) : undefined;
-    if (pair !== undefined) return pair;
-    const text = this.#bytes.toString('latin1', start, end);
+  #valueOf(value: ScannedValue): unknown {
+    if (value.kind !== 'array') return scalarOf(this.#bytes, value);
     try {
-      return kind === 'string' ? text : this.#parse(text);
+      return (
+        this.#scanner.integerPairAt(value.start) ?? this.#parse(this.#bytes.toString('latin1', value.start, value.end))
+      );
     } catch {
       return undefined;
     }
   }
+}
+
+/** A scanned value that is no array. */
+function scalarOf(bytes: Buffer, { kind, integer, start, end }: ScannedValue): number | string | null {
+  if (kind === 'null') return null;
+  return kind === 'integer' ? integer : bytes.toString('latin1', start, end);
 }
 
 /** Maximum number of cached array texts. The cache is cleared when it is full. */
@@ -221,13 +230,11 @@ class ScannedIds {
   }
 
   /** Reads a value without changing the table. Returns false if its text can't be parsed. */
-  take(bytes: Buffer, { kind, integer, start, end }: ScannedValue): boolean {
+  take(bytes: Buffer, value: ScannedValue): boolean {
     this.#text = '';
     this.#known = undefined;
-    if (kind === 'null') this.#parsed = null;
-    else if (kind === 'integer') this.#parsed = integer;
-    else if (kind === 'string') this.#parsed = bytes.toString('latin1', start, end);
-    else return this.#takeArray(bytes.toString('latin1', start, end));
+    if (value.kind === 'array') return this.#takeArray(bytes.toString('latin1', value.start, value.end));
+    this.#parsed = scalarOf(bytes, value);
     return true;
   }
 

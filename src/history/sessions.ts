@@ -1,11 +1,11 @@
 import { allBytes, viewOf } from './bytes.ts';
-import { isPlainObject, narrow } from './canonical.ts';
+import { isPlainObject } from './canonical.ts';
 import { DBCOP_PARAMETERS, type RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { readJson } from './json/read-json.ts';
 import { forEachLine } from './lines.ts';
 
-type MicroOperation = readonly [f: string, key: unknown, value: unknown];
+type MicroOperation = [f: string, key: unknown, value: unknown];
 
 interface Transaction {
   readonly session: number;
@@ -20,37 +20,43 @@ interface Transaction {
  */
 function emitTransactions(transactions: Iterable<Transaction>, sink: RecordSink): void {
   const all = [...transactions].filter(({ steps }) => steps.length > 0);
-  const written = new Set(
-    all.flatMap(({ steps }) => steps.filter(([f, , value]) => f === 'w' && value === 0).map(([, key]) => key)),
-  );
-  const read = ([f, key, value]: MicroOperation): MicroOperation => [
-    f,
-    key,
-    f === 'r' && value === 0 && !written.has(key) ? null : value,
-  ];
+  const zeros = all.flatMap(({ steps }) => steps.filter((step) => step[2] === 0));
+  const written = new Set(zeros.filter(([f]) => f === 'w').map(([, key]) => key));
+  for (const step of zeros) if (!written.has(step[1])) step[2] = null;
   for (const { session, line, steps, isCommitted } of all)
-    sink({ process: session, type: isCommitted ? 'ok' : 'fail', f: 'txn', value: steps.map(read) }, line);
+    sink({ process: session, type: isCommitted ? 'ok' : 'fail', f: 'txn', value: steps }, line);
 }
 
 function integerOf(digits: string | bigint): number | bigint {
-  return narrow(BigInt(digits));
+  const number = Number(digits);
+  return Number.isSafeInteger(number) ? number : BigInt(digits);
 }
 
-const PLUME = /^([rw])\((\d+),\s*(\d+),\s*(\d+),\s*(\d+)\)$/;
+const PLUME = /^([rw])\((\d+),\s*(\d+),\s*(\d+,\s*(?:\d+|-1))\)$/;
 
 /**
  * Reads the text format of Plume and PolySI: `r(key,value,session,transaction)` or `w(…)`, one operation on each line.
+ * The transaction -1 stands for all aborted ones.
  */
 export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const transactions = new Map<string, Transaction>();
+  const transactionOf = (name: string, line: number): Transaction => {
+    const [session, number] = name.split(',').map((digits) => digits.trim());
+    const isCommitted = number !== '-1';
+    const key = isCommitted ? `${session} ${number}` : `aborted ${line}`;
+    const known = transactions.get(key) ?? { session: Number(session), line, steps: [], isCommitted };
+    transactions.set(key, known);
+    return known;
+  };
+  // The lines of a transaction are usually adjacent.
+  let last: { readonly name: string; readonly transaction: Transaction } | undefined;
   await forEachLine(chunks, (text, line) => {
-    const [, f, key, value, session, number] = PLUME.exec(text) ?? [];
-    if (f === undefined)
+    const match = PLUME.exec(text);
+    if (match === null)
       throw new HistoryError('invalid line; expected r(key,value,session,transaction) or w(…)', { line });
-    const name = `${session} ${number}`;
-    const known = transactions.get(name) ?? { session: Number(session), line, steps: [], isCommitted: true };
-    transactions.set(name, known);
-    known.steps.push([f, integerOf(key!), integerOf(value!)]);
+    const name = match[4]!;
+    if (last?.name !== name || !last.transaction.isCommitted) last = { name, transaction: transactionOf(name, line) };
+    last.transaction.steps.push([match[1]!, integerOf(match[2]!), integerOf(match[3]!)]);
   });
   emitTransactions(transactions.values(), sink);
 }

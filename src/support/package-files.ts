@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 /** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
 export const PROGRAMS = {
   command: 'cli/main',
-  commandStart: 'cli/start',
   testProcess: 'report/run/test-process',
   batchWorker: 'search/engine/batch-worker',
   partWorker: 'search/parallel-check/part-worker',

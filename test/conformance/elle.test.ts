@@ -86,14 +86,14 @@ describe.skipIf(missing !== undefined)(`histories in shorthand with the verdicts
 describe.skipIf(missing !== undefined)(`histories of Elle in files${reason}`, () => {
   it('paper-example: G-single at strict serializable, and nothing stronger is violated', async () => {
     const history = await readPairs('paper-example.edn');
-    const verdict = checkIsolation(history, { level: 'strict-serializable', workload: 'list-append' });
+    const verdict = checkIsolation(history, { level: 'strict-serializable', workload: 'list-append', allLevels: true });
     expect(verdict.verdict === 'violated' && verdict.anomalies[0]).toMatchObject({ kind: 'G-single' });
     expect('levels' in verdict && verdict.levels.refuted).not.toContain('read-committed');
   });
 
   it('si-without-g-single: only G2-item, so repeatable read is violated and snapshot isolation is not', async () => {
     const history = await readPairs('si-without-g-single.edn');
-    const verdict = checkIsolation(history, { level: 'serializable', workload: 'list-append' });
+    const verdict = checkIsolation(history, { level: 'serializable', workload: 'list-append', allLevels: true });
     expect(verdict.verdict === 'violated' && new Set(verdict.anomalies.map(({ kind }) => kind))).toEqual(
       new Set(['G2-item']),
     );

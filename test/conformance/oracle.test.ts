@@ -67,7 +67,7 @@ describe.skipIf(missing !== undefined)(`random small histories with decided trut
     const truthOf = new Map(truths.filter((truth) => truth.kind === kind).map((truth) => [truth.id, truth]));
     const histories = new Map(cases.map(({ id, history }) => [id, new History(history)]));
     const check = memoized((id: string, level: string) =>
-      checkIsolation(histories.get(Number(id))!, { level: level as IsolationLevel, workload }),
+      checkIsolation(histories.get(Number(id))!, { level: level as IsolationLevel, workload, allLevels: true }),
     );
 
     it(`${workload}: serializable and strict serializable are decided as the truth has them`, () => {

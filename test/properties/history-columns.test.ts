@@ -97,6 +97,7 @@ const lineWith = (values: readonly string[]) =>
       'order',
       'error',
       'key',
+      'key and node',
       'value twice',
       'return',
       'blank line',
@@ -129,6 +130,8 @@ function textOf(lines: readonly Line[]): string {
       if (layout === 'order') return `${start},"value":${value},"f":"${f}"}\n`;
       if (layout === 'error') return `${start},"f":"${f}","value":${value},"error":"x"}\n`;
       if (layout === 'key') return `${start},"f":"${f}","value":${value},"key":${Number(client) === 1 ? 1 : 0}}\n`;
+      if (layout === 'key and node')
+        return `${start}, "key": ${value}, "node": "n1", "f": "${f}", "value": ${value}}\n`;
       if (layout === 'value twice') return `${start},"f":"${f}","value":77,"value":${value}}\n`;
       const end = layout === 'return' ? '\r\n' : layout === 'blank line' ? '\n\n' : '\n';
       return `${start},"f":"${f}","value":${value}}${end}`;

@@ -41,7 +41,6 @@ it.each([
       level,
       workload,
       ...(initial !== null && { initial: () => initial }),
-      onlyRequested: true,
     });
     for (const { text, anomaly } of textsOf(verdict)) {
       expect(findFalseClaim(history, text, anomaly), `seed ${seed}: ${text}`).toBeUndefined();

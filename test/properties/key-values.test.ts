@@ -18,7 +18,7 @@ it('deletes, counters, comparisons, ranges and predicates agree with brute force
   for (const seed of seeds(HISTORIES, 0)) {
     const history = randomKeyValues(seed);
     for (const level of levels.filter((_, i) => (i + seed) % STRIDE === 0)) {
-      const { verdict } = checkIsolation(history, { level, workload: 'key-value', onlyRequested: true });
+      const { verdict } = checkIsolation(history, { level, workload: 'key-value' });
       const isAllowed = allowsKeyValues(history, level);
       if (!isAllowed) refuted.add(level);
       expect([seed, level, verdict === 'vacuous' ? 'holds' : verdict]).toEqual([

@@ -97,7 +97,7 @@ test('scans with limits, directions, composite keys and initial rows agree with 
     const transactions = randomTransactions(random, table);
     const names = keys.map((key) => (typeof key === 'string' ? key : JSON.stringify(key)));
     const initial = Object.fromEntries(names.flatMap((name, key) => (table[key] === null ? [] : [[name, 0]])));
-    const options = { level: 'serializable', workload: 'key-value', initial, onlyRequested: true } as const;
+    const options = { level: 'serializable', workload: 'key-value', initial } as const;
     const { verdict } = checkIsolation(historyFrom(recordsOf(transactions, keys)), options);
     expect(verdict === 'violated', `seed ${seed}: ${verdict}`).toBe(!isSerializable(table, transactions));
     if (verdict === 'violated') violations++;

@@ -32,7 +32,7 @@ describe('workload checkers', () => {
           a.every((saw, k) => !saw || b[k] === true);
         const forked = reads.some((a) => reads.some((b) => !within(a, b) && !within(b, a)));
         expect(checkLongFork(history).verdict === 'violated').toBe(forked);
-        const prefix = checkIsolation(history, { level: 'prefix', workload: 'rw-register', onlyRequested: true });
+        const prefix = checkIsolation(history, { level: 'prefix', workload: 'rw-register' });
         expect(prefix.verdict === 'violated').toBe(forked);
       }),
       { numRuns: 150 },

@@ -42,7 +42,13 @@ func main() {
 	repeat := flag.Int("repeat", 1, "check each history this often and report the shortest time")
 	timeout := flag.Duration("timeout", time.Minute, "give up on a check after this long; 0: never")
 	flag.Parse()
-	if err := run(os.Stdin, os.Stdout, *repeat, *timeout); err != nil {
+	var err error
+	if flag.NArg() == 2 {
+		err = checkFile(flag.Arg(0), flag.Arg(1))
+	} else {
+		err = run(os.Stdin, os.Stdout, *repeat, *timeout)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "porcupine-peer:", err)
 		os.Exit(1)
 	}

@@ -45,8 +45,7 @@ export function checkWithPorcupine(histories: ReadonlyMap<string, ModelHistory>,
 export function runPorcupine(histories: readonly PeerHistory[], options: PeerOptions): PeerVerdict[] {
   const directory = mkdtempSync(join(tmpdir(), 'porcupine-peer-'));
   try {
-    const program = join(directory, 'porcupine-peer');
-    run(GO, ['build', '-o', program, '.'], 'ignore');
+    const program = buildPorcupine(directory);
     const path = join(directory, 'histories');
     writePieces(path, histories);
     const input = openSync(path, 'r');
@@ -62,6 +61,13 @@ export function runPorcupine(histories: readonly PeerHistory[], options: PeerOpt
 }
 
 const GO = 'go';
+
+/** Builds the Go program in a folder, and returns its path. */
+export function buildPorcupine(directory: string): string {
+  const program = join(directory, 'porcupine-peer');
+  run(GO, ['build', '-o', program, '.'], 'ignore');
+  return program;
+}
 
 /** Whether `go` is available to build the program. */
 export function canRunGo(): boolean {

@@ -20,6 +20,11 @@ export function required(guarantee: Guarantee): Guarantee {
   return { ...guarantee, isRequired: true };
 }
 
+/** The guarantees of a workload, whose first is its main one: the others do not make a history pass without it. */
+export function withFirstRequired(guarantees: readonly Guarantee[]): readonly Guarantee[] {
+  return guarantees.map((guarantee, i) => (i === 0 ? required(guarantee) : guarantee));
+}
+
 /** Both lists of guarantees. The secondary ones are vacuous if all primary ones are, since one that holds makes a run pass. */
 export function withSecondary(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
   const whyUntested = (history: History): string | undefined =>

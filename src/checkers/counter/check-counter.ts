@@ -6,7 +6,7 @@ import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/
 import { isInteger } from '../core/operations/integer.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
-import { anomaliesOf, type BoundedRead, Sums } from './sums.ts';
+import { anomaliesOf, type BoundedRead, sumIn, Sums } from './sums.ts';
 
 /**
  * The bounds of a counter with the operations `add` of an integer and `read` (Jepsen's `counter`). A read must lie
@@ -156,10 +156,10 @@ class CounterCheck implements IncrementalCheck {
     const anomalies = anomaliesOf(read);
     this.#reads++;
     this.#anomalies.push(...anomalies);
-    this.#hasEffect ||= value !== 0;
+    this.#hasEffect ||= sumIn(resultOf(call)) !== 0;
     if (!isFinal || anomalies.length > 0 || this.#adding > 0 || call.invoke.index < this.#lastEffect) return;
     const first = (this.#firstFinal ??= call);
-    if (resultOf(first).value === value) return;
+    if (sumIn(resultOf(first)) === sumIn(resultOf(call))) return;
     const text = sentence`The counter did not converge: ${first} returned ${cite.value(resultOf(first).value)}, but ${call} returned ${cite.value(value)}. Both are final reads, and no addition was running.`;
     this.#anomalies.push({ kind: 'diverged-reads', ...text, occurrences: [index] });
   }

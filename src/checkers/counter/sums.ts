@@ -111,7 +111,7 @@ export class Sums {
 /** @throws HistoryError if the result is not an integer */
 export function anomaliesOf({ call, lower, upper, terms }: BoundedRead): readonly Anomaly[] {
   const result = resultOf(call);
-  const found = integerOf(result);
+  const found = sumIn(result);
   if (found >= lower && found <= upper) return terms === undefined ? [] : compareExactly(call, terms);
   const [kind, bound] =
     found < lower ? ['lost-addition', sentence`at least ${lower}`] : ['excess', sentence`at most ${upper}`];
@@ -124,10 +124,15 @@ function compareExactly(read: Invocation, { certain, optional }: Terms): readonl
   const result = resultOf(read);
   const pending: bigint[] = [];
   for (let list = optional; list !== undefined; list = list.rest) pending.push(BigInt(list.amount));
-  const rest = BigInt(integerOf(result)) - BigInt(certain);
+  const rest = BigInt(sumIn(result)) - BigInt(certain);
   if (rest === 0n || possibleSums(pending).some(([from, to]) => from <= rest && rest <= to)) return [];
-  const text = sentence`${read} returned ${integerOf(result)}, but the acknowledged additions sum to ${BigInt(certain)}, and no combination of the others (${cite.count(pending.length, 'addition')} pending or of unknown outcome) makes up the difference.`;
+  const text = sentence`${read} returned ${sumIn(result)}, but the acknowledged additions sum to ${BigInt(certain)}, and no combination of the others (${cite.count(pending.length, 'addition')} pending or of unknown outcome) makes up the difference.`;
   return [{ kind: 'impossible-sum', ...text, occurrences: [result.index] }];
+}
+
+/** The result of a read. A counter that does not exist yet reads as null. */
+export function sumIn(result: Operation): Integer {
+  return result.value === null ? 0 : integerOf(result);
 }
 
 function integerOf(operation: Operation): Integer {

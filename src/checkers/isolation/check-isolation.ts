@@ -30,8 +30,8 @@ export interface IsolationOptions {
   readonly memoryBytes?: number;
   /** The initial values of registers. Ranges and predicates must return the rows of an object; of a function, only those whose keys occur in the history. Default: null. */
   readonly initial?: InitialValues;
-  /** Skips the search for other levels; the verdict then lists only those that are implied. Default: false. */
-  readonly onlyRequested?: boolean;
+  /** Also decides the other levels. The verdict then has the strongest that hold and the weakest that are refuted. Default: false. */
+  readonly allLevels?: boolean;
   /** Called as soon as the level is decided, if an explanation or the search for other levels is still to come. */
   readonly onDecided?: (verdict: 'holds' | 'violated', exercised: Exercised) => void;
 }
@@ -53,7 +53,7 @@ const EXPLANATION_STEPS = 50_000_000;
 const STEPS_PER_OPERATION = 30;
 
 /**
- * Checks an isolation level. The verdict also names the strongest levels that hold and the weakest that are refuted.
+ * Checks an isolation level.
  *
  * @throws IsolationError for an undecidable level or an unknown workload; HistoryError for values that do not fit the
  * workload
@@ -112,7 +112,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
     };
   if (verdict === 'holds' && exercised['writes']! > 0 && !hasEffectiveWrite(transactions))
     return { verdict: 'vacuous', exercised, reason: 'no write succeeded, and every read returned the initial state' };
-  const hasOtherLevels = options.onlyRequested !== true && placement.undecided().length > 0;
+  const hasOtherLevels = options.allLevels === true && placement.undecided().length > 0;
   if (verdict === 'violated' || hasOtherLevels) options.onDecided?.(verdict, exercised);
   // Cycles refute most other levels without separate searches.
   if (verdict === 'violated')
@@ -130,14 +130,24 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const loss = placement.verdictOf('strong-read-committed') === 'holds' ? undefined : warnOfLoss(analysis, verdict);
   const isCurrent = placement.verdictOf('strict-serializable') === 'holds';
   const warning = loss ?? (isCurrent ? undefined : describeMissingAtEnd(transactions));
-  const common = { exercised, levels, assumed, ...(warning === undefined ? {} : { warnings: [warning] }) };
+  const common = {
+    exercised,
+    ...(options.allLevels === true && { levels }),
+    assumed,
+    ...(warning === undefined ? {} : { warnings: [warning] }),
+  };
   if (verdict === 'violated') {
     const isUnexplained = analysis.findings.has('thin-air') || analysis.findings.has('G1a');
+    // The names of some anomalies depend on other levels: a cycle is G2 instead of G2-item if repeatable read holds.
+    const isRuledOut = (kind: string): boolean => {
+      placement.decideAll(extra, steps);
+      return placement.isRuledOut(kind);
+    };
     const hint = isUnexplained ? hintOnInitial(transactions) : undefined;
     return {
       verdict,
       ...common,
-      anomalies: collectAnomalies(placement, level, budgetOf(spent + EXPLANATION_STEPS)),
+      anomalies: collectAnomalies(placement, level, budgetOf(spent + EXPLANATION_STEPS), isRuledOut),
       ...(hint === undefined ? {} : { hints: [hint] }),
     };
   }

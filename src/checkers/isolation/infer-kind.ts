@@ -1,6 +1,5 @@
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { isSteps } from '../../history/text/operation-sentence.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import type { HistoryFile } from '../core/history-file.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -40,35 +39,25 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
     ...guaranteeFor('rw-register'),
     check,
     async checkFile(file) {
-      // Finding the kind takes a read of its own.
-      const kind = file.isRegular ? await findKindOfFirstWrite(file) : undefined;
-      if (kind === undefined) return check(await file.history());
+      if (!file.isRegular) return check(await file.history());
+      // Reads look the same in all kinds, so the file is read as registers until a step rules that out.
+      let kind: TransactionKind | undefined;
+      const operations: HistoryFile['operations'] = (visit) =>
+        file.operations((operation) => {
+          kind = refineKind(kind, operation);
+          if (kind !== undefined && kind !== 'rw-register') throw new IsolationError(`the history is of ${kind}`);
+          visit(operation);
+        });
       try {
-        return await guaranteeFor(kind).checkFile!(file);
-      } catch (error) {
-        if (kind !== 'rw-register') throw error;
-        // A later transaction may repeat a value, or have steps of another kind.
-        return check(await file.history());
+        const verdict = await guaranteeFor('rw-register').checkFile!({ ...file, operations });
+        if (kind !== undefined) return verdict;
+      } catch {
+        // The next check reports the error again, unless its cause was the kind or a repeated value.
+        if (kind !== undefined && kind !== 'rw-register') return guaranteeFor(kind).checkFile!(file);
       }
+      return check(await file.history());
     },
   };
-}
-
-/** Reads a file up to its first transaction that writes, since reads look the same in all kinds. */
-async function findKindOfFirstWrite(file: HistoryFile): Promise<TransactionKind | undefined> {
-  let kind: TransactionKind | undefined;
-  const found = new Error('found');
-  try {
-    await file.operations((operation) => {
-      const { f, value } = operation;
-      kind = refineKind(kind, operation);
-      const onlyReads = isSteps(value) ? value.every(([name]) => name === 'r') : f === 'read';
-      if (refineKind(undefined, operation) !== undefined && !onlyReads) throw found;
-    });
-  } catch (error) {
-    if (error !== found) throw error;
-  }
-  return kind;
 }
 
 /** The kind inferred so far: registers, until a transaction has a step other than a register read or write. */

@@ -211,6 +211,7 @@ export function collectAnomalies(
   placement: LevelPlacement,
   level: IsolationLevel,
   budget: LevelBudget,
+  isRuledOut = (kind: string): boolean => placement.isRuledOut(kind),
 ): [Anomaly, ...Anomaly[]] {
   const analysis = placement.analysisOf(level);
   const anomalies: Anomaly[] = [];
@@ -224,5 +225,5 @@ export function collectAnomalies(
   }
   const [first, ...rest] = anomalies;
   if (first !== undefined) return [first, ...rest];
-  return [...placement.decisionAgainst(level)!.explain((kind) => placement.isRuledOut(kind), budget)];
+  return [...placement.decisionAgainst(level)!.explain(isRuledOut, budget)];
 }

@@ -10,7 +10,10 @@ import { IsolationError, type IsolationLevel, parseLevel } from './level.ts';
 import type { TransactionKind } from './transactions.ts';
 
 /** How transactions are checked. */
-export interface TransactionCheckOptions extends Pick<IsolationOptions, 'stepBudget' | 'memoryBytes' | 'onDecided'> {
+export interface TransactionCheckOptions extends Pick<
+  IsolationOptions,
+  'stepBudget' | 'memoryBytes' | 'allLevels' | 'onDecided'
+> {
   /** An isolation level, or `external-consistency`, which needs timestamps. Default: `strict-serializable`. */
   readonly isolation?: IsolationLevel;
   /**
@@ -28,6 +31,7 @@ export const TRANSACTION_CHECK_OPTIONS = [
   'stepBudget',
   'memoryBytes',
   'initial',
+  'allLevels',
   'onDecided',
 ] as const;
 
@@ -69,11 +73,12 @@ export function transactionGuarantee(kind: TransactionKind, options: Transaction
 
 function findConflictWithTimestamps(
   kind: TransactionKind,
-  { assume = [], stepBudget, memoryBytes, initial }: TransactionCheckOptions,
+  { assume = [], stepBudget, memoryBytes, initial, allLevels }: TransactionCheckOptions,
 ): string | undefined {
   if (assume.length > 0) return '--assume timestamps determines every version order; remove the other assumptions.';
   if ((stepBudget ?? memoryBytes) !== undefined)
     return `${stepBudget === undefined ? '--memory' : '--steps'} does not apply to --assume timestamps, which needs no search.`;
+  if (allLevels === true) return '--all-levels does not apply to --assume timestamps.';
   if (initial !== undefined)
     return '--initial does not apply to --assume timestamps; record the initial values as a first transaction.';
   return kind === 'key-value' ? '--assume timestamps supports only the steps r, w and append.' : undefined;

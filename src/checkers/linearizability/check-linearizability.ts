@@ -1,4 +1,3 @@
-import { sameValue } from '../../history/canonical.ts';
 import { type Columns, columnsOf } from '../../history/columns.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
@@ -24,6 +23,7 @@ import {
 import type { Evidence, LinearizabilityResult } from './result.ts';
 import type { Call, Spec } from './spec.ts';
 import { type SpecName, specOf } from './specs/catalog.ts';
+import { isDefaultInitial, isReadOnly, isSameState, keyed, statesAfter } from './states.ts';
 
 /**
  * Checks whether a history is linearizable: whether each operation could have taken effect at one instant between its
@@ -34,6 +34,7 @@ import { type SpecName, specOf } from './specs/catalog.ts';
  *     check-objects.ts   decides each object, by one of:
  *       fast/              polynomial checkers, where the values are unique
  *       engine/            just-in-time linearization, a search, and its approximations
+ *     verify-order.ts    replays each order that a search has found
  *     online/            the same check for a history that is still being recorded
  *     rejections.ts      failed calls whose errors are observations
  *     explain/           a minimal counterexample for each object that is not linearizable
@@ -275,18 +276,17 @@ export function evidenceIn(columns: Columns, partitions: readonly Partition[], s
 
 /** Whether a completed call proves that an update took effect. */
 export function showsEffect(spec: Spec, initial: unknown, call: Call): boolean {
-  const isRead =
-    spec.readOnly?.includes(call.f) === true ||
-    spec.changesNothing?.(call) === true ||
-    (spec.omittable?.includes(call.f) === true && sameValue(spec.step(initial, call), [initial]));
-  return !isRead || spec.step(initial, call).length === 0;
+  if (!isReadOnly(spec, call) && spec.omittable?.includes(call.f) !== true) return true;
+  const before = keyed(spec, initial);
+  const after = statesAfter(spec, before, call);
+  return after.length === 0 || after.some((state) => !isSameState(state, before));
 }
 
 /** Whether any completed call could have been wrong, given the calls on its object. */
 function canBreak({ values }: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): boolean {
   const { minCallsToFail } = spec;
   // An initial state other than the spec's counts as a call, because a result can contradict it.
-  const before = sameValue(initial, spec.initial) ? 0 : 1;
+  const before = isDefaultInitial(spec, initial) ? 0 : 1;
   return partitions.some(({ calls: { length, f, argument, result, ret } }) => {
     const completed = ret.reduce((sum, time) => sum + (time === NEVER ? 0 : 1), before);
     if (minCallsToFail === undefined) return completed > 0;

@@ -5,11 +5,14 @@ import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
 import { type Component, componentsOf, mergeOrders } from './components.ts';
 import { Decision, type Refutation } from './engine/decision.ts';
 import { MemoizedModel } from './engine/memoized-model.ts';
+import { suggestDeclarations } from './engine/missing-declarations.ts';
 import { briefViolation, type FoundViolation, proveViolation } from './explain/counterexample.ts';
 import { problemOf, subhistoryOf } from './explain/subhistory.ts';
 import type { FastViolation } from './fast/fast-checker.ts';
 import type { Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
+import { specNames, specOf } from './specs/catalog.ts';
+import { verifyOrder } from './verify-order.ts';
 
 /** How to check the objects of a history. */
 interface ObjectCheckOptions extends Required<BudgetOptions> {
@@ -215,7 +218,11 @@ class ObjectChecker {
     this.steps += decision.steps - before;
     this.#stepsLeft -= decision.steps - before;
     object.bytes = decision.bytes;
-    if (state === 'linearizable') this.#orders.set(object.partition, decision.order());
+    if (state === 'linearizable') {
+      const found = { rows: decision.order(), choices: decision.choices() };
+      verifyOrder(this.#spec, this.#options.initial, object.partition.calls, this.#columns.values, found);
+      this.#orders.set(object.partition, found.rows);
+    }
     if (state !== 'searching') object.running = undefined;
     return decision.refutation;
   }
@@ -255,6 +262,11 @@ class ObjectChecker {
       ...(unknown === 0 ? [] : [`fewer operations of unknown outcome (now ${unknown})`]),
       'fewer concurrent clients per key',
     ];
-    return `${object}the ${budget} was exhausted; ${verified}${frontier}. Raise ${option}, or record a history with ${easier.join(' or ')}`;
+    const isBuiltIn = specNames.some((name) => specOf(name).step === this.#spec.step);
+    return [
+      `${object}the ${budget} was exhausted; ${verified}${frontier}.`,
+      ...(running === undefined || isBuiltIn ? [] : suggestDeclarations(running.model)),
+      `Raise ${option}, or record a history with ${easier.join(' or ')}`,
+    ].join(' ');
   }
 }

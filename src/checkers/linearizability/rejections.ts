@@ -1,5 +1,4 @@
 // A failed call has no effect, but its error may be an observation: "key does not exist" is a read of an absent key.
-import { sameValue } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { errorName } from '../../history/error-names.ts';
 import { OK } from '../../history/operation.ts';
@@ -9,6 +8,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Rejections } from './certificate.ts';
 import { inapplicable } from './fast/fast-checker.ts';
 import type { Call, Spec } from './spec.ts';
+import { isDefaultInitial } from './states.ts';
 
 /** Selects the errors that are checked as observations. */
 export interface RejectionOptions {
@@ -34,7 +34,7 @@ const PREFIX = 'rejected ';
 export function rejectionsOf(spec: Spec, initial: unknown, options: RejectionOptions): Rejections {
   if (options.rejections === false) return { conditions: {}, initial };
   // A store that reads an absent key as 0 need not accept a cas from 0 on it.
-  const mismatch = sameValue(initial, spec.initial) ? MAELSTROM_MISMATCH : {};
+  const mismatch = isDefaultInitial(spec, initial) ? MAELSTROM_MISMATCH : {};
   const maelstrom = options.maelstromErrors === true ? { ...MAELSTROM_ABSENT, ...mismatch } : {};
   const conditions: Rejections['conditions'] = { ...spec.rejections, ...maelstrom, ...options.rejections };
   const known = Object.keys(spec.conditions ?? {});

@@ -1,14 +1,12 @@
 import {
   checkOperationsVerbose,
   type CheckResult,
-  hashText,
   LinearizationInfo,
   type Model,
   type Operation,
   toModel,
   visualize,
 } from '../../../vendor/porcupine-ts/src/index.ts';
-import { canonicalText } from '../../history/canonical.ts';
 import { type Columns, columnsOf } from '../../history/columns.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
@@ -16,10 +14,10 @@ import type { StepBudget } from '../core/graph/path.ts';
 import { noteSearchSteps } from '../core/long-search.ts';
 import type { Anomaly, Exercised, Verdict } from '../core/verdict.ts';
 import { budgetsOf } from './budgets.ts';
-import { NEVER, UNKNOWN } from './call-table.ts';
+import { type CallTable, NEVER, UNKNOWN } from './call-table.ts';
 import type { ObjectOrder } from './certificate.ts';
 import { evidenceIn, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
-import { citeAt, describeCall, onKey } from './explain/cite-call.ts';
+import { citeAt, describeCall, describeState, onKey } from './explain/cite-call.ts';
 import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import {
   observeRejections,
@@ -30,6 +28,9 @@ import {
 } from './rejections.ts';
 import type { Call, Spec } from './spec.ts';
 import { specOf } from './specs/catalog.ts';
+import { Fingerprint } from './state-equality.ts';
+import { isSameState, keyed, type KeyedState, StateNumbers, statesAfter } from './states.ts';
+import { verifyOrder } from './verify-order.ts';
 
 // The steps for a state that the spec returns, such that the default budget bounds both time and memory.
 const STEPS_A_STATE = 5;
@@ -81,11 +82,11 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
   const objects = searched.map((partition): CheckedObject => {
     const operations = operationsOf(observed.columns, partition, extended);
     const key = partition.key < 0 ? undefined : columns.keys[partition.key];
-    if (budget.stepsLeft <= 0) return { key, operations, result: 'Unknown', longestFirst: [] };
+    if (budget.stepsLeft <= 0) return { key, calls: partition.calls, operations, result: 'Unknown', longestFirst: [] };
     const report = checkOperationsVerbose(model, operations, { stepBudget: budget.stepsLeft });
     budget.stepsLeft = Math.floor(budget.stepsLeft - report.steps);
     const result = budget.isExhausted ? 'Unknown' : report.result;
-    return { key, operations, result, longestFirst: report.info.partialLinearizations[0]! };
+    return { key, calls: partition.calls, operations, result, longestFirst: report.info.partialLinearizations[0]! };
   });
   const exercised = {
     operations: ok + fail + info,
@@ -102,7 +103,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     objects.map(({ longestFirst }) => longestFirst),
   );
   const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial));
-  const verdict = opinionOn(columns, objects, exercised, extended, initial, vacuous);
+  const verdict = opinionOn(observed.columns, objects, exercised, extended, initial, vacuous);
   const warned = verdict.verdict === 'holds' && warnOfUnmatched(options, observed.errors, observed.otherErrors);
   return {
     verdict: { ...verdict, ...warned },
@@ -114,6 +115,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
 interface CheckedObject {
   /** `undefined` in a history of one object. */
   readonly key: unknown;
+  readonly calls: CallTable;
   readonly operations: readonly PorcupineOperation[];
   readonly result: CheckResult;
   /**
@@ -147,7 +149,7 @@ function opinionOn(
       reason: `Porcupine's step budget was exhausted on ${undecided} of ${objects.length} objects. Raise --steps (\`stepBudget\`), or use the built-in engine`,
     };
   if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: vacuous };
-  const orders = objects.map((object) => orderOf(object, spec, initial));
+  const orders = objects.map((object) => orderOf(object, spec, initial, columns.values));
   return { verdict: 'holds', exercised, certificate: { kind: 'linearization', orders } };
 }
 
@@ -164,57 +166,56 @@ function anomalyOf(columns: Columns, spec: Spec, { key, operations, longestFirst
   return { kind: 'non-linearizable', ...onKey(key, summary) };
 }
 
-function orderOf({ key, operations, longestFirst }: CheckedObject, spec: Spec, initial: unknown): ObjectOrder {
-  const order = longestFirst[0]!.map((position) => operations[position]!);
+/** The verified linearization of an object. */
+function orderOf(
+  { key, calls, operations, longestFirst }: CheckedObject,
+  spec: Spec,
+  initial: unknown,
+  values: readonly unknown[],
+): ObjectOrder {
+  const found = longestFirst[0]!;
   const effective = effectiveOrder(
     spec,
     initial,
-    order.map(({ input }) => input),
+    found.map((row) => operations[row]!.input),
   );
-  const indices = effective.map((position) => order[position]!.metadata!);
+  const choices = new Map(effective.map(({ position, state }) => [found[position]!, state]));
+  const rows = [...choices.keys()];
+  verifyOrder(spec, initial, calls, values, { rows, choices });
+  const indices = rows.map((row) => operations[row]!.metadata!);
   return key === undefined ? { operations: indices } : { key, operations: indices };
 }
 
-/** A path to a state: the previous state, and whether the call in between took effect. */
-interface PathNode {
-  readonly state: unknown;
-  readonly before: PathNode | undefined;
-  readonly tookEffect: boolean;
+/** A state, with the position of the call that led to it and the path before that call. */
+interface Path extends KeyedState {
+  readonly position: number;
+  readonly before: Path | undefined;
 }
 
 /**
- * Positions of the calls in a linearization that must take effect: all calls of known outcome, and those of unknown
- * outcome that later calls depend on.
+ * The calls in a linearization that must take effect, each with the state after it: all calls of known outcome, and those
+ * of unknown outcome that later calls depend on.
  *
  * @param order a possible sequence of calls, if those of unknown outcome may be omitted
  */
-export function effectiveOrder(spec: Spec, initial: unknown, order: readonly Call[]): readonly number[] {
-  let paths: readonly PathNode[] = [{ state: initial, before: undefined, tookEffect: false }];
-  for (const call of order) {
-    const next = new Map<string, PathNode>();
-    for (const before of paths) {
-      const without = call.known ? [] : [{ state: before.state, before, tookEffect: false }];
-      const after = spec.step(before.state, call).map((state) => ({ state, before, tookEffect: true }));
-      for (const path of [...without, ...after]) {
-        const key = canonicalText(path.state);
-        if (!next.has(key)) next.set(key, path);
-      }
-    }
-    paths = [...next.values()];
+export function effectiveOrder(
+  spec: Spec,
+  initial: unknown,
+  order: readonly Call[],
+): readonly Pick<Path, 'position' | 'state'>[] {
+  let paths: readonly Path[] = [{ ...keyed(spec, initial), position: -1, before: undefined }];
+  for (const [position, call] of order.entries()) {
+    const numbers = new StateNumbers();
+    paths = paths
+      .flatMap((before) => [
+        ...(call.known ? [] : [before]),
+        ...statesAfter(spec, before, call).map((state) => ({ ...state, position, before })),
+      ])
+      .filter((path) => numbers.states[numbers.idOf(path)] === path);
   }
-  const positions: number[] = [];
-  let path = paths[0];
-  for (let position = order.length - 1; position >= 0; position--) {
-    if (path?.tookEffect === true) positions.push(position);
-    path = path?.before;
-  }
-  return positions.reverse();
-}
-
-/** A state of a spec with the key that identifies it. */
-interface KeyedState {
-  readonly state: unknown;
-  readonly key: string;
+  const steps: Path[] = [];
+  for (let path = paths[0]; path?.before !== undefined; path = path.before) steps.push(path);
+  return steps.reverse();
 }
 
 /** A spec as Porcupine's model, whose states are sets of the spec's states. */
@@ -229,25 +230,24 @@ type PorcupineOperation = Operation<Call, undefined, number>;
  * rejects every call once that is spent, which ends the search.
  */
 function modelOf(spec: Spec, initial: unknown, budget: Budget): PorcupineModel {
-  const keyed = (state: unknown): KeyedState => ({ state, key: keyOf(spec, state) });
   return toModel<KeyedState, Call, undefined, number>({
-    init: () => [keyed(initial)],
+    init: () => [keyed(spec, initial)],
     step(before, call) {
       budget.isExhausted ||= budget.stepsLeft <= 0;
       if (budget.isExhausted) return [];
       noteSearchSteps(1);
-      const next = spec.step(before.state, call).map(keyed);
+      const next = statesAfter(spec, before, call);
       budget.stepsLeft--;
-      for (const { key } of next) budget.stepsLeft -= STEPS_A_STATE + Math.floor(key.length / CHARACTERS_A_STEP);
+      for (const { length } of next) budget.stepsLeft -= STEPS_A_STATE + Math.floor(length / CHARACTERS_A_STEP);
       return call.known ? next : [before, ...next];
     },
     equal(one, other) {
       budget.stepsLeft -= STEPS_A_COMPARISON;
-      return one.key === other.key;
+      return isSameState(one, other);
     },
-    hash: ({ key }) => hashText(key),
+    hash: ({ hash }) => new Fingerprint(hash).hash,
     describeOperation: (call) => describeCall(spec, call),
-    describeState: ({ state }) => canonicalText(state),
+    describeState: ({ state }) => describeState(spec, state),
     describeOperationMetadata: (index) => `operation ${index}`,
   });
 }
@@ -272,8 +272,4 @@ function operationsOf(columns: Columns, { calls }: Partition, spec: Spec): reado
       metadata: columns.index[position]!,
     };
   });
-}
-
-function keyOf(spec: Spec, state: unknown): string {
-  return spec.key === undefined ? canonicalText(state) : String(spec.key(state));
 }

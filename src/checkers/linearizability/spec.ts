@@ -17,7 +17,8 @@ export interface Call {
 
 /**
  * A sequential specification: what one copy of the object would do, one call at a time. (Porcupine calls this a model.)
- * States are plain data that `step` never changes in place; a new state is a new value.
+ * States consist of primitives, arrays, plain objects, `Map`, `Set` and `Date`, and the order of their entries counts. `step`
+ * never changes one in place. A check throws an error for a spec that breaks these rules.
  *
  * Only `name`, `operations`, `initial` and `step` are needed. The other fields declare properties of `step` that make
  * the check faster or its counterexamples smaller.
@@ -33,8 +34,11 @@ export interface Spec<State = unknown> extends Signatures {
    * one, several when the object may choose (any item of a bag).
    */
   step(state: State, call: Call): readonly State[];
-  /** Distinguishes states; equal keys mean equal states. Default: the canonical JSON text of the state. */
-  key?(state: State): string | number;
+  /**
+   * The content by which states are compared, instead of the states themselves. Define it if a state contains instances of a
+   * class, or to sort entries whose order `step` ignores, which can make a search much shorter.
+   */
+  key?(state: State): unknown;
   /** A call with its result, as a noun phrase for messages. Default: the recorded values, as in `read → 3`. */
   describeCall?(call: Call): string;
   /** A state, as a noun phrase for messages. Default: its value. */

@@ -25,6 +25,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   memory: 'memoryBytes',
   steps: 'stepBudget',
   isolation: 'isolation',
+  allLevels: 'allLevels',
   assume: 'assume',
   maxStaleness: 'maxStaleness',
   cache: 'cache',

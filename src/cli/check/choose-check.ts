@@ -14,7 +14,7 @@ import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './che
 
 interface Context extends Pick<
   ReadOptions,
-  'onAssumedTimeUnit' | 'onOtherField' | 'onOutcomes' | 'outageNanos' | 'live'
+  'onAssumedTimeUnit' | 'onOtherField' | 'onIncomplete' | 'onOutcomes' | 'outageNanos' | 'live'
 > {
   /** Receives the verdict on a large history while its explanation and the other levels are still being computed. */
   readonly onEarlyVerdict?: (text: string) => void;
@@ -54,7 +54,7 @@ export async function chooseCheck(
   if (flags.dot !== undefined && !checksTransactions)
     throw new UsageError(`--dot does not apply to ${subject.name}, which reports no cycles.`);
   const onDecided = (verdict: string, { reads = 0, writes = 0 }: Exercised): void => {
-    const rest = verdict === 'violated' ? 'collecting anomalies and checking other levels' : 'checking stronger levels';
+    const rest = verdict === 'violated' ? 'collecting anomalies' : 'checking stronger levels';
     if (reads + writes >= MIN_OPERATIONS_FOR_EARLY_VERDICT)
       onEarlyVerdict?.(`${claim.guarantees[0]!.name}: ${verdict}; ${rest}`);
   };

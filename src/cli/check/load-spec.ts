@@ -1,5 +1,4 @@
 import type { Spec } from '../../checkers/linearizability/spec.ts';
-import { show } from '../../history/history-error.ts';
 import { requireFields } from '../../support/module-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 
@@ -15,18 +14,12 @@ export async function loadSpec(path: string): Promise<Spec> {
   requireFields(path, 'spec', exported, { name: 'string', operations: 'array', step: 'function' });
   const spec = exported as Spec;
   const step: Spec['step'] = (state, call) => {
-    let states;
     try {
-      states = spec.step(state, call);
+      return spec.step(state, call);
     } catch (error) {
       // `checkGuarantees` would blame the history for a TypeError.
       throw error instanceof TypeError ? new UsageError(error.message + placeInUserCode(error)) : error;
     }
-    // Porcupine's models return a boolean; reject it, or it would be mistaken for a verdict.
-    if (Array.isArray(states)) return states;
-    throw new UsageError(
-      `${path}: step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
-    );
   };
   return { ...spec, step };
 }

@@ -42,6 +42,7 @@ export async function prepareJob(
   const chosen = await chooseCheck({ ...options, ...inferred?.options }, load, {
     onAssumedTimeUnit,
     onOtherField: (name) => fields.add(name),
+    onIncomplete: (assumption) => assumed.add(assumption),
     onOutcomes: (read) => (outcomes = read),
     ...outageOption(options),
     onEarlyVerdict: (text) => terminal.err(`${file}: ${text}\n`),

@@ -22,6 +22,7 @@ export interface CheckFlags {
   readonly checker: string;
   readonly visualize: string;
   readonly isolation: string;
+  readonly allLevels: boolean;
   readonly assume: readonly string[];
   readonly maxStaleness: NonNullable<WorkloadOptions['maxStaleness']>;
   readonly cache: boolean;
@@ -91,6 +92,10 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   isolation: text(
     '--isolation <level>',
     'check transactions against an isolation level, from read-uncommitted to strict-serializable (the default with --workload)',
+  ),
+  allLevels: toggle(
+    '--all-levels',
+    'with --isolation: also find the strongest levels that hold and the weakest that are refuted',
   ),
   assume: repeated(
     text(

@@ -21,13 +21,14 @@ import {
   type TestGuarantee,
   type WorkloadCalls,
 } from '../tests/call-types.ts';
-import { matches, normalize, unknownOutput } from './placeholders.ts';
+import { checkModel } from './insertion-order.ts';
+import { matches, resolve, unknownOutput } from './placeholders.ts';
 
 /** The argument of `linearizableModel`. */
 export interface ModelDefinition<State = unknown, Calls = UntypedCalls, Setup = unknown> {
   /**
-   * An object, list, `Map` or `Set`, or a function that returns one from the result of the test's `setup`. Only lists keep
-   * their order; the others are sorted by their keys.
+   * An object, list, `Map` or `Set`, or a function that returns one from the result of the test's `setup`.
+   * It may contain dates, but no instances of other classes.
    */
   readonly initial: State | ((setup: Setup) => State);
   /**
@@ -142,7 +143,7 @@ function decide(history: History, initial: unknown, operations: Transitions): Ve
     else if ('refusal' in step || step.expected !== undefined) expecting.add(call.f);
     return step;
   };
-  const verdict = linearizable({ spec: specOf({ ...model, apply }, initial) }).check(history);
+  const verdict = checkModel(history, specOf({ ...model, apply }, initial));
   if (verdict.verdict === 'holds' && expecting.size === 0)
     return verdictOf([], verdict.exercised, 'the model never returned an expected output, and never refused');
   const unchecked = model.reads.find((f) => !expecting.has(f) && history.of(f).some(({ outcome }) => outcome === 'ok'));
@@ -154,7 +155,7 @@ function decide(history: History, initial: unknown, operations: Transitions): Ve
     );
   if (verdict.verdict !== 'violated' || errors.size === 0) return verdict;
   const forgiving = (forgiven: readonly string[]): Verdict =>
-    linearizable({ spec: specOf(model, initial, forgiven), explain: false }).check(history);
+    checkModel(history, specOf(model, initial, forgiven), false);
   const lenient = forgiving([...errors]);
   if (lenient.verdict === 'violated') return verdict;
   if (lenient.verdict === 'unknown') return lenient;
@@ -185,7 +186,7 @@ function modelFor(history: History, operations: Transitions): Model {
           expected.catch(() => undefined);
           return { error: `${f} returned a promise; a model must be synchronous` };
         }
-        return { state: reads.includes(f) ? before : normalize(draft, new Map()), expected };
+        return { state: reads.includes(f) ? before : resolve(draft), expected };
       } catch (error) {
         if (error instanceof Error && error.name === 'Refused') return { refusal: error.message };
         return { error: `${f} threw ${String(error)}${placeInUserCode(error)}` };
@@ -210,8 +211,10 @@ function specOf({ fs, reads, rejectionsOf, apply }: Model, initial: unknown, for
   return {
     name: 'model',
     operations: fs,
-    initial: normalize(initial, new Map()),
+    initial: resolve(initial),
     // Reads are not `readOnly`, since one that reveals a placeholder changes the state.
+    readOnly: [],
+    overwriting: [],
     describeState: (state) =>
       clipped(inspect(state, { depth: 4, breakLength: Infinity, compact: true }), MAX_STATE_LENGTH),
     step(before, call) {
@@ -220,7 +223,7 @@ function specOf({ fs, reads, rejectionsOf, apply }: Model, initial: unknown, for
       const step = apply(before, call);
       if (!('state' in step)) return isBroken(step) ? [BROKEN] : [];
       if (!call.known || step.expected === undefined) return [step.state];
-      return [...matches(step.expected, call.result, new Map())].map((bindings) => normalize(step.state, bindings));
+      return [...matches(step.expected, call.result, new Map())].map((bindings) => resolve(step.state, bindings));
     },
     rejections: Object.fromEntries(reasons.map((reason) => [reason, reason])),
     conditions: Object.fromEntries(reasons.map((reason) => [reason, conditionOf(reason)])),

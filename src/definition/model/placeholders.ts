@@ -1,6 +1,6 @@
 // A model cannot predict generated ids, so it takes them from the real output. An operation of unknown outcome has none,
 // and gets placeholders instead. The first output that shows the real value in the place of one replaces it.
-import { canonicalText, compareCanonically, isPlainObject, sameValue } from '../../history/canonical.ts';
+import { canonicalText, isPlainObject, narrow, sameValue } from '../../history/canonical.ts';
 import { hashText } from '../../simulation/hash.ts';
 
 /** The real value of each placeholder. */
@@ -45,7 +45,13 @@ export function* matches(expected: unknown, actual: unknown, bindings: Bindings)
         Object.entries(expected).map(([field, value]) => [value, actual[field]]),
         bindings,
       );
-  } else if (expected === actual) yield bindings;
+  } else if (asRecorded(expected) === asRecorded(actual)) yield bindings;
+}
+
+/** A history has a date as its text, and a small integer as a number. */
+function asRecorded(value: unknown): unknown {
+  if (value instanceof Date) return value.toJSON();
+  return typeof value === 'bigint' ? narrow(value) : value;
 }
 
 function matchPairs(pairs: readonly (readonly [unknown, unknown])[], bindings: Bindings): readonly Bindings[] {
@@ -91,22 +97,28 @@ function canPair(partners: readonly (readonly number[])[], taken: readonly numbe
   return partners.every((_, item) => place(item, new Set(taken)));
 }
 
+/** Rearranges the entries of a Map, a Set or an object. */
+type Arrange = <T>(entries: T[]) => T[];
+
 /**
- * A state with real values in the place of its placeholders, also in keys. Its collections, except lists, are sorted: the
- * checker merges states that differ only in their order of insertion, so a model must not see that order.
+ * A copy of a state with real values in the place of its placeholders, also in keys.
+ *
+ * @throws Error for an instance of a class, which a copy would lose
  */
-export function normalize(state: unknown, bindings: Bindings): unknown {
-  const inner = (value: unknown): unknown => normalize(value, bindings);
-  const sorted = (entries: Iterable<readonly [unknown, unknown]>) =>
-    [...entries]
-      .map(([key, value]) => [inner(key), inner(value)] as const)
-      .sort(([a], [b]) => compareCanonically(a, b));
+export function resolve(
+  state: unknown,
+  bindings: Bindings = new Map(),
+  arrange: Arrange = (entries) => entries,
+): unknown {
+  const inner = (value: unknown): unknown => resolve(value, bindings, arrange);
+  const pairsOf = (entries: Iterable<readonly [unknown, unknown]>) =>
+    arrange([...entries].map(([key, value]) => [inner(key), inner(value)] as const));
   if (isPlaceholder(state)) return bindings.has(state) ? bindings.get(state) : state;
   if (Array.isArray(state)) return state.map(inner);
-  if (state instanceof Set) return new Set([...state].map(inner).sort(compareCanonically));
-  if (state instanceof Map) return new Map(sorted(state));
-  if (typeof state !== 'object' || state === null) return state;
+  if (state instanceof Set) return new Set(arrange([...state].map(inner)));
+  if (state instanceof Map) return new Map(pairsOf(state));
+  if (typeof state !== 'object' || state === null || state instanceof Date) return state;
   if (!isPlainObject(state))
-    throw new Error(`the state has a ${state.constructor.name}; use plain data, maps and sets`);
-  return (Reflect.get(state, WHOLE) as unknown) ?? Object.fromEntries(sorted(Object.entries(state)));
+    throw new Error(`the state has a ${state.constructor.name}; use plain data, maps, sets and dates`);
+  return (Reflect.get(state, WHOLE) as unknown) ?? Object.fromEntries(pairsOf(Object.entries(state)));
 }

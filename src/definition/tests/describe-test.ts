@@ -1,6 +1,6 @@
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { withoutUnsentEffects } from '../../checkers/core/operations/unsent-requests.ts';
-import { required, unlessUntested, vacuousIf } from '../../checkers/core/untested.ts';
+import { required, unlessUntested, vacuousIf, withFirstRequired } from '../../checkers/core/untested.ts';
 import { PROBE, PROBE_OBSERVATION } from '../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
@@ -66,7 +66,7 @@ export function buildTestTopology(test: Test): Topology {
  */
 function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly Guarantee[] {
   if (own.length === 0) return workload.guarantees;
-  return [...workload.guarantees.map((one, i) => (i === 0 ? required(one) : one)), ...own.map(required)];
+  return [...withFirstRequired(workload.guarantees), ...own.map(required)];
 }
 
 /** The workload of a test of services with all its guarantees: the workload's, the test's own, and `RECOVERY`. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { checkGuarantees, resultOf } from '../../checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../checkers/core/claims/labels.ts';
-import { overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
+import { combinedVerdict, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
@@ -81,7 +81,7 @@ function verdictOnAll(verdicts: readonly VerdictKind[]): VerdictKind {
 /** Progress is no evidence of safety, nor the reverse. */
 function verdictOnFile(findings: readonly Finding[], job: Job): VerdictKind {
   const groups = groupBy(findings, ({ name }) => job.progressGuarantees.find((one) => one.name === name));
-  return verdictOnAll([...groups.values()].map((group) => overallVerdict(group.map(({ verdict }) => verdict.verdict))));
+  return verdictOnAll([...groups.values()].map((group) => combinedVerdict(group)));
 }
 
 /** Writes the first reported cycle as a graph, or reports that there is none. */

@@ -7,6 +7,8 @@ import type { ReadOptions } from '../../history/input.ts';
 export interface Finding {
   readonly name: string;
   readonly verdict: Verdict;
+  /** See `Guarantee.isRequired`. */
+  readonly isRequired?: true;
 }
 
 /** The guarantees to check, and the options with which a file is read for them. */

@@ -1,7 +1,7 @@
 import type { Verdict } from '../../checkers/core/verdict.ts';
 import { type BudgetOptions, budgetsOf } from '../../checkers/linearizability/budgets.ts';
 import { checkColumns, verdictOn } from '../../checkers/linearizability/check-linearizability.ts';
-import { type Part, partitionCalls } from '../../checkers/linearizability/partition.ts';
+import type { Part } from '../../checkers/linearizability/partition.ts';
 import { joinFindings, partsOf } from '../../checkers/linearizability/parts.ts';
 import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
 import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
@@ -13,26 +13,24 @@ import type { PartRequest, PartsOptions } from './part-request.ts';
 const PARTS = 16;
 /** Below this size, checking a history takes less time than starting a thread. */
 const MIN_ROWS = 50_000;
+/** Searches of this many steps in all take less time than threads need to start and to compile the search again. */
+const EASY_STEPS = 2_000_000;
 
 /**
- * `checkLinearizabilityOfColumns` on several threads. Where objects must be searched, divides a large history of several
+ * `checkLinearizabilityOfColumns` on several threads. If its searches are long, divides a large history of several
  * objects into a fixed number of parts with equal shares of the budgets. So the verdict doesn't depend on the number of threads.
  *
  * @throws HistoryError for an operation that the spec does not know
  */
 export async function checkInParts(columns: Columns, options: PartsOptions, workers: number): Promise<Verdict> {
-  const { repeating = {}, fast } = specOf(options.spec);
+  const { repeating = {} } = specOf(options.spec);
   const isDrained = columns.fNames.some((name) => Object.hasOwn(repeating, name));
   if (columns.keys.length < 2 || columns.length < MIN_ROWS || isDrained)
     return verdictOn(checkColumns(columns, options), options);
-  if (fast !== undefined && options.generic !== true) {
-    // The polynomial checkers finish faster than the history can be split. Only searches benefit from threads.
-    const findings = checkColumns(columns, { ...options, stepBudget: 0 });
-    if (findings.undecided.length === 0) return verdictOn(findings, options);
-  }
-  // Validate before splitting, so that errors refer to positions in the full history.
-  partitionCalls(columns, specOf(options.spec), options.fs);
   const budgeted = { ...options, ...budgetsOf(columns, options) };
+  // This also validates the history before it is split, so that errors refer to its own positions.
+  const easy = checkColumns(columns, { ...options, stepBudget: Math.min(budgeted.stepBudget, EASY_STEPS) });
+  if (easy.undecided.length === 0) return verdictOn(easy, options);
   const parts = partsOf(columns, PARTS);
   const share = { steps: 1 / parts.length, bytes: 1 / parts.length };
   const found =

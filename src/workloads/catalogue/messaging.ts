@@ -1,6 +1,7 @@
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
+import { withFirstRequired } from '../../checkers/core/untested.ts';
 import { verdictOf } from '../../checkers/core/verdict.ts';
 import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
 import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
@@ -164,8 +165,8 @@ export function kafka(options: KafkaOptions = {}): Workload<KafkaCalls> {
       crash: { access: 'local' },
       'debug-topic-partitions': { access: 'local' },
     },
-    guarantees: [...logGuarantees(), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map((guarantee) =>
-      validated(guarantee, { insteadOfKey: 'each step names its own partition' }),
+    guarantees: [...withFirstRequired(logGuarantees()), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map(
+      (guarantee) => validated(guarantee, { insteadOfKey: 'each step names its own partition' }),
     ),
     generator(random) {
       const keys = new RotatingKeys(partitions, maxWritesPerKey);

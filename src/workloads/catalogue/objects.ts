@@ -64,6 +64,8 @@ export function set<Broadcast extends boolean = false>(
 }
 
 const INTEGER: Shape = { expected: 'an integer', fits: isInteger };
+/** A counter that does not exist yet reads as null. */
+const SUM: Shape = { ...INTEGER, fits: (value) => value === null || isInteger(value) };
 
 export interface CounterOptions {
   /** Whether replicas may lag, so that only final reads are checked. Default: false. */
@@ -100,7 +102,7 @@ export function counter(options: CounterOptions = {}): Workload<{
     operations: { add: { access: 'write' }, read: { access: 'read' } },
     guarantees: [
       validated(forEachKey(counterBounds({ eventual })), {
-        shapes: { add: { argument: INTEGER }, read: { result: INTEGER } },
+        shapes: { add: { argument: INTEGER }, read: { result: SUM } },
         takesNothing: ['read'],
         returnsNothing: ['add'],
       }),

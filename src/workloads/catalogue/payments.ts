@@ -1,4 +1,5 @@
 import { type CallRules, validated } from '../../checkers/core/operations/validated.ts';
+import { required } from '../../checkers/core/untested.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import { effectF } from '../../history/effects.ts';
@@ -120,7 +121,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
       },
     },
     guarantees: [
-      exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } }),
+      required(exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } })),
       idempotentReplies({ ...charging, key: fields.id }),
       ...(provider
         ? [

@@ -155,7 +155,7 @@ function compareLevels(trial: Trial, history: History, large?: History): void {
   const stepBudget = isThorough ? STEPS_OF_CORPUS : STEPS;
   for (const level of isThorough ? isolationLevels : [random.pick(isolationLevels)])
     for (const workload of ['list-append', 'rw-register', 'key-value'] as const) {
-      const options = { level, workload, stepBudget, onlyRequested: isThorough || random.percent(75) };
+      const options = { level, workload, stepBudget, allLevels: !isThorough && random.percent(25) };
       const said = sayingOf(() => checkIsolation(history, options));
       count(tally, `by a level: ${said}`);
       // Transactions on keys and values may add integers.

@@ -35,7 +35,7 @@ export class LevelComparison {
   add(operations: readonly Operation[], workload: TransactionKind): void {
     const level = isolationLevels[this.histories++ % isolationLevels.length]!;
     const history = new History(operations);
-    const verdict = this.#check(history, { level, workload });
+    const verdict = this.#check(history, { level, workload, allLevels: true });
     const problem = this.#compare(history, level, verdict) ?? this.#validate(history, level, verdict);
     if (problem === undefined) return;
     const lines = operations.map(({ process, type, value }) => JSON.stringify({ process, type, f: 'txn', value }));

@@ -69,6 +69,6 @@ function mustHappen({ ret, skippable }: TimedCall, until: number): boolean {
 }
 
 /** The key that distinguishes states. */
-export function keyOf(spec: Spec, state: unknown): string | number {
-  return spec.key === undefined ? canonicalText(state) : spec.key(state);
+export function keyOf(spec: Spec, state: unknown): string {
+  return canonicalText(spec.key === undefined ? state : spec.key(state));
 }

@@ -99,6 +99,11 @@ export class Decision {
     return this.#ordered.order();
   }
 
+  /** See `Search.choices`. */
+  choices(): ReadonlyMap<number, unknown> {
+    return this.#ordered.choices();
+  }
+
   /** Continues until the verdict is final, for about `steps`, or until it exceeds `bytes` of memory. */
   decide(steps: number, bytes: number): SearchState {
     const { search } = this;

@@ -1,6 +1,6 @@
-import { canonicalText } from '../../../history/canonical.ts';
 import { type CallTable, UNKNOWN, type ValueNumbers } from '../call-table.ts';
 import type { Call, SeparateValues, Spec } from '../spec.ts';
+import { isReadOnly, keyed, type KeyedState, StateNumbers, statesAfter } from '../states.ts';
 import { PairMemo, TupleTable, UNTRIED } from './tables.ts';
 
 /** The result of `step` for a call that is impossible in the state. */
@@ -16,6 +16,15 @@ const WORK_OF_HASHING = 6;
 const WORK_OF_SPEC = 8;
 const WORK_OF_NEW_STATE = 200;
 const BYTES_A_WORK = 2;
+
+// Memory of a state, its key and their entry, measured with lists, maps, lists of lists and strings of 5 to 300
+// characters.
+const BYTES_A_STATE = 140;
+const BYTES_A_CHARACTER = 10;
+const BYTES_A_CHARACTER_OF_TEXT = 3;
+
+/** The capacity of a JavaScript map. */
+const MAX_STATES = 2 ** 24 - 1;
 
 /**
  * A memoized model (as in Knossos): numbers the states of a spec and the classes of equal calls, and remembers the result of each
@@ -34,7 +43,10 @@ export class MemoizedModel {
   /** Units of work so far. A step of the spec costs more the larger its state is. */
   work = 0;
   readonly #classes: TupleTable = new TupleTable(3);
-  readonly #states: StateTable;
+  /** States by number. */
+  readonly states: unknown[] = [];
+  readonly #numbers = new StateNumbers();
+  #stateBytes = 0;
   /** Cached results for the first states, `#stride` entries for each state. */
   #dense = new Int32Array(0);
   /** At least the number of classes. */
@@ -56,19 +68,13 @@ export class MemoizedModel {
   constructor(spec: Spec, values: ValueNumbers, initial: unknown = spec.initial) {
     this.spec = spec;
     this.values = values;
-    this.#states = new StateTable(spec);
-    this.initial = this.#states.idOf(initial);
-  }
-
-  /** States by number. */
-  get states(): readonly unknown[] {
-    return this.#states.states;
+    this.initial = this.#idOf(keyed(spec, initial));
   }
 
   /** Memory for states and results. */
   get bytes(): number {
     const memos = this.#dense.byteLength + this.#steps.bytes + this.#leads.bytes + this.#resets.bytes;
-    return this.#states.bytes + memos + this.#choiceBytes;
+    return this.states.length < MAX_STATES ? this.#stateBytes + memos + this.#choiceBytes : Infinity;
   }
 
   /** The class of each call of a table. */
@@ -166,7 +172,7 @@ export class MemoizedModel {
       return next < 0 ? undefined : next;
     }
     const state = this.spec.stateAfter?.(this.calls[klass]!);
-    return state === undefined ? undefined : this.#states.idOf(state);
+    return state === undefined ? undefined : this.#idOf(keyed(this.spec, state));
   }
 
   /** See `Monotone.leadsTo`. Requires monotone states. */
@@ -190,8 +196,17 @@ export class MemoizedModel {
     return resets;
   }
 
+  #idOf(state: KeyedState): number {
+    const id = this.#numbers.idOf(state);
+    if (id === this.states.length) {
+      this.states.push(state.state);
+      this.#stateBytes += BYTES_A_STATE + sizeOf(state);
+    }
+    return id;
+  }
+
   #workOn(state: number): number {
-    return Math.ceil(this.#states.sizes[state]! / BYTES_A_WORK);
+    return Math.ceil(sizeOf(this.#numbers.states[state]!) / BYTES_A_WORK);
   }
 
   #runFirst(at: number, state: number, klass: number): number {
@@ -214,11 +229,11 @@ export class MemoizedModel {
   }
 
   #run(state: number, klass: number): number {
-    const next = this.spec.step(this.states[state], this.calls[klass]!);
+    const next = statesAfter(this.spec, this.#numbers.states[state]!, this.calls[klass]!);
     this.work += WORK_OF_SPEC + next.length * WORK_OF_NEW_STATE + Math.max(1, next.length) * this.#workOn(state);
     if (next.length === 0) return IMPOSSIBLE;
-    if (next.length === 1) return this.#states.idOf(next[0]);
-    const choices = [...new Set(next.map((choice) => this.#states.idOf(choice)))];
+    if (next.length === 1) return this.#idOf(next[0]!);
+    const choices = [...new Set(next.map((choice) => this.#idOf(choice)))];
     this.#choiceBytes += BYTES_A_CHOICE * (choices.length + 4);
     this.choices.push(choices);
     return -1 - this.choices.length;
@@ -241,10 +256,10 @@ export class MemoizedModel {
     if (id < this.calls.length) return id;
     const call = this.#callOf(tuple[0]!, tuple[1]!, tuple[2]!);
     this.calls.push(call);
-    const isReadOnly = this.spec.readOnly?.includes(call.f) === true || this.spec.changesNothing?.(call) === true;
-    this.readOnly.push(isReadOnly);
+    const isRead = isReadOnly(this.spec, call);
+    this.readOnly.push(isRead);
     this.overwriting.push(this.spec.overwriting?.includes(call.f) === true);
-    this.omittable.push(isReadOnly || this.spec.omittable?.includes(call.f) === true);
+    this.omittable.push(isRead || this.spec.omittable?.includes(call.f) === true);
     if (this.calls.length > this.#stride) {
       this.#stride *= 2;
       this.#dense = new Int32Array(0);
@@ -253,44 +268,7 @@ export class MemoizedModel {
   }
 }
 
-// Memory of a state, its key and their entry, measured with lists, maps, lists of lists and strings of 5 to 300
-// characters.
-const BYTES_A_STATE = 100;
-const BYTES_A_CHARACTER = 10;
-const BYTES_A_CHARACTER_OF_TEXT = 3;
-
-/** The capacity of a JavaScript map. */
-const MAX_STATES = 2 ** 24 - 1;
-
-/** Numbers states from 0 in the order of their first appearance. */
-class StateTable {
-  readonly states: unknown[] = [];
-  /** By state: its estimated bytes beyond those of the smallest state. */
-  readonly sizes: number[] = [];
-  readonly #spec: Spec;
-  readonly #ids = new Map<string | number, number>();
-  #bytes = 0;
-
-  constructor(spec: Spec) {
-    this.#spec = spec;
-  }
-
-  /** Memory of the states, estimated by the length of their keys. */
-  get bytes(): number {
-    return this.states.length < MAX_STATES ? this.#bytes : Infinity;
-  }
-
-  /** The number of a state; equal states have equal numbers. */
-  idOf(state: unknown): number {
-    const key = this.#spec.key === undefined ? canonicalText(state) : this.#spec.key(state);
-    const known = this.#ids.get(key);
-    if (known !== undefined) return known;
-    const id = this.states.push(state) - 1;
-    this.#ids.set(key, id);
-    const each = typeof state === 'string' ? BYTES_A_CHARACTER_OF_TEXT : BYTES_A_CHARACTER;
-    const size = typeof key === 'string' ? each * key.length : 0;
-    this.sizes.push(size);
-    this.#bytes += BYTES_A_STATE + size;
-    return id;
-  }
+/** The estimated bytes of a state beyond those of the smallest one. */
+function sizeOf({ state, length }: KeyedState): number {
+  return length * (typeof state === 'string' ? BYTES_A_CHARACTER_OF_TEXT : BYTES_A_CHARACTER);
 }

@@ -160,6 +160,16 @@ export class Search {
     return linearizationAlong(path.reverse(), this.#cursor);
   }
 
+  /** The state after each update of that linearization, by its row. Empty if no step had several next states. */
+  choices(): ReadonlyMap<number, unknown> {
+    const store = this.#store;
+    const choices = new Map<number, unknown>();
+    if (this.#model.choices.length === 0) return choices;
+    for (let entry = this.#goal; entry !== NONE; entry = store.parentOf(entry))
+      choices.set(store.rowOf(entry), this.#model.states[store.stateOf(entry)]);
+    return choices;
+  }
+
   /** The configurations that the frontier recorded right after `returns` returns. */
   configurationsAfter(returns: number): Configurations {
     if (this.#frontier === undefined) return { roots: [], skippable: new Set() };

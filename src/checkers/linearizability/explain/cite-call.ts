@@ -1,4 +1,4 @@
-import { sameValue } from '../../../history/canonical.ts';
+import { isPlainObject, sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
@@ -14,7 +14,6 @@ const MAX_STATES = 5;
 
 /** Formats a value on one line. Long strings and lists keep both ends, because growing values differ at the end. */
 function showEnds(value: unknown): string {
-  if (value instanceof Map || value instanceof Set) return clipped(stringifyJson([...value]), MAX_LENGTH);
   if (isFields(value)) return clipped(valueText(value), MAX_LENGTH);
   if (Array.isArray(value)) {
     const list = `[${value.map(showEnds).join(',')}]`;
@@ -25,6 +24,26 @@ function showEnds(value: unknown): string {
   }
   if (typeof value !== 'string' || value.length <= 2 * SHOWN_ENDS) return stringifyJson(value ?? null);
   return JSON.stringify(`${value.slice(0, SHOWN_ENDS)}…${value.slice(-SHOWN_ENDS)}`);
+}
+
+function asData(state: unknown): unknown {
+  if (typeof state === 'symbol') return state.toString();
+  if (state instanceof Date) return state.toJSON();
+  if (state instanceof Map || state instanceof Set || Array.isArray(state)) return [...state].map(asData);
+  return isPlainObject(state)
+    ? Object.fromEntries(Object.entries(state).map(([name, field]) => [name, asData(field)]))
+    : state;
+}
+
+/** A state as JSON data. An instance of a class may hide its content, so its key stands for it. */
+export function contentOf(spec: Spec, state: unknown): unknown {
+  const data = asData(state);
+  return spec.key !== undefined && isFields(data) && !isPlainObject(data) ? asData(spec.key(state)) : data;
+}
+
+/** Formats a whole state. */
+export function describeState(spec: Spec, state: unknown): string {
+  return spec.describeState?.(state) ?? stringifyJson(contentOf(spec, state) ?? null);
 }
 
 /** Formats a call with its result: `read → 3`, `write 5`, `dequeue of unknown outcome`. */
@@ -53,7 +72,9 @@ export function citeAt({ index, process, clients }: Columns, position: number, d
 
 /** Cites a state or a result in JSON notation, in which `null`, `[]` and `"4"` can't be mistaken for other values. */
 export function citeState(state: unknown): Sentence {
-  return typeof state === 'number' || typeof state === 'bigint' ? cite.value(state) : sentence`${showEnds(state)}`;
+  return typeof state === 'number' || typeof state === 'bigint'
+    ? cite.value(state)
+    : sentence`${showEnds(asData(state))}`;
 }
 
 /** Cites alternative states: `3, 4 or 5`. */
@@ -61,7 +82,9 @@ export function citeStates(spec: Spec, states: readonly unknown[]): Sentence {
   const shown = states
     .slice(0, MAX_STATES)
     .map((state) =>
-      spec.describeState === undefined ? citeState(state) : sentence`${clipped(spec.describeState(state), MAX_LENGTH)}`,
+      spec.describeState === undefined
+        ? citeState(contentOf(spec, state))
+        : sentence`${clipped(spec.describeState(state), MAX_LENGTH)}`,
     );
   const last = states.length > MAX_STATES ? sentence`one of ${states.length - MAX_STATES} more` : shown.pop();
   if (last === undefined) return sentence`none`;

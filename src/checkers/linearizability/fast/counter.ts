@@ -18,7 +18,7 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
   const numbers = new Float64Array(length);
   for (let row = 0; row < length; row++) {
     if (f[row] === READ && ret[row] === NEVER) continue;
-    const value = values.valueOf(f[row] === READ ? result[row]! : argument[row]!);
+    const value = values.valueOf(f[row] === READ ? result[row]! : argument[row]!) ?? 0;
     if (f[row] === READ ? !isInteger(value) : value !== 1)
       return inapplicable(`a counter is ${f[row] === READ ? 'read as' : 'incremented by'} ${canonicalText(value)}`);
     if (f[row] === READ) numbers[row] = Number(add(value as Integer, -initial));

@@ -1,5 +1,6 @@
-import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import { sameValue } from '../../../history/canonical.ts';
 import type { Spec } from '../spec.ts';
+import { isSameState, keyed, type KeyedState, statesAfter } from '../states.ts';
 import type { CallClass } from './crashed-calls.ts';
 import { returnOf, type TrackedCall } from './tracked-call.ts';
 
@@ -7,9 +8,7 @@ type Calls = readonly TrackedCall[];
 
 /** One way in which the calls so far may have been linearized. An update in neither list may take effect or not. */
 interface Configuration {
-  readonly state: unknown;
-  /** Equal for equal states. */
-  readonly key: string | number;
+  readonly state: KeyedState;
   /** The pending calls that must still take effect. */
   readonly due: Calls;
   /** The pending or crashed updates that have taken effect. */
@@ -41,7 +40,7 @@ export class Frontier {
   constructor(spec: Spec, state: unknown, budget: number) {
     this.#spec = spec;
     this.budget = budget;
-    this.#configurations = [{ state, key: this.#keyOf(state), due: NO_CALLS, spent: NO_CALLS }];
+    this.#configurations = [{ state: keyed(spec, state), due: NO_CALLS, spent: NO_CALLS }];
   }
 
   get isEmpty(): boolean {
@@ -50,7 +49,7 @@ export class Frontier {
 
   /** One of the possible states. */
   get state(): unknown {
-    return this.#configurations[0]!.state;
+    return this.#configurations[0]!.state.state;
   }
 
   /** Whether there is only one configuration, in which each pending call either has taken effect or is due. */
@@ -76,8 +75,8 @@ export class Frontier {
     this.pending = [...this.pending, call];
     if (!call.known) return;
     this.#configurations = this.#configurations.map((configuration) => {
-      const { state, key, due, spent } = configuration;
-      return call.isRead && this.#allows(state, call) ? configuration : { state, key, due: [...due, call], spent };
+      const { state, due, spent } = configuration;
+      return call.isRead && this.#allows(state, call) ? configuration : { state, due: [...due, call], spent };
     });
   }
 
@@ -88,12 +87,11 @@ export class Frontier {
     const roots = queue.length;
     for (let i = 0; i < queue.length && this.budget >= 0; i++) {
       const configuration = queue[i]!;
-      const { state, key, due, spent } = configuration;
+      const { state, due, spent } = configuration;
       const isOptional = !due.includes(returning);
       const isDone = returning.isRead ? isOptional : spent.includes(returning);
       // Once the returning call is optional, the other calls can wait until a later return.
-      if (isDone || (isOptional && i < roots))
-        this.#keep(passed, { state, key, due, spent: without(spent, returning) });
+      if (isDone || (isOptional && i < roots)) this.#keep(passed, { state, due, spent: without(spent, returning) });
       if (!isDone) this.#expand(configuration, returning, crashed, queue);
     }
     this.pending = without(this.pending, returning);
@@ -121,28 +119,28 @@ export class Frontier {
       const call = updates[i]!;
       if (i < waiting && !call.isOverwriting && updates.some((other) => goesFirst(other, call))) continue;
       this.budget--;
-      for (const state of this.#spec.step(from.state, call)) {
+      for (const state of statesAfter(this.#spec, from.state, call)) {
         if (call.isOverwriting && call !== returning && !this.#isObserved(state, from.due, updates)) continue;
         const due = from.due.filter((other) =>
           other.isRead ? !this.#allows(state, other) : other !== call && !(call.isOverwriting && other.isOverwriting),
         );
-        const next = { state, key: this.#keyOf(state), due, spent: [...from.spent, call] };
+        const next = { state, due, spent: [...from.spent, call] };
         if (!this.#isDominated(next, queue)) queue.push(next);
       }
     }
   }
 
   /** Whether a call could depend on the state that an overwriting call has left. If none does, that call can wait. */
-  #isObserved(state: unknown, due: Calls, updates: Calls): boolean {
+  #isObserved(state: KeyedState, due: Calls, updates: Calls): boolean {
     return (
       due.some((call) => call.isRead && this.#allows(state, call)) ||
       updates.some((call) => !call.isOverwriting && this.#allows(state, call))
     );
   }
 
-  #allows(state: unknown, call: TrackedCall): boolean {
+  #allows(state: KeyedState, call: TrackedCall): boolean {
     this.budget--;
-    return this.#spec.step(state, call).length > 0;
+    return statesAfter(this.#spec, state, call).length > 0;
   }
 
   #keep(kept: Configuration[], added: Configuration): void {
@@ -157,14 +155,10 @@ export class Frontier {
     this.budget -= others.length * COMPARISON_STEPS;
     return others.some((other) => dominates(other, configuration));
   }
-
-  #keyOf(state: unknown): string | number {
-    return this.#spec.key?.(state) ?? (typeof state === 'number' ? state : canonicalText(state));
-  }
 }
 
 function dominates(a: Configuration, b: Configuration): boolean {
-  return a.key === b.key && isSubset(a.due, b.due) && isSubset(a.spent, b.spent);
+  return isSameState(a.state, b.state) && isSubset(a.due, b.due) && isSubset(a.spent, b.spent);
 }
 
 function isSubset(part: Calls, whole: Calls): boolean {

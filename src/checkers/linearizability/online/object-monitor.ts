@@ -1,6 +1,7 @@
 import { showKey } from '../../core/describe.ts';
 import type { Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
+import { keyed, statesAfter } from '../states.ts';
 import { checkSuffix, unexplainedViolation } from './check-suffix.ts';
 import { type CallClass, CrashedCalls } from './crashed-calls.ts';
 import { Frontier } from './frontier.ts';
@@ -280,7 +281,7 @@ export function afterLoneCall(rules: ObjectRules, object: QuietObject, call: Tra
   if (isInert(call)) return object;
   const spec = rules.observingSpec;
   if (!call.known || !spec.operations.includes(call.f)) return undefined;
-  const next = spec.step(object.state, call);
+  const next = statesAfter(spec, keyed(spec, object.state), call).map(({ state }) => state);
   if (next.length !== 1 || !rules.canStartIn(next[0]) || isLarge(next[0])) return undefined;
   call.until = returnOf(call);
   return { index: call.until, state: next[0], unknownWrites: object.unknownWrites };

@@ -9,6 +9,7 @@ import type { Exercised, Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';
 import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
+import { isDefaultInitial } from '../states.ts';
 import { checkSuffix } from './check-suffix.ts';
 import { afterLoneCall, ObjectMonitor, type QuietObject } from './object-monitor.ts';
 import { type ObjectRules, objectRules, type OnlineOptions } from './object-rules.ts';
@@ -250,7 +251,7 @@ class LinearizabilityCheck implements IncrementalCheck {
     const single = repeated === undefined ? call : { ...call, f: repeated, result: [call.result].flat()[0] ?? null };
     this.#hasEffect ||= showsEffect(spec, initial, single);
     if (this.#canBreak) return;
-    const before = { completed: sameValue(initial, spec.initial) ? 0 : 1, needed: Infinity };
+    const before = { completed: isDefaultInitial(spec, initial) ? 0 : 1, needed: Infinity };
     const evidence = this.#evidence.get(call.object) ?? before;
     evidence.needed = Math.min(evidence.needed, spec.minCallsToFail?.(single) ?? 1);
     this.#canBreak = evidence.needed <= ++evidence.completed;

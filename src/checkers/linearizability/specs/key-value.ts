@@ -1,4 +1,4 @@
-import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import { sameValue } from '../../../history/canonical.ts';
 import { TextPieces } from '../fast/append-chains.ts';
 import { checkKeyValue } from '../fast/key-value.ts';
 import { type Call, exceptFor, existence, type SeparateValues, type Spec } from '../spec.ts';
@@ -24,8 +24,6 @@ export const keyValue: Spec = {
     resets: ({ f, argument }: Call, { result }: Call) =>
       f === 'delete' || (f === 'put' && isBeginning(argument, result)),
   },
-  // Texts are their own keys, with a mark that no other value's canonical text has.
-  key: (state: unknown) => (typeof state === 'string' ? `'${state}` : canonicalText(state)),
   step(state: unknown, { f, argument, result }: Call): readonly unknown[] {
     if (f === 'put') return [argument];
     if (f === 'append') return [append(state, argument)];

@@ -1,4 +1,4 @@
-import { isPlainObject, sameValue } from '../../../history/canonical.ts';
+import { canonicalText, isPlainObject, sameValue } from '../../../history/canonical.ts';
 import type { Shape } from '../../core/operations/signatures.ts';
 import type { Call, SeparateValues, Spec } from '../spec.ts';
 
@@ -34,6 +34,8 @@ export const multiRegister: Spec<Registers> = {
   operations: ['txn'],
   shapes: { txn: { argument: accesses, result: accesses, repeats: hasSameAccesses } },
   initial: {},
+  // The order in which registers were first written does not matter.
+  key: (state) => canonicalText(state),
   initialStates: {
     expected: 'an object that maps registers to values',
     from: (given) => (isPlainObject(given) ? given : undefined),

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { Core, CoreOperation } from '../../../checkers/linearizability/certificate.ts';
 import { invokedName } from '../../../checkers/linearizability/rejections.ts';
-import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import { sameValue } from '../../../history/canonical.ts';
 import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
 import { found, shown, shownKey } from '../../../history/text/values.ts';
 import type { CaseView } from '../case/case-view.ts';
@@ -122,12 +122,11 @@ function pendingAt({ operations }: Core, returned: number): readonly number[] {
 
 /** The possible states before the core, if it begins after the start of the history, in words. */
 function beginningText(about: string, { configurations }: Core): string {
-  const states = new Map(configurations.map(({ state }) => [canonicalText(state), state]));
-  return `Given the earlier operations, ${about} starts as ${statesText([...states.values()])}.`;
+  return `Given the earlier operations, ${about} starts as ${statesText(configurations.map(({ state }) => state))}.`;
 }
 
 function statesText(states: readonly unknown[]): string {
-  return states.map(found).join(' or ');
+  return [...new Set(states.map(found))].join(' or ');
 }
 
 function sayingOf(view: CaseView, operation: CoreOperation | undefined): string {

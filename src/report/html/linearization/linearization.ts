@@ -1,10 +1,11 @@
 import type { Verdict } from '../../../checkers/core/verdict.ts';
 import type { Core, CoreOperation, LinearizationCertificate } from '../../../checkers/linearizability/certificate.ts';
+import { contentOf } from '../../../checkers/linearizability/explain/cite-call.ts';
 import { linearizableRegisters, REGISTER_SPEC } from '../../../checkers/linearizability/linearizable-registers.ts';
 import { withRejectedCalls } from '../../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../../checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../../checkers/linearizability/specs/catalog.ts';
-import { canonicalText } from '../../../history/canonical.ts';
+import { keyed, StateNumbers } from '../../../checkers/linearizability/states.ts';
 import type { History, Invocation } from '../../../history/history.ts';
 import type { CaseView } from '../case/case-view.ts';
 
@@ -69,7 +70,11 @@ function violationOf(
     const span = spanOf(index);
     return span === undefined ? [] : [ret === undefined ? { ...span, toNanos: Infinity } : span];
   });
-  return { points: pointsOf(spans, endNanos), violation: { core, exploration, spec: spec.name } };
+  const configurations = core.configurations.map(({ state, done }) => ({ state: contentOf(spec, state), done }));
+  return {
+    points: pointsOf(spans, endNanos),
+    violation: { core: { ...core, configurations }, exploration, spec: spec.name },
+  };
 }
 
 function allPoints(history: History, { orders }: LinearizationCertificate, endNanos: number): readonly Point[] {
@@ -191,17 +196,20 @@ export function exploreCore(core: Core, spec: Spec): Exploration | undefined {
   if (operations.length === 0 || operations.length > MAX_OPERATIONS) return undefined;
   const all = configurationsOf(core, spec);
   if (all === undefined) return undefined;
-  return { orders: longestOrders(operations, all, spec), prefixes: prefixesOf(operations, all) };
+  return { orders: longestOrders(operations, all, spec), prefixes: prefixesOf(operations, all, spec) };
 }
 
 function configurationsOf({ operations, configurations }: Core, spec: Spec): readonly Configuration[] | undefined {
   const known = new Set<string>();
+  const numbers = new StateNumbers();
   const all: Configuration[] = [];
   const add = (configuration: Configuration): void => {
-    const key = `${configuration.done} ${canonicalText(configuration.state)}`;
+    const id = numbers.idOf(keyed(spec, configuration.state));
+    const key = `${configuration.done} ${id}`;
     if (known.has(key)) return;
     known.add(key);
-    all.push(configuration);
+    // Equal states become identical, so that a Set can collect them.
+    all.push({ ...configuration, state: numbers.states[id]!.state });
   };
   for (const { state, done } of configurations) {
     const before = operations.reduce((bits, { index }, i) => (done.includes(index) ? bits | (1 << i) : bits), 0);
@@ -266,7 +274,7 @@ function orderOf(operations: readonly CoreOperation[], end: Configuration, spec:
   const steps: Transition[] = [];
   let at: Configuration = end;
   while (at.before !== undefined && at.last !== undefined) {
-    steps.push({ operation: at.last, state: at.state });
+    steps.push({ operation: at.last, state: contentOf(spec, at.state) });
     at = at.before;
   }
   const blocked = operations.flatMap((call, operation): readonly Blocked[] => {
@@ -275,25 +283,29 @@ function orderOf(operations: readonly CoreOperation[], end: Configuration, spec:
     if (first !== undefined) return [{ operation, waitsFor: first }];
     return spec.step(end.state, call).length > 0 ? [] : [{ operation, waitsFor: undefined }];
   });
-  return { initial: at.state, steps: steps.reverse(), blocked };
+  return { initial: contentOf(spec, at.state), steps: steps.reverse(), blocked };
 }
 
 /** The possible states at each return: after all returned operations and any subset of the pending ones. */
-function prefixesOf(operations: readonly CoreOperation[], all: readonly Configuration[]): readonly Prefix[] {
+function prefixesOf(
+  operations: readonly CoreOperation[],
+  all: readonly Configuration[],
+  spec: Spec,
+): readonly Prefix[] {
   const returns = operations
     .flatMap(({ ret, skippable }, operation) => (ret === undefined || skippable === true ? [] : [{ ret, operation }]))
     .sort((a, b) => a.ret - b.ret);
   const prefixes: Prefix[] = [];
   for (const { ret, operation } of returns) {
-    const states = new Map<string, unknown>();
+    const states = new Set<unknown>();
     for (const configuration of all) {
       const isAt = operations.every((other, i) => {
         if (isDone(configuration, i)) return other.call < ret;
         return other.ret === undefined || other.skippable === true || other.ret > ret;
       });
-      if (isAt) states.set(canonicalText(configuration.state), configuration.state);
+      if (isAt) states.add(configuration.state);
     }
-    prefixes.push({ operation, states: [...states.values()] });
+    prefixes.push({ operation, states: [...states].map((state) => contentOf(spec, state)) });
     if (states.size === 0) break;
   }
   return prefixes;

@@ -56,7 +56,11 @@ describe('checkIsolation', () => {
   });
 
   it('places a history in the lattice of levels', () => {
-    const skew = checkIsolation(shorthand('ax1ry | ay1rx'), { level: 'snapshot-isolation', workload: 'list-append' });
+    const skew = checkIsolation(shorthand('ax1ry | ay1rx'), {
+      level: 'snapshot-isolation',
+      workload: 'list-append',
+      allLevels: true,
+    });
     expect(skew).toMatchObject({
       verdict: 'holds',
       levels: {
@@ -105,7 +109,12 @@ describe('checkIsolation', () => {
     });
 
     it('lists the undecided levels', () => {
-      const verdict = checkIsolation(history, { level: 'read-committed', workload: 'rw-register', stepBudget: 100 });
+      const verdict = checkIsolation(history, {
+        level: 'read-committed',
+        workload: 'rw-register',
+        stepBudget: 100,
+        allLevels: true,
+      });
       expect(verdict).toMatchObject({ verdict: 'holds' });
       const levels = 'levels' in verdict ? verdict.levels : undefined;
       expect(levels?.strongest).toContain('causal');
@@ -119,7 +128,7 @@ describe('checkIsolation', () => {
     (level) => {
       // The last reader is behind: strong session serializable, but not strict. Nobody reads 2 and 3, so their order is open.
       const history = shorthand('ok:1:ax1ay1 | ok:2:rx1 | ok:1:ax2ay2 | ok:3:ax3ay3 | ok:4:rx1ry1', 'sequence');
-      const verdict = checkIsolation(history, { level, workload: 'list-append', stepBudget: 1 });
+      const verdict = checkIsolation(history, { level, workload: 'list-append', stepBudget: 1, allLevels: true });
       expect(verdict.verdict).toBe('holds');
       expect('levels' in verdict && verdict.levels?.strongest).toContain('strong-session-serializable');
     },
@@ -130,7 +139,7 @@ describe('checkIsolation', () => {
     const first = 'ok:1:wa1 | ok:1:rb1 | ok:1:wc1 | ok:1:wd1wa2rb2 | ok:1:wa3rc2rd1';
     const second = 'ok:2:wb1 | ok:2:wb2we1 | ok:2:wa4wf1wg1 | ok:2:wb3rc1we2wh1 | ok:2:wf2rg1rd1wi1wc2';
     const history = shorthand(`${first} | ${second} | ok:2:wc3rh1ri1ra4wd2 | ok:2:rf2re2`, 'sequence');
-    const verdict = checkIsolation(history, { level: 'serializable', workload: 'rw-register' });
+    const verdict = checkIsolation(history, { level: 'serializable', workload: 'rw-register', allLevels: true });
     expect(verdict).toMatchObject({ verdict: 'violated' });
     expect('levels' in verdict && verdict.levels?.strongest).toContain('strong-session-snapshot-isolation');
     const kinds = 'anomalies' in verdict ? verdict.anomalies.map(({ kind }) => kind) : [];

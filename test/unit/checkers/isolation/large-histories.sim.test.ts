@@ -16,14 +16,14 @@ import { validateRegisterCycle } from '../../../helpers/isolation/validate-regis
 const stepBudget = 20_000_000;
 
 function expectSerialOrder(history: History, options: IsolationOptions): void {
-  const verdict = checkIsolation(history, { stepBudget, onlyRequested: true, ...options });
+  const verdict = checkIsolation(history, { stepBudget, ...options });
   if (verdict.verdict !== 'holds') throw new Error(`the verdict is ${verdict.verdict}`);
   const { operations } = verdict.certificate as SerialOrderCertificate;
   expect(replaySerialOrder(history, operations, orderOf(options.level) === 'realtime')).toBeUndefined();
 }
 
 function firstAnomaly(history: History, options: IsolationOptions): Anomaly {
-  const verdict = checkIsolation(history, { stepBudget, onlyRequested: true, ...options });
+  const verdict = checkIsolation(history, { stepBudget, ...options });
   if (verdict.verdict !== 'violated') throw new Error(`the verdict is ${verdict.verdict}`);
   return verdict.anomalies[0];
 }
@@ -61,6 +61,7 @@ describe('thousands of register transactions', () => {
       level: 'serializable',
       workload: 'rw-register',
       stepBudget: 1_000,
+      allLevels: true,
       onDecided: (decided) => events.push(decided),
     });
     expect(events).toEqual(['violated']);

@@ -53,7 +53,7 @@ function historyOf(transactions: readonly (readonly Step[])[]): History {
 }
 
 const checkHistory = (history: History): ReturnType<typeof checkIsolation> =>
-  checkIsolation(history, { level: 'serializable', workload: 'key-value', onlyRequested: true });
+  checkIsolation(history, { level: 'serializable', workload: 'key-value' });
 
 test.each([1, 2, 3, 4])('forty transactions whose values repeat are decided, with an order that holds (%i)', (seed) => {
   const history = historyOf(shuffled(seed, 40));

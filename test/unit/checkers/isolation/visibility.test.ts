@@ -29,6 +29,10 @@ it.each(CASES)('%s: %s violates %s, but not %s', (_, text, violated, holds) => {
 });
 
 it('a transaction that sees all of another beneath its own append satisfies every level', () => {
-  const verdict = checkIsolation(shorthand('ax1ay1 | ax2rx12ry1'), { level: 'read-atomic', workload: 'list-append' });
+  const verdict = checkIsolation(shorthand('ax1ay1 | ax2rx12ry1'), {
+    level: 'read-atomic',
+    workload: 'list-append',
+    allLevels: true,
+  });
   expect(verdict).toMatchObject({ verdict: 'holds', levels: { strongest: ['strict-serializable'] } });
 });

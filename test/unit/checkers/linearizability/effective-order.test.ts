@@ -14,5 +14,5 @@ test.each<[string, readonly Call[], readonly number[]]>([
   ['would be seen goes', [write(1), write(2, false), read(1)], [0, 2]],
   ['another of unknown outcome needs stays with it', [write(1, false), swap(1, 2), read(2)], [0, 1, 2]],
 ])('what of unknown outcome %s', (_, order, effective) => {
-  expect(effectiveOrder(specOf('cas-register'), null, order)).toEqual(effective);
+  expect(effectiveOrder(specOf('cas-register'), null, order).map(({ position }) => position)).toEqual(effective);
 });

@@ -161,7 +161,8 @@ describe('capcheck check --workload', () => {
     const asked = await runCliHere(...argv, 'serializable');
     expect(asked.code).toBe(2);
     expect(asked.out).toContain('    the budget of 100 steps was exhausted; raise it with --steps, or ');
-    const weak = await runCliHere(...argv, 'read-committed');
+    const weak = await runCliHere(...argv, 'read-committed', '--all-levels');
+    expect((await runCliHere(...argv, 'read-committed')).out).not.toMatch(/undecided|strongest/);
     expect(weak.code).toBe(0);
     expect(weak.out).toMatch(/\n {4}undecided within the budget: [^\n]*snapshot-isolation/);
     const stamped = await runCliHere(...argv, 'serializable', '--assume', 'timestamps');
@@ -176,7 +177,7 @@ describe('capcheck check --workload', () => {
     const content = linesOf(`0 ok txn [${writes.join()}]`, '1 ok txn [["r",0,1],["r",1,null]]');
     const { code, err } = await checkContent('h.jsonl', content, '--isolation', 'serializable');
     expect(code).toBe(1);
-    expect(err).toMatch(/^\S*h\.jsonl: serializable: violated; collecting anomalies and checking other levels\n$/);
+    expect(err).toMatch(/^\S*h\.jsonl: serializable: violated; collecting anomalies\n$/);
   });
 
   test('--memory limits the search', async () => {

@@ -61,8 +61,8 @@ test.each<[string, string, Steps]>([
 
 test('a list must have the order of the model', () => {
   const ordered = { list: (notes: Notes) => [...notes.values()] };
-  expect(decide([create(2, 'b'), create(1, 'a'), list([1, 'a'], [2, 'b'])], ordered)).toBe('holds');
-  expect(decide([create(2, 'b'), create(1, 'a'), list([2, 'b'], [1, 'a'])], ordered)).toBe('violated');
+  expect(decide([create(2, 'b'), create(1, 'a'), list([1, 'a'], [2, 'b'])], ordered)).toBe('violated');
+  expect(decide([create(2, 'b'), create(1, 'a'), list([2, 'b'], [1, 'a'])], ordered)).toBe('holds');
 });
 
 test('an error of the model is an error of the test only in a state that can occur', () => {

@@ -34,14 +34,20 @@ describe('JsonLineScanner', () => {
     expect(scan('{"process":0,"type":"ok","f":"read","value":null}')).toMatchObject({ index: -1, time: -1, type: 1 });
   });
 
+  test('reads a key and a node, in any order and with spaces', () => {
+    const scanner = scan('{"key": 7, "type": "ok", "node": 3, "value": null, "f": "read", "process": 5}');
+    expect(scanner).toMatchObject({ process: 5, key: { integer: 7 }, node: { integer: 3 }, value: { kind: 'null' } });
+  });
+
   test('takes pairs apart', () => {
     const scanner = scan('{"process":0,"type":"info","f":"r","value":["k",-15]}', true);
     expect(scanner).toMatchObject({ key: { kind: 'string' }, value: { kind: 'integer', integer: -15 } });
   });
 
   test.each([
-    ['white space', usual.replace(',', ', ')],
-    ['another order', '{"type":"ok","process":0,"f":"read","value":null}'],
+    ['a space before a comma', usual.replace(',', ' ,')],
+    ['a space in place of a comma', usual.replace(',', ' ')],
+    ['a repeated field', usual.replace('}', ',"process":1}')],
     ['an extra field', usual.replace('}', ',"error":1}')],
     ['text behind the object', `${usual}x`],
     ['an unknown type', usual.replace('fail', 'okay')],

@@ -1,0 +1,94 @@
+import { writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { packageFile } from '../../src/support/package-files.ts';
+import { RandomIntegers } from '../isolation/histories.ts';
+import { writeLines } from '../linearizability/file.ts';
+import { generate, type Load, registers, type Workload } from '../linearizability/histories.ts';
+
+export interface Row {
+  readonly name: string;
+  readonly write: (path: string) => void;
+  readonly flags: readonly string[];
+  readonly verdict: 'holds' | 'violated';
+  /** The model of the Go program, if it has one. */
+  readonly model?: string;
+}
+
+/** Compare-and-set with five values, which no polynomial checker decides. */
+function cas(name: string, load: Omit<Load, 'seed'>): Row {
+  return {
+    name,
+    write: (path) => writeLines(path, generate({ ...load, seed: 1 }, registers(5, true))),
+    flags: ['--spec', 'cas-register'],
+    verdict: load.injected === undefined ? 'holds' : 'violated',
+    model: 'registers',
+  };
+}
+
+/** The object of map-spec.mjs, with 100 keys. */
+function map(): Workload {
+  const values = new Array<number>(100).fill(0);
+  return {
+    request(random, unique) {
+      const key = (): number => Math.floor(random() * values.length);
+      const f = ['get', 'put', 'move'][Math.floor(random() * 3)]!;
+      return { f, argument: f === 'get' ? key() : [key(), f === 'put' ? unique : key()] };
+    },
+    answer({ f, argument }) {
+      if (f === 'get') return values[argument as number];
+      const [key, source] = argument as [number, number];
+      values[key] = f === 'put' ? source : values[source]!;
+      return argument;
+    },
+  };
+}
+
+/** 100,000 serial transactions of 8 steps on 10,000 keys, listed by their 50 sessions. */
+function writePlume(path: string): void {
+  const random = new RandomIntegers(1);
+  const values = new Int32Array(10_000);
+  const sessions = Array.from({ length: 50 }, (): string[] => []);
+  let writes = 0;
+  for (let transaction = 0; transaction < 100_000; transaction++) {
+    const session = random.below(sessions.length);
+    for (let step = 0; step < 8; step++) {
+      const key = random.below(values.length);
+      const isWrite = random.below(100) < 50;
+      if (isWrite) values[key] = ++writes;
+      sessions[session]!.push(`${isWrite ? 'w' : 'r'}(${key},${values[key]},${session},${transaction})\n`);
+    }
+  }
+  writeFileSync(path, sessions.flat().join(''));
+}
+
+export const ROWS: readonly Row[] = [
+  cas('cas-100', { operations: 100, clients: 5 }),
+  cas('cas-200k', { operations: 200_000, clients: 5, keys: 1_000, rotatesKeys: true }),
+  {
+    name: 'map-5k',
+    write: (path) => writeLines(path, generate({ operations: 5_000, clients: 3, seed: 1 }, map())),
+    flags: ['--spec', fileURLToPath(packageFile('bench/histories/map-spec.mjs'))],
+    verdict: 'holds',
+    model: 'map',
+  },
+  cas('cas-30-clients', { operations: 2_000, clients: 30 }),
+  cas('cas-timeouts', { operations: 5_000, clients: 10, crashed: 330 }),
+  cas('cas-timeouts-bad', {
+    operations: 2_000,
+    clients: 10,
+    crashed: 130,
+    injected: [{ f: 'read', argument: null, result: 9 }],
+  }),
+  {
+    name: 'unique-500k',
+    write: (path) => writeLines(path, generate({ operations: 500_000, clients: 10, seed: 1 }, registers())),
+    flags: ['--spec', 'register'],
+    verdict: 'holds',
+  },
+  ...['causal', 'monotonic-atomic-view'].map((level): Row => ({
+    name: `plume-100k, ${level}`,
+    write: writePlume,
+    flags: ['--isolation', level],
+    verdict: 'holds',
+  })),
+];

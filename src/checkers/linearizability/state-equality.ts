@@ -1,0 +1,111 @@
+// Two states are equal if no `step` could tell them apart. So the order of the entries of a Map, a Set or an object counts,
+// and so does the difference between `null` and `undefined`, or `1` and `1n`.
+import { NESTING_LIMIT } from '../../history/canonical.ts';
+
+/** A state contains something whose content cannot be read, such as private fields. The message names it. */
+export class IncomparableError extends Error {}
+
+type Fields = Readonly<Record<PropertyKey, unknown>>;
+
+const KINDS = ['Object', 'Array', 'Map', 'Set', 'Date', 'bytes'] as const;
+type Kind = (typeof KINDS)[number];
+
+function kindOf(value: object): Kind {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === Array.prototype) return 'Array';
+  if (prototype === Object.prototype || prototype === null) return 'Object';
+  if (prototype === Map.prototype) return 'Map';
+  if (prototype === Set.prototype) return 'Set';
+  if (ArrayBuffer.isView(value)) return 'bytes';
+  // Values of another realm, as under Jest, have other prototypes with the same names.
+  const name = Object.hasOwn(prototype, 'constructor') ? prototype.constructor.name : '';
+  const kind = KINDS.find((known) => known === name);
+  if (kind !== undefined && Object.prototype.toString.call(value) === `[object ${kind}]`) return kind;
+  throw new IncomparableError(`an instance of ${name || 'a class'}`);
+}
+
+/** The values that make up an object, in order. */
+function partsOf(value: object, kind: Kind): ArrayLike<unknown> {
+  switch (kind) {
+    case 'Array':
+      return value as readonly unknown[];
+    case 'Set':
+      return [...(value as ReadonlySet<unknown>)];
+    case 'Map': {
+      const map = value as ReadonlyMap<unknown, unknown>;
+      return [[...map.keys()], [...map.values()]];
+    }
+    case 'Object': {
+      const keys = Reflect.ownKeys(value);
+      return [keys, keys.map((key) => (value as Fields)[key])];
+    }
+    case 'Date':
+      return [(value as Date).getTime()];
+    case 'bytes': {
+      const { buffer, byteOffset, byteLength } = value as ArrayBufferView;
+      return [value.constructor.name, ...new Uint8Array(buffer, byteOffset, byteLength)];
+    }
+  }
+}
+
+/** @throws IncomparableError */
+export function areEqual(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Object.is(a, b);
+  if (a === b) return true;
+  const kind = kindOf(a);
+  if (kind !== kindOf(b)) return false;
+  const partsOfA = partsOf(a, kind);
+  const partsOfB = partsOf(b, kind);
+  if (partsOfA.length !== partsOfB.length) return false;
+  for (let i = 0; i < partsOfA.length; i++) if (!areEqual(partsOfA[i], partsOfB[i])) return false;
+  return true;
+}
+
+/** About the characters of a small number or of quotes in JSON, with a comma. */
+const PART_LENGTH = 3;
+const FLOAT = new Float64Array(1);
+const FLOAT_WORDS = new Int32Array(FLOAT.buffer);
+
+/** A hash that is equal for equal values. */
+export class Fingerprint {
+  readonly hash: number;
+  /** The approximate length of the value as JSON. */
+  length = 0;
+
+  /** @throws IncomparableError */
+  constructor(value: unknown) {
+    this.hash = this.#add(1, value, 0);
+  }
+
+  #add(start: number, value: unknown, depth: number): number {
+    if (typeof value === 'function') throw new IncomparableError('a function');
+    if (typeof value === 'number') {
+      FLOAT[0] = value;
+      return mix(mix(start, FLOAT_WORDS[0]!), FLOAT_WORDS[1]!);
+    }
+    if (typeof value === 'string') return this.#addText(start, value);
+    if (typeof value !== 'object' || value === null) return this.#addText(~start, String(value));
+    // The parts of an object or a Map are two levels below it.
+    if (depth > 2 * NESTING_LIMIT) throw new IncomparableError(`a cycle, or more than ${NESTING_LIMIT} levels`);
+    const parts = partsOf(value, kindOf(value));
+    this.length += PART_LENGTH * parts.length;
+    let hash = mix(start, ~parts.length);
+    for (let i = 0; i < parts.length; i++) {
+      const part = parts[i];
+      hash = typeof part === 'number' && (part | 0) === part ? mix(hash, part) : this.#add(hash, part, depth + 1);
+    }
+    return hash;
+  }
+
+  #addText(start: number, text: string): number {
+    this.length += text.length;
+    let hash = mix(start, text.length + 0x1000_0000);
+    for (let i = 0; i < text.length; i++) hash = mix(hash, text.charCodeAt(i));
+    return hash;
+  }
+}
+
+function mix(hash: number, word: number): number {
+  const product = Math.imul(hash ^ word, 0x9e3779b1) + 0x7f4a7c15;
+  return product ^ (product >>> 15);
+}

@@ -1,0 +1,104 @@
+// Every search steps and merges the states of a spec through this file.
+import { show } from '../../history/history-error.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
+import type { Call, Spec } from './spec.ts';
+import { areEqual, Fingerprint, IncomparableError } from './state-equality.ts';
+
+/** A spec breaks a rule on which verdicts depend. */
+export class SpecError extends InvalidTestError {
+  constructor({ name }: Spec, problem: string) {
+    super(`spec ${name}: ${problem}`);
+  }
+}
+
+/** A state with what is needed to compare it. */
+export interface KeyedState {
+  readonly state: unknown;
+  /** The result of the spec's `key`, or the state itself. */
+  readonly key: unknown;
+  /** Equal for equal keys. A primitive key is its own hash. */
+  readonly hash: unknown;
+  /** The approximate length of the key as JSON. */
+  readonly length: number;
+}
+
+/** @throws SpecError for a state that cannot be compared */
+export function keyed(spec: Spec, state: unknown): KeyedState {
+  const key = spec.key === undefined ? state : spec.key(state);
+  if (key === undefined && spec.key !== undefined) throw new SpecError(spec, '`key` returned undefined.');
+  if (isPrimitive(key)) return { state, key, hash: key, length: typeof key === 'string' ? key.length : 1 };
+  try {
+    const { hash, length } = new Fingerprint(key);
+    return { state, key, hash, length };
+  } catch (error) {
+    if (!(error instanceof IncomparableError)) throw error;
+    throw new SpecError(
+      spec,
+      `cannot compare a state that contains ${error.message}. Use primitives, arrays, plain objects, Map, Set and Date, ` +
+        'or define `key(state)` to return the content of a state in that form.',
+    );
+  }
+}
+
+function isPrimitive(value: unknown): boolean {
+  return value === null || (typeof value !== 'object' && typeof value !== 'function');
+}
+
+export function isSameState(a: KeyedState, b: KeyedState): boolean {
+  return Object.is(a.hash, b.hash) && areEqual(a.key, b.key);
+}
+
+/** Whether a state equals the spec's own initial one. */
+export function isDefaultInitial(spec: Spec, state: unknown): boolean {
+  return isSameState(keyed(spec, state), keyed(spec, spec.initial));
+}
+
+/** Whether a spec declares that a call leaves every state unchanged. */
+export function isReadOnly(spec: Spec, call: Call): boolean {
+  return spec.readOnly?.includes(call.f) === true || spec.changesNothing?.(call) === true;
+}
+
+/**
+ * The possible states after a call.
+ *
+ * @throws SpecError if `step` returns no list, changes the state in place, or contradicts `readOnly`
+ */
+export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly KeyedState[] {
+  const states = spec.step(from.state, call);
+  // Porcupine's models return a boolean, which must not be taken for a verdict.
+  if (!Array.isArray(states))
+    throw new SpecError(
+      spec,
+      `step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
+    );
+  if (!isPrimitive(from.state) && !Object.is(keyed(spec, from.state).hash, from.hash))
+    throw new SpecError(
+      spec,
+      `step changed its state in place for ${call.f}. Change a copy instead, such as structuredClone(state), and return that.`,
+    );
+  return states.map((state) => {
+    if (Object.is(state, from.state)) return from;
+    const next = keyed(spec, state);
+    if (!isReadOnly(spec, call) || isSameState(next, from)) return next;
+    throw new SpecError(
+      spec,
+      `step returned another state for ${call.f}, although \`readOnly\` or \`changesNothing\` rules that out.`,
+    );
+  });
+}
+
+/** Numbers states from 0 in the order of their first appearance. Equal states have equal numbers. */
+export class StateNumbers {
+  readonly states: KeyedState[] = [];
+  readonly #lastWithHash = new Map<unknown, number>();
+  /** For each state, the previous one with its hash, or -1. */
+  readonly #previous: number[] = [];
+
+  idOf(state: KeyedState): number {
+    const last = this.#lastWithHash.get(state.hash) ?? -1;
+    for (let id = last; id >= 0; id = this.#previous[id]!) if (isSameState(this.states[id]!, state)) return id;
+    this.#lastWithHash.set(state.hash, this.states.length);
+    this.#previous.push(last);
+    return this.states.push(state) - 1;
+  }
+}

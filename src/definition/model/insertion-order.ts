@@ -1,0 +1,51 @@
+// Concurrent insertions leave the entries of a Map in many orders, and a search that keeps those states apart takes
+// exponential time. Most models never look at that order, so their states are merged until a model shows that it does.
+import type { Verdict } from '../../checkers/core/verdict.ts';
+import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import type { Spec } from '../../checkers/linearizability/spec.ts';
+import { areEqual } from '../../checkers/linearizability/state-equality.ts';
+import { SpecError } from '../../checkers/linearizability/states.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import type { History } from '../../history/history.ts';
+import { resolve } from './placeholders.ts';
+
+/** The budget of the search without merged states that confirms a violation. */
+const CONFIRMATION_STEPS = 200_000;
+
+/** Checks a history against the spec of a model, whose states keep their order of insertion. */
+export function checkModel(history: History, spec: Spec, explain = true): Verdict {
+  let verdict: Verdict;
+  try {
+    verdict = linearizable({ spec: ignoringOrder(spec), explain }).check(history);
+  } catch (error) {
+    if (!(error instanceof SpecError)) throw error;
+    return linearizable({ spec, explain }).check(history);
+  }
+  // The linearization of a pass has been replayed with the true order of entries.
+  if (verdict.verdict !== 'violated') return verdict;
+  const exact = linearizable({ spec, explain: false, stepBudget: CONFIRMATION_STEPS }).check(history);
+  return exact.verdict === 'holds' || exact.verdict === 'vacuous' ? exact : verdict;
+}
+
+/** Each step is repeated with the entries in reverse, and throws a SpecError if that changes its outcome. */
+function ignoringOrder(spec: Spec): Spec {
+  return {
+    ...spec,
+    key: sorted,
+    step(state, call) {
+      const next = spec.step(state, call);
+      const reversed = resolve(state, undefined, (entries) => entries.reverse());
+      if (areEqual(sorted(new Set(next)), sorted(new Set(spec.step(reversed, call))))) return next;
+      throw new SpecError(spec, 'its outcomes depend on the order of insertion.');
+    },
+  };
+}
+
+function sorted(state: unknown): unknown {
+  return resolve(state, undefined, (entries) =>
+    entries
+      .map((entry) => ({ entry, text: canonicalText(entry) }))
+      .sort((a, b) => (a.text < b.text ? -1 : 1))
+      .map(({ entry }) => entry),
+  );
+}

@@ -1,0 +1,165 @@
+import { runInNewContext } from 'node:vm';
+import { describe, expect, test } from 'vitest';
+import {
+  checkLinearizability,
+  createMonitor,
+  historyFrom,
+  type Spec,
+  type Verdict,
+} from '../../../../src/api/index.ts';
+import { checkWithPorcupine } from '../../../../src/checkers/linearizability/second-opinion.ts';
+import { identityOf } from '../../../../src/history/canonical.ts';
+import type { History } from '../../../../src/history/history.ts';
+
+type Step = readonly [f: string, value: unknown];
+
+/** The operations of each group overlap, and the groups follow each other. */
+function historyOf(...groups: readonly (readonly Step[])[]): History {
+  return historyFrom(
+    groups.flatMap((group) =>
+      (['invoke', 'ok'] as const).flatMap((type) =>
+        group.map(([f, value], process) => ({
+          process,
+          type,
+          f,
+          value: f === 'read' && type === 'invoke' ? null : value,
+        })),
+      ),
+    ),
+  );
+}
+
+const writeThenRead = (written: unknown, read: unknown): History => historyOf([['write', written]], [['read', read]]);
+
+/** A register whose value is wrapped in its state. */
+function registerOf<State>(wrap: (value: unknown) => State, unwrap: (state: State) => unknown): Spec<State> {
+  return {
+    name: 'wrapped',
+    operations: ['read', 'write'],
+    initial: wrap(0),
+    step: (state, { f, argument, result }) =>
+      f === 'write' ? [wrap(argument)] : unwrap(state) === result ? [state] : [],
+  };
+}
+
+class Box {
+  readonly #value: unknown;
+
+  constructor(value: unknown) {
+    this.#value = value;
+  }
+
+  get value(): unknown {
+    return this.#value;
+  }
+}
+
+const BOXED = registerOf(
+  (value) => new Box(value),
+  (box) => box.value,
+);
+const MAPPED = registerOf(
+  (value) => new Map([['value', value]]),
+  (map) => map.get('value'),
+);
+
+const ENGINES: Record<string, (history: History, spec: Spec) => Verdict> = {
+  search: (history, spec) => checkLinearizability(history, { spec }),
+  porcupine: (history, spec) => checkWithPorcupine(history, { spec }).verdict,
+  online(history, spec) {
+    const monitor = createMonitor({ spec });
+    for (const operation of history.operations) monitor.add(operation);
+    return monitor.end();
+  },
+};
+
+describe.each(Object.entries(ENGINES))('%s', (_, check) => {
+  const cyclic: unknown[] = [];
+  cyclic.push(cyclic);
+
+  test.each<[string, Spec]>([
+    ['an instance of Box', BOXED],
+    [
+      'a function',
+      registerOf(
+        (value) => () => value,
+        (get) => get(),
+      ),
+    ],
+    ['a cycle', { ...MAPPED, initial: new Map([['value', cyclic]]) }],
+    ['`key` returned undefined', { ...BOXED, key: () => undefined }],
+    [
+      'changed its state in place',
+      { ...MAPPED, initial: new Map(), step: (map: Map<unknown, unknown>) => [map.set(map.size, 1)] },
+    ],
+    ['another state for write', { ...MAPPED, readOnly: ['read', 'write'] }],
+    ['expected a list', { ...MAPPED, step: () => true as never }],
+  ])('refuses a spec: %s', (message, spec) => {
+    expect(() => check(writeThenRead(1, 1), spec)).toThrow(message);
+  });
+
+  test.each<[string, Spec]>([
+    ['instances by their key', { ...BOXED, key: (box: Box) => box.value }],
+    [
+      'typed arrays',
+      registerOf(
+        (value) => Uint8Array.of(value as number),
+        (bytes) => bytes[0],
+      ),
+    ],
+    [
+      'values of another realm',
+      registerOf(
+        runInNewContext('(value) => [{ set: new Set([value]) }]') as () => [{ set: Set<unknown> }],
+        ([{ set }]) => [...set][0],
+      ),
+    ],
+  ])('compares %s', (_name, spec) => {
+    expect([1, 0].map((read) => check(writeThenRead(1, read), spec).verdict)).toEqual(['holds', 'violated']);
+  });
+});
+
+test('the replay stops a pass that is due to a wrong key', () => {
+  const spec = { ...MAPPED, key: () => 'all the same' };
+  expect(() => checkLinearizability(writeThenRead(1, 0), { spec })).toThrow('step rejects a call of read');
+});
+
+test('values of a history are compared by their content', () => {
+  const check = (written: unknown, read: unknown): string =>
+    checkLinearizability(writeThenRead(written, read), { spec: 'register' }).verdict;
+  expect(check(new Date(1), new Date(1))).toBe('holds');
+  expect(check(new Date(1), new Date(2))).toBe('violated');
+  expect(check(new Map([[1, 2]]), new Set([[1, 2]]))).toBe('violated');
+  expect(() => check(new Box(1), new Box(2))).toThrow('cannot compare an instance of Box');
+  expect(new Set([[1], '[1]', '"[1]"'].map(identityOf)).size).toBe(3);
+});
+
+describe('an unknown verdict suggests the declaration that decides the history', () => {
+  const writes = (from: number, length: number): Step[] => Array.from({ length }, (_, i) => ['write', from + i]);
+  const stepBudget = 20_000;
+
+  test('overwriting and readOnly', () => {
+    const history = historyOf([['read', 0]], writes(1, 16), [['read', 0]]);
+    const { reason } = checkLinearizability(history, { spec: MAPPED, stepBudget }) as { reason: string };
+    expect(reason).toMatch(/`readOnly: \['read'\]`.*`overwriting: \['write'\]`/);
+    const spec = { ...MAPPED, readOnly: ['read'], overwriting: ['write'] };
+    expect(checkLinearizability(history, { spec, stepBudget }).verdict).toBe('violated');
+  });
+
+  test('a key that sorts', () => {
+    const spec: Spec<Set<number>> = {
+      ...registerOf(
+        () => new Set<number>(),
+        () => 0,
+      ),
+      step: (set, { f, argument, result }) =>
+        f === 'write' ? [new Set(set).add(argument as number)] : set.size === result ? [set] : [],
+    };
+    const history = historyOf(...Array.from({ length: 16 }, (_, i) => writes(2 * i, 2)), [['read', 31]]);
+    const { reason } = checkLinearizability(history, { spec, stepBudget }) as { reason: string };
+    expect(reason).toContain('give the spec a `key` that sorts');
+    expect(reason).not.toContain('overwriting');
+    const key = (set: Set<number>): number[] => [...set].sort((a, b) => a - b);
+    expect(checkLinearizability(history, { spec: { ...spec, key }, stepBudget }).verdict).toBe('violated');
+  });
+});
