@@ -6,12 +6,15 @@ import { type Component, componentsOf, mergeOrders } from './components.ts';
 import { Decision, type Refutation } from './engine/decision.ts';
 import { MemoizedModel } from './engine/memoized-model.ts';
 import { suggestDeclarations } from './engine/missing-declarations.ts';
+import { hasReorderedStates, ignoringOrder } from './engine/reordered-states.ts';
 import { briefViolation, type FoundViolation, proveViolation } from './explain/counterexample.ts';
 import { problemOf, subhistoryOf } from './explain/subhistory.ts';
 import type { FastViolation } from './fast/fast-checker.ts';
 import type { Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
 import { specNames, specOf } from './specs/catalog.ts';
+import { IncomparableError } from './state-equality.ts';
+import { SpecError } from './states.ts';
 import { verifyOrder } from './verify-order.ts';
 
 /** How to check the objects of a history. */
@@ -76,6 +79,8 @@ interface ObjectSearch {
   readonly partition: Partition;
   /** Only from its first turn until its last, so that objects which are decided in one turn share the memory. */
   running?: { readonly model: MemoizedModel; readonly decision: Decision } | undefined;
+  /** The state of the search that ignores the order of entries; undefined until it is needed. */
+  approximation?: 'running' | 'failed';
   /** Memory in use after its last turn. */
   bytes: number;
 }
@@ -195,19 +200,36 @@ class ObjectChecker {
     return orders.length === 1 ? orders[0]!.order : mergeOrders(calls, orders);
   }
 
-  #begin({ calls }: Partition): NonNullable<ObjectSearch['running']> {
-    const model = this.#newModel();
+  #begin({ calls }: Partition, spec = this.#spec): NonNullable<ObjectSearch['running']> {
+    const model = this.#newModel(spec);
     const problem = problemOf(subhistoryOf(model, calls));
     return { model, decision: new Decision({ ...problem, classes: withoutUnseen(model, calls, problem.classes) }) };
   }
 
   /** Runs one turn. Returns whether the object is now decided. */
   #takeTurn(object: ObjectSearch, steps: number, bytes: number): boolean {
+    if (object.approximation === undefined && object.running && hasReorderedStates(object.running.model)) {
+      object.approximation = 'running';
+      object.running = this.#begin(object.partition, ignoringOrder(this.#spec));
+    }
+    if (object.approximation === 'running') return this.#approximate(object, steps, bytes);
     const { model } = (object.running ??= this.#begin(object.partition));
     const refutation = this.#advance(object, steps, bytes);
     // The searches are released by now, so the counterexample can use their memory.
     if (refutation !== undefined) this.#report(object.partition, model, refutation, bytes);
     return object.running === undefined;
+  }
+
+  /** Runs one turn of the approximation. If that ends without a verified linearization, the exact search begins again. */
+  #approximate(object: ObjectSearch, steps: number, bytes: number): boolean {
+    try {
+      if (this.#advance(object, steps, bytes) === undefined) return object.running === undefined;
+    } catch (error) {
+      if (!(error instanceof SpecError || error instanceof IncomparableError)) throw error;
+    }
+    object.approximation = 'failed';
+    object.running = undefined;
+    return false;
   }
 
   /** Continues the search of an object, and releases it once it is decided. */
@@ -227,8 +249,8 @@ class ObjectChecker {
     return decision.refutation;
   }
 
-  #newModel(): MemoizedModel {
-    return new MemoizedModel(this.#spec, this.#values, this.#options.initial);
+  #newModel(spec = this.#spec): MemoizedModel {
+    return new MemoizedModel(spec, this.#values, this.#options.initial);
   }
 
   #report(partition: Partition, model: MemoizedModel, found: FastViolation | Refutation, bytes: number): void {

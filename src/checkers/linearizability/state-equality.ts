@@ -6,6 +6,7 @@ import { NESTING_LIMIT } from '../../history/canonical.ts';
 export class IncomparableError extends Error {}
 
 type Fields = Readonly<Record<PropertyKey, unknown>>;
+type Entries = readonly [keys: readonly unknown[], values: readonly unknown[]];
 
 const KINDS = ['Object', 'Array', 'Map', 'Set', 'Date', 'bytes'] as const;
 type Kind = (typeof KINDS)[number];
@@ -71,13 +72,22 @@ export class Fingerprint {
   readonly hash: number;
   /** The approximate length of the value as JSON. */
   length = 0;
+  readonly #ignoresOrder: boolean;
 
-  /** @throws IncomparableError */
-  constructor(value: unknown) {
+  /**
+   * @param ignoresOrder whether values that differ only in the order of a Map, a Set or an object get the same hash
+   * @throws IncomparableError
+   */
+  constructor(value: unknown, ignoresOrder = false) {
+    this.#ignoresOrder = ignoresOrder;
     this.hash = this.#add(1, value, 0);
   }
 
   #add(start: number, value: unknown, depth: number): number {
+    return typeof value === 'number' && (value | 0) === value ? mix(start, value) : this.#addOther(start, value, depth);
+  }
+
+  #addOther(start: number, value: unknown, depth: number): number {
     if (typeof value === 'function') throw new IncomparableError('a function');
     if (typeof value === 'number') {
       FLOAT[0] = value;
@@ -87,14 +97,24 @@ export class Fingerprint {
     if (typeof value !== 'object' || value === null) return this.#addText(~start, String(value));
     // The parts of an object or a Map are two levels below it.
     if (depth > 2 * NESTING_LIMIT) throw new IncomparableError(`a cycle, or more than ${NESTING_LIMIT} levels`);
-    const parts = partsOf(value, kindOf(value));
+    const kind = kindOf(value);
+    const parts = partsOf(value, kind);
+    if (this.#ignoresOrder && (kind === 'Map' || kind === 'Object' || kind === 'Set'))
+      return mix(start, this.#sumOf((kind === 'Set' ? [parts, parts] : parts) as Entries, depth + 2));
     this.length += PART_LENGTH * parts.length;
     let hash = mix(start, ~parts.length);
-    for (let i = 0; i < parts.length; i++) {
-      const part = parts[i];
-      hash = typeof part === 'number' && (part | 0) === part ? mix(hash, part) : this.#add(hash, part, depth + 1);
-    }
+    for (let i = 0; i < parts.length; i++) hash = this.#add(hash, parts[i], depth + 1);
     return hash;
+  }
+
+  #sumOf([keys, values]: Entries, depth: number): number {
+    this.length += 2 * PART_LENGTH * keys.length;
+    let sum = 0;
+    for (let i = 0; i < keys.length; i++) {
+      const hash = this.#add(1, keys[i], depth);
+      sum = (sum + (keys === values ? mix(hash, 0) : this.#add(hash, values[i], depth))) | 0;
+    }
+    return sum;
   }
 
   #addText(start: number, text: string): number {

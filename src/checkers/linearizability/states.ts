@@ -27,6 +27,7 @@ export function keyed(spec: Spec, state: unknown): KeyedState {
   const key = spec.key === undefined ? state : spec.key(state);
   if (key === undefined && spec.key !== undefined) throw new SpecError(spec, '`key` returned undefined.');
   if (isPrimitive(key)) return { state, key, hash: key, length: typeof key === 'string' ? key.length : 1 };
+  if (key instanceof Fingerprint) return { state, key: key.hash, hash: key.hash, length: key.length };
   try {
     const { hash, length } = new Fingerprint(key);
     return { state, key, hash, length };

@@ -1,10 +1,8 @@
 // A declaration that a spec lacks can make a search exponential. The states that the search has met suggest which.
-import { canonicalText } from '../../../history/canonical.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
+import { hasReorderedStates } from './reordered-states.ts';
 
 const SAMPLE_SIZE = 30;
-/** States that differ only in their order are found one after another. */
-const RECENT_STATES = 1_000;
 
 /** Sentences that suggest declarations. A sample cannot prove one, so each states its condition. */
 export function suggestDeclarations(model: MemoizedModel): readonly string[] {
@@ -32,7 +30,7 @@ export function suggestDeclarations(model: MemoizedModel): readonly string[] {
     );
     suggest('overwriting', 'replaces the whole state', (next) => next.every((one) => one >= 0 && one === next[0]));
   }
-  if (spec.key === undefined && hasReorderedStates(model.states.slice(-RECENT_STATES)))
+  if (hasReorderedStates(model))
     suggestions.push(
       'Some states differ only in the order of their entries. If step ignores that order, give the spec a `key` that sorts ' +
         'them, such as `key: (map) => [...map].sort()`.',
@@ -44,13 +42,4 @@ export function suggestDeclarations(model: MemoizedModel): readonly string[] {
 function sampleOf(count: number): readonly number[] {
   const length = Math.min(count, SAMPLE_SIZE);
   return Array.from({ length }, (_, i) => Math.floor((i * count) / length));
-}
-
-function hasReorderedStates(states: readonly unknown[]): boolean {
-  try {
-    return new Set(states.map((state) => canonicalText(state))).size < states.length;
-  } catch {
-    // A state may contain a symbol, which has no canonical text.
-    return false;
-  }
 }

@@ -16,6 +16,8 @@ type Direction = 'deep' | 'wide';
 const NONE = -1;
 const NO_CLASSES: readonly number[] = [];
 const FIRST_SLICE_STEPS = 4_096;
+/** Depth first is stuck once its steps have grown by this factor without progress. Breadth first must begin at the start. */
+const STUCK_FACTOR = 1.25;
 
 /**
  * The inner loops of the search count units of work, each about as expensive as one cached step of the model. A step of
@@ -71,6 +73,8 @@ export class Search {
   #goal = NONE;
   /** Units of work, without those that the store and the crashed sets count. */
   #work = 0;
+  /** The steps when depth first last reached a new return. */
+  #stepsAtProgress = 0;
 
   /** @param frontier records the configurations after each return; the search then visits all, and ends as `violation` */
   constructor(problem: Problem, timeline: Timeline = timelineOf(problem), frontier?: Frontier) {
@@ -126,7 +130,9 @@ export class Search {
     ) {
       const reached = this.furthest;
       this.run('deep', Math.min(slice, end - this.steps), bytes / 2);
-      if (this.furthest === reached) this.run('wide', Math.min(slice, end - this.steps), bytes);
+      if (this.furthest > reached) this.#stepsAtProgress = this.steps;
+      else if (this.steps > STUCK_FACTOR * this.#stepsAtProgress || this.bytes > bytes / 2)
+        this.run('wide', Math.min(slice, end - this.steps), bytes);
     }
     return this.state;
   }

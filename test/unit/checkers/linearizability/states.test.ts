@@ -124,6 +124,48 @@ test('the replay stops a pass that is due to a wrong key', () => {
   expect(() => checkLinearizability(writeThenRead(1, 0), { spec })).toThrow('step rejects a call of read');
 });
 
+describe('a Set with many orders of insertion', () => {
+  /** Each pair is written concurrently, and a read returns the first item. */
+  const pairs = Array.from({ length: 11 }, (_, i): Step[] => [
+    ['write', 2 * i],
+    ['write', 2 * i + 1],
+  ]);
+  const spec: Spec<Set<unknown>> = {
+    name: 'queue',
+    operations: ['read', 'write'],
+    initial: new Set(),
+    step: (set, { f, argument, result }) =>
+      f === 'write' ? [new Set(set).add(argument)] : [...set][0] === result ? [set] : [],
+  };
+
+  test.each([
+    [0, 'holds'],
+    [1, 'holds'],
+    [2, 'violated'],
+  ])('keeps its order: a first item of %i %s', (first, expected) => {
+    expect(checkLinearizability(historyOf(...pairs, [['read', first]]), { spec }).verdict).toBe(expected);
+  });
+
+  test('does not delay a pass if step ignores the order', () => {
+    // Writing -1 clears the set, so only one order of the first two writes explains the read, which is 2^40 orders later.
+    const step: typeof spec.step = (set, { f, argument, result }) =>
+      f === 'read' ? (set.size === result ? [set] : []) : [argument === -1 ? new Set() : new Set(set).add(argument)];
+    const many = Array.from({ length: 40 }, (_, i): Step[] => [
+      ['write', 2 * i],
+      ['write', 2 * i + 1],
+    ]);
+    const history = historyOf(
+      [
+        ['write', 'a'],
+        ['write', -1],
+      ],
+      ...many,
+      [['read', 81]],
+    );
+    expect(checkLinearizability(history, { spec: { ...spec, step }, stepBudget: 100_000 }).verdict).toBe('holds');
+  });
+});
+
 test('values of a history are compared by their content', () => {
   const check = (written: unknown, read: unknown): string =>
     checkLinearizability(writeThenRead(written, read), { spec: 'register' }).verdict;
