@@ -1,0 +1,45 @@
+// A declaration that a spec lacks can make a search exponential. The states that the search has met suggest which.
+import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
+import { hasReorderedStates } from './reordered-states.ts';
+
+const SAMPLE_SIZE = 30;
+
+/** Sentences that suggest declarations. A sample cannot prove one, so each states its condition. */
+export function suggestDeclarations(model: MemoizedModel): readonly string[] {
+  const { spec } = model;
+  const states = sampleOf(model.states.length);
+  const suggestions: string[] = [];
+  const suggest = (
+    field: 'readOnly' | 'overwriting',
+    condition: string,
+    fits: (next: readonly number[]) => boolean,
+  ): void => {
+    const names = spec.operations.filter((f) => {
+      const classes = model.calls.flatMap((call, klass) => (call.f === f && !model[field][klass] ? [klass] : []));
+      const outcomes = sampleOf(classes.length).map((i) => states.map((state) => model.step(state, classes[i]!)));
+      return outcomes.flat().some((next) => next !== IMPOSSIBLE) && outcomes.every(fits);
+    });
+    // An empty list declares that the spec has no such operation.
+    if (names.length === 0 || spec[field]?.length === 0) return;
+    const list = [...(spec[field] ?? []), ...names].map((name) => `'${name}'`).join(', ');
+    suggestions.push(`If every ${names.join(' and ')} ${condition}, declare \`${field}: [${list}]\` in the spec.`);
+  };
+  if (states.length > 1) {
+    suggest('readOnly', 'leaves the state unchanged', (next) =>
+      next.every((one, i) => one === IMPOSSIBLE || one === states[i]),
+    );
+    suggest('overwriting', 'replaces the whole state', (next) => next.every((one) => one >= 0 && one === next[0]));
+  }
+  if (hasReorderedStates(model))
+    suggestions.push(
+      'Some states differ only in the order of their entries. If step ignores that order, give the spec a `key` that sorts ' +
+        'them, such as `key: (map) => [...map].sort()`.',
+    );
+  return suggestions;
+}
+
+/** Evenly spaced numbers below `count`. */
+function sampleOf(count: number): readonly number[] {
+  const length = Math.min(count, SAMPLE_SIZE);
+  return Array.from({ length }, (_, i) => Math.floor((i * count) / length));
+}
