@@ -104,9 +104,11 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
   const page = pages === undefined ? undefined : writeReportPage(pages, failure, system);
   if (flags.json === true) terminal.out(formatDocument(subject, replayed, score, page));
   else {
+    const { schedule } = shown.run.plan;
     const lines = [
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, score),
       ...(flags.verbose === true ? ['', formatScore('all verdicts:', score, system.claim)] : notesOf(score)),
+      ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
       `page: ${page}`,
       ...suggestNext(subject, shown, flags.case),

@@ -23,7 +23,7 @@ export const TOUR: CommandDefinition<'out' | 'seeds'> = {
     `Shows the checks of ${CHECKS}. First they find injected bugs, which are shrunk and get a page each. ` +
     'Then the correct systems are checked for these properties, their other guarantees and their CAP choice.',
   options: ['out', 'seeds', 'workers', 'module'],
-  defaults: { out: DEFAULT_DIRECTORY, seeds: '1..5' },
+  defaults: { out: DEFAULT_DIRECTORY, seeds: '1..7' },
   examples: ['capcheck tour --out first-look'],
   run: async ({ flags, load, terminal }) => tour(await load(), flags, wrapping(terminal)),
 };

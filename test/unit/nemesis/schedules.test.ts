@@ -7,6 +7,8 @@ import { simulate, simulatePlan } from '../../../src/search/plans/run-plan.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrink-plan.ts';
 import { signatureOf } from '../../../src/search/shrink/signature.ts';
 import { systemNamed, SYSTEMS } from '../../helpers/bundled.ts';
+import { runCliHere } from '../../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 const SECOND = 1_000_000;
 const ROUND = Array.from({ length: 20 }, (_, i) => i + 1);
@@ -39,6 +41,11 @@ describe.each(SYSTEMS)('the schedules of $name', (system) => {
       }
     }
   });
+});
+
+test('replay prints the schedule', async () => {
+  const flags = ['--seed', '1', '--faults', 'idle,write-storm', '--out', temporaryFolder()];
+  expect((await runCliHere('replay', 'synod', ...flags)).out).toContain('\nschedule: write-storm+idle\n');
 });
 
 test('servers fail forever only if the fault model or the user says so', () => {

@@ -13,7 +13,7 @@ import { CitedSentence } from './cited-sentence.tsx';
 export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
   const { failure, witness, system, claim, history } = view;
   if (failure === undefined) return null;
-  const { result, codeVersion } = failure;
+  const { result, run, codeVersion } = failure;
   const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
   return (
     <section aria-labelledby="facts">
@@ -35,6 +35,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
         )}
         {witness !== undefined && <Fact name="Anomaly">{shownKind(witness.guarantee, witness.anomaly.kind)}</Fact>}
         {result.scenario === undefined && <Fact name="Preset">{result.preset}</Fact>}
+        {run.plan.schedule !== undefined && <Fact name="Schedule">{run.plan.schedule}</Fact>}
         {result.scenario !== undefined && <Fact name="Scenario">{result.scenario.name}</Fact>}
         {result.outsideFaultModel !== null && <Fact name="Outside the fault model">{result.outsideFaultModel}</Fact>}
         <Fact name="Seed">{result.seed}</Fact>
