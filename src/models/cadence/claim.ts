@@ -20,8 +20,7 @@ export const CLAIM: Claim = {
   statement:
     'A workflow has a single, append-only history that survives any crash: each step appears once, and no ' +
     "accepted signal or timer is lost. An activity's side effects may be repeated unless it uses an " +
-    'idempotency token. Nothing makes progress without a majority of the store. Idle hosts may take 90 minutes ' +
-    'to replace a dead host, which delays its timers by as much.',
+    'idempotency token. Nothing makes progress without a majority of the store.',
   ...VOCABULARY,
   guarantees: [
     SINGLE_HISTORY,

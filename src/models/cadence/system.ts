@@ -6,7 +6,7 @@ import { FREE_MEALS_2019 } from './incidents/free-meals-2019.ts';
 import { PROVIDER } from './servers/config.ts';
 import { HistoryServer } from './servers/history-server.ts';
 import { PaymentProvider } from './servers/provider.ts';
-import { storeServer } from './servers/store-server.ts';
+import { StoreServer } from './servers/store-server.ts';
 import { Worker } from './servers/worker.ts';
 import { VARIANTS } from './variants.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
@@ -31,10 +31,10 @@ export const CADENCE: DefinedSystem = defineSystem({
   workload: WORKLOAD,
   server(host, { servers, settings }) {
     const [hosts, stores] = [named('host', servers), named('store', servers)];
-    if (stores.includes(host.name)) return storeServer(host, stores);
+    if (stores.includes(host.name)) return new StoreServer(host, stores, hosts);
     if (host.name === PROVIDER) return new PaymentProvider(host);
     if (!hosts.includes(host.name)) return new Worker({ host, hosts });
-    return new HistoryServer({ host, hosts, stores, shardCount: positiveSettings(['shards'], settings).shards });
+    return new HistoryServer({ host, hosts, stores, workers: named('worker', servers), shardCount: positiveSettings(['shards'], settings).shards });
   },
   client: (host, { servers }) => new TripClient({ host, hosts: named('host', servers) }),
 });

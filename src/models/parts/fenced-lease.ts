@@ -1,5 +1,6 @@
 import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/unstable/simulation';
 import { Component } from './component.ts';
+import { Quiescence } from './quiescence.ts';
 
 /** A value that the voters store for the holder of a token. The newest one in a majority is valid. */
 export interface StoredValue {
@@ -27,10 +28,19 @@ interface LeaseGrant extends Message<'lease-grant', GrantReply> {
 type GrantReply =
   { readonly isOk: true; readonly kept: StoredValue | undefined } | { readonly isOk: false; readonly promised: number };
 
-/** Renews the lease for `lengthMicros` from now. */
+/** Renews the lease. `round` counts the renewals under one token. */
 interface LeaseRenewal extends Message<'lease-renewal', VoterReply> {
   readonly token: number;
-  readonly lengthMicros: number;
+  readonly round: number;
+}
+
+/** The holder is idle, and serves nothing before its next renewal. Nobody needs to replace it meanwhile. */
+interface LeaseQuiesce extends Message<'lease-quiesce'> {
+  readonly token: number;
+  /** That of the last renewal. */
+  readonly round: number;
+  /** The time of the holder's next timer, if it has one. */
+  readonly until: number | null;
 }
 
 /** Stores a value at the voters. */
@@ -44,10 +54,10 @@ interface VoterReply {
   readonly promised: number;
 }
 
-export type LeaseMessage = LeaseInquiry | LeaseGrant | LeaseRenewal | StoreRequest;
+export type LeaseMessage = LeaseInquiry | LeaseGrant | LeaseRenewal | LeaseQuiesce | StoreRequest;
 
-/** Idle time after which a lease has its longest duration. */
-const LONG_IDLE_MICROS = 25_000_000;
+/** Longest pause between the campaigns of a server that is cut off and gets no requests, in leases. */
+const MAX_BACK_OFF = 4;
 
 /** Maximum group size. Tokens include the server's rank, so that no two servers use the same one. */
 const MAX_SERVERS = 64;
@@ -57,9 +67,8 @@ interface FencedLeaseOptions {
   readonly owner: LeaseOwner;
   readonly group: string;
   readonly members: readonly string[];
-  /** Duration of a lease, and of one whose owner has been idle for long. */
+  /** Duration of a lease. */
   readonly lengthMicros: number;
-  readonly idleLengthMicros: number;
   /** Maximum clock difference that can arise during a lease. */
   readonly marginMicros: number;
 }
@@ -69,28 +78,28 @@ export interface LeaseOwner {
   /** Called when the lease was acquired. `kept` is the last value that an earlier holder stored. */
   elected(token: number, kept: StoredValue | undefined): void;
   deposed(): void;
-  /** Time since the last request. */
-  idleMicros(): number;
+  /** The time from which the holder has work even without a request: a past one if it is busy, Infinity if never. */
+  nextWorkAt(): number;
 }
 
 /**
  * A leader lease, granted by a majority under a rising fencing token. The token lets receivers reject messages of a
  * former holder that does not know yet that it was replaced (the sequencers of Burrows, "The Chubby lock service", OSDI
- * 2006, section 2.4). The voters also store one value by Paxos.
+ * 2006, section 2.4). The voters also store one value by Paxos. An idle group is quiescent.
  */
 export class FencedLease extends Component<FencedLeaseOptions> {
   readonly voter: LeaseVoter = new LeaseVoter(this.host, this.lengthMicros, this.marginMicros);
   #token: number | undefined = undefined;
-  #electedAt = 0;
   #until = 0;
-  #claimedUntil = 0;
   #version = 0;
   /** No campaign can succeed before this time. */
   #blockedUntil = 0;
-  /** Whether this server is postponing its next campaign only because it has received no requests. */
-  #isDormant = false;
-  /** Notified when this server steps down early from a long lease, or gets a request while it is dormant. */
-  readonly #woken = new Condition(this.host, 'the end of its lease');
+  /** Number of campaigns that no other voter has answered, since the last request. */
+  #unanswered = 0;
+  readonly #requested = new Condition(this.host, 'a request');
+  readonly #quiescence = new Quiescence(this.host);
+  /** The latest renewal that this server has received. */
+  #renewal = { token: 0, round: 0 };
 
   start(): void {
     this.host.spawn(`lease of ${this.group}`, this.#watch());
@@ -106,15 +115,15 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     return this.#until;
   }
 
-  /**
-   * For a request that this server can't serve: returns the holder, as far as it knows. The request also wakes a
-   * dormant server: the others may be reachable again, but dormant as well, or bound to this one.
-   */
-  redirect(): string | null {
-    if (this.#isDormant && this.owner.idleMicros() <= LONG_IDLE_MICROS) {
-      this.#blockedUntil = 0;
-      this.#woken.notify();
-    }
+  /** Must be called for each request, also if this server cannot serve it: the holder may have failed while idle. */
+  wake(): void {
+    this.#quiescence.wake();
+    this.#unanswered = 0;
+    this.#requested.notify();
+  }
+
+  /** The holder, as far as this server knows. */
+  get holder(): string | null {
     return this.#token === undefined ? (this.voter.holder ?? null) : this.host.name;
   }
 
@@ -131,7 +140,15 @@ export class FencedLease extends Component<FencedLeaseOptions> {
         );
         return this.host.serve(request, this.voter.grant(message.token, request.from));
       case 'lease-renewal':
-        return this.host.serve(request, this.voter.renew(message.token, request.from, message.lengthMicros));
+        if (request.from !== this.host.name && !this.#isOutdated(message)) {
+          this.#renewal = message;
+          this.wake();
+        }
+        return this.host.serve(request, this.voter.renew(message.token, request.from));
+      case 'lease-quiesce':
+        if (message.token === this.#renewal.token && !this.#isOutdated(message))
+          this.#quiescence.enter(message.until ?? Infinity);
+        return;
       case 'lease-keep':
         return this.host.serve(request, this.voter.store(message.kept));
     }
@@ -146,22 +163,21 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     return votes.isReached && this.isHeld(token);
   }
 
-  /**
-   * Campaigns whenever this server's own vote is free. After it has stepped down from a long lease it does so soon, at
-   * growing intervals: the votes may still be bound to it, and then nobody else can be elected.
-   */
+  #isOutdated({ token, round }: LeaseRenewal | LeaseQuiesce): boolean {
+    const latest = this.#renewal;
+    return token < Math.max(this.voter.promised, latest.token) || (token === latest.token && round < latest.round);
+  }
+
+  /** Campaigns whenever this server's own vote has expired, unless the group is quiescent. */
   *#watch(): Task<void> {
     const pollMicros = this.lengthMicros >> 3;
-    for (let retryMicros = Infinity; ; retryMicros *= 2) {
-      if (this.#token !== undefined) retryMicros = Infinity;
+    for (;;) {
+      yield* this.#quiescence.ended();
       const timeout = pollMicros + this.host.randomBelow(pollMicros);
       const boundUntil = Math.max(this.voter.bindsUntil, this.#blockedUntil);
-      const micros = Math.min(retryMicros, Math.max(timeout, boundUntil - this.host.now()));
-      const hasOwnVote = this.#token === undefined && this.voter.holder === this.host.name;
-      if (hasOwnVote && micros > 2 * this.lengthMicros) this.#isDormant = true;
-      if (yield* this.#woken.wait(micros)) retryMicros = pollMicros;
-      this.#isDormant = false;
-      if (this.#token === undefined && this.voter.isFreeFor(this.host.name)) yield* this.#campaign();
+      yield* this.host.sleep(Math.max(timeout, boundUntil - this.host.now()));
+      const isFree = this.#token === undefined && this.voter.isFreeFor(this.host.name);
+      if (isFree && !this.#quiescence.isQuiescent) yield* this.#campaign();
     }
   }
 
@@ -171,7 +187,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const inquiry: LeaseInquiry = { kind: 'lease-inquiry' };
     const isFree = (reply: InquiryReply): boolean => reply.isFree;
     const free = yield* this.host.quorum(members, inquiry, this.#majority, timeout, isFree);
-    if (!free.isReached) return this.#awaitVotes(free.rejected.map(({ reply }) => reply.boundMicros));
+    if (!free.isReached) return yield* this.#awaitVotes(free.rejected.map(({ reply }) => reply.boundMicros));
     const seen = Math.max(this.voter.promised, ...free.accepted.map(({ reply }) => reply.promised));
     const rank = members.indexOf(this.host.name);
     const token = (Math.floor(seen / MAX_SERVERS) + 1) * MAX_SERVERS + rank;
@@ -185,8 +201,8 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
     this.host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority', () => votes);
     this.#token = token;
-    this.#electedAt = sentAt;
     this.#version = 0;
+    this.wake();
     this.#extend(sentAt + lengthMicros, true);
     this.host.spawn(`renewals of ${this.group}`, this.#renew(token));
     this.owner.elected(token, kept);
@@ -194,15 +210,11 @@ export class FencedLease extends Component<FencedLeaseOptions> {
 
   /**
    * Called without the support of a majority. Waits until the first vote for another lease is free. If no voter has
-   * refused, the others are unreachable; a server that has seen neither a holder nor a request for a long time then
-   * backs off.
+   * refused, the others are unreachable, and the server backs off.
    */
-  #awaitVotes(boundMicros: readonly number[]): void {
-    const now = this.host.now();
-    const aloneMicros = Math.min(now - this.voter.bindsUntil, this.owner.idleMicros());
-    this.#isDormant = boundMicros.length === 0 && aloneMicros > LONG_IDLE_MICROS;
-    if (boundMicros.length > 0) this.#blockedUntil = now + Math.min(...boundMicros);
-    else if (this.#isDormant) this.#blockedUntil = now + Math.min(this.idleLengthMicros, Math.floor(aloneMicros / 4));
+  *#awaitVotes(boundMicros: readonly number[]): Task<void> {
+    if (boundMicros.length > 0) this.#blockedUntil = this.host.now() + Math.min(...boundMicros);
+    else yield* this.#requested.wait(Math.ceil(Math.min(MAX_BACK_OFF, this.#unanswered++ / 8) * this.lengthMicros));
   }
 
   /** Called after a split vote. Waits a random time, because the candidates would collide again. */
@@ -212,38 +224,37 @@ export class FencedLease extends Component<FencedLeaseOptions> {
 
   *#renew(token: number): Task<void> {
     const { members, lengthMicros } = this;
-    while (this.#token === token) {
-      const wanted = this.#wantedMicros();
+    for (let round = 1; this.#token === token; round++) {
       const sentAt = this.host.now();
-      const message: LeaseRenewal = { kind: 'lease-renewal', token, lengthMicros: wanted };
+      const message: LeaseRenewal = { kind: 'lease-renewal', token, round };
       const votes = yield* this.host.quorum(members, message, this.#majority, lengthMicros >> 2, isOk);
-      if (votes.isReached) this.#extend(sentAt + wanted, false);
+      if (votes.isReached) this.#extend(sentAt + lengthMicros, false);
       const isFenced = votes.rejected.some(({ reply }) => reply.promised > token);
       const isOver = this.host.now() >= this.#until || this.voter.promised > token;
       if (isOver || (isFenced && !votes.isReached)) return this.#stepDown(token);
-      if (votes.isReached) yield* this.host.sleep(Math.floor(wanted / (wanted === lengthMicros ? 4 : 2)));
-      else yield* this.host.sleep(lengthMicros >> 4);
+      yield* this.host.sleep(lengthMicros >> (votes.isReached ? 2 : 4));
+      if (votes.isReached && this.#quiescence.countRound()) yield* this.#quiesce(token, round);
     }
   }
 
-  /**
-   * Duration of the next lease. It grows to half of the time for which the owner has been idle: this saves renewals,
-   * and bounds the delay after a crash by the same amount.
-   */
-  #wantedMicros(): number {
-    const { lengthMicros, idleLengthMicros } = this;
-    // Before the election, requests went to another server.
-    const idleMicros = Math.min(this.owner.idleMicros(), this.host.now() - this.#electedAt);
-    if (idleMicros > LONG_IDLE_MICROS) return idleLengthMicros;
-    return Math.min(idleLengthMicros, Math.max(lengthMicros, Math.floor(idleMicros / 2)));
+  /** Lets the lease expire, unless work is due soon. The token stays valid until another server is elected. */
+  *#quiesce(token: number, round: number): Task<void> {
+    const until = this.owner.nextWorkAt();
+    if (until < this.host.now() + this.lengthMicros || !this.isHeld(token)) return;
+    this.host.reachable('lease: group quiesced');
+    // Serving again takes a renewal, which wakes a majority. So somebody notices if this server then fails.
+    this.#until = this.host.now();
+    const message: LeaseQuiesce = { kind: 'lease-quiesce', token, round, until: until === Infinity ? null : until };
+    for (const member of this.members) if (member !== this.host.name) this.host.send(member, message);
+    this.#quiescence.enter(until);
+    yield* this.#quiescence.ended();
   }
 
   /** Extends the lease in steps of a quarter, because each extension is recorded in the history. */
   #extend(until: number, isFirst: boolean): void {
-    if (!isFirst && until - this.#claimedUntil < this.lengthMicros >> 2) return;
+    if (!isFirst && until - this.#until < this.lengthMicros >> 2) return;
     this.host.always(isFirst || until > this.#until, 'a renewal never shortens a lease', () => ({ until }));
     this.#until = until;
-    this.#claimedUntil = until;
     this.host.observe('lease', this.#claim(this.host.now()));
   }
 
@@ -254,7 +265,6 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.host.observe('lease', { ...this.#claim(this.#until), released: true });
     this.#token = undefined;
     this.owner.deposed();
-    if (this.voter.bindsUntil - this.host.now() > 2 * this.lengthMicros) this.#woken.notify();
   }
 
   #claim(from: number): object {
@@ -272,10 +282,9 @@ function isOk(reply: { readonly isOk: boolean }): boolean {
 
 const FILE = 'lease';
 
-/** A record on a voter's disk. Only leases longer than usual are recorded, with their end by the voter's clock. */
+/** A record on a voter's disk. */
 type VoterRecord =
   | { readonly type: 'lease-promise'; readonly token: number }
-  | { readonly type: 'lease-bound'; readonly until: number }
   | ({ readonly type: 'lease-kept' } & StoredValue);
 
 /**
@@ -296,7 +305,7 @@ class LeaseVoter {
   readonly #marginMicros: number;
 
   /**
-   * @param lengthMicros usual duration of a lease; a restarted voter waits this long, because it does not remember its
+   * @param lengthMicros duration of a lease; a restarted voter waits this long, because it does not remember its
    * grants
    * @param marginMicros maximum clock difference that can arise during a lease
    */
@@ -307,7 +316,6 @@ class LeaseVoter {
     this.#bindsUntil = host.restarts > 0 ? host.now() + lengthMicros + marginMicros : 0;
     for (const record of host.read<VoterRecord>(FILE)) {
       if (record.type === 'lease-promise') this.promised = Math.max(this.promised, record.token);
-      else if (record.type === 'lease-bound') this.#bindsUntil = Math.max(this.#bindsUntil, record.until);
       else this.#remember(record);
     }
   }
@@ -329,9 +337,9 @@ class LeaseVoter {
   *grant(token: number, candidate: string): Task<GrantReply> {
     if (token <= this.promised || !this.isFreeFor(candidate)) return { isOk: false, promised: this.promised };
     this.holder = candidate;
-    this.#bind(this.#lengthMicros);
+    this.#bind();
     yield* this.promise(token);
-    this.#bind(this.#lengthMicros);
+    this.#bind();
     this.#verify(token);
     return { isOk: true, kept: this.#kept };
   }
@@ -346,16 +354,12 @@ class LeaseVoter {
   }
 
   /** Renews the lease. A voter that missed the grant joins the majority now. */
-  *renew(token: number, candidate: string, lengthMicros: number): Task<VoterReply> {
+  *renew(token: number, candidate: string): Task<VoterReply> {
     const isLate = token > this.promised && this.isFreeFor(candidate);
     if (token !== this.promised && !isLate) return { isOk: false, promised: this.promised };
     this.holder = candidate;
-    this.#bind(lengthMicros);
+    this.#bind();
     yield* this.promise(token);
-    if (lengthMicros > this.#lengthMicros) {
-      this.#append({ type: 'lease-bound', until: this.#bindsUntil });
-      yield* this.#host.sync(FILE);
-    }
     this.#verify(token);
     return { isOk: true, promised: token };
   }
@@ -383,8 +387,8 @@ class LeaseVoter {
     );
   }
 
-  #bind(lengthMicros: number): void {
-    this.#bindsUntil = Math.max(this.#bindsUntil, this.#host.now() + lengthMicros + this.#marginMicros);
+  #bind(): void {
+    this.#bindsUntil = Math.max(this.#bindsUntil, this.#host.now() + this.#lengthMicros + this.#marginMicros);
   }
 
   #remember({ token, version, value }: StoredValue): void {

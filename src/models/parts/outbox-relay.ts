@@ -2,7 +2,6 @@ import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { Component } from './component.ts';
 
 const BATCH = 64;
-const IDLE_WAIT_MICROS = 1_800_000_000;
 
 /** The outbox table, as the relay uses it. */
 interface Outbox<Row> {
@@ -32,7 +31,7 @@ export class OutboxRelay<Row> extends Component<Outbox<Row>> {
   *run(retryMicros: number): Task<void> {
     while (this.isCurrent()) {
       const rows = this.rows().slice(0, BATCH);
-      if (rows.length === 0) yield* this.#added.wait(IDLE_WAIT_MICROS);
+      if (rows.length === 0) yield* this.#added.wait(Infinity);
       // Uncommitted rows must not be sent, so an empty change waits for their commit.
       else if (yield* this.remove([])) yield* this.forward(rows);
       else yield* this.host.sleep(retryMicros);

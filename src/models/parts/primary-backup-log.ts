@@ -34,7 +34,6 @@ export interface PrimaryBackupLogOptions {
   readonly group: string;
   readonly members: readonly string[];
   readonly leaseMicros: number;
-  readonly idleLeaseMicros: number;
   readonly clockMarginMicros: number;
   readonly replyMicros: number;
   /** Whether a record is committed only once the standby has it on disk. */
@@ -46,7 +45,8 @@ export interface PrimaryBackupLogOwner {
   /** Called when this server is primary; `records` are all committed ones. */
   elected(records: readonly LogRecord[]): void;
   deposed(): void;
-  idleMicros(): number;
+  /** As in `LeaseOwner`. Called only on a primary whose records are all committed. */
+  nextWorkAt(): number;
 }
 
 /**
@@ -72,9 +72,8 @@ export class PrimaryBackupLog implements LeaseOwner {
     this.#owner = owner;
     this.wal = new WriteAheadLog(host);
     this.progress = new Condition(host, 'the log to be committed');
-    const { group, members, leaseMicros, idleLeaseMicros, clockMarginMicros } = options;
-    const lease = { group, members, lengthMicros: leaseMicros, idleLengthMicros: idleLeaseMicros };
-    this.lease = new FencedLease({ host, ...lease, marginMicros: clockMarginMicros, owner: this });
+    const { group, members, leaseMicros: lengthMicros, clockMarginMicros: marginMicros } = options;
+    this.lease = new FencedLease({ host, group, members, lengthMicros, marginMicros, owner: this });
   }
 
   start(): void {
@@ -89,6 +88,11 @@ export class PrimaryBackupLog implements LeaseOwner {
 
   isCurrent(term: Primary): boolean {
     return this.#term === term;
+  }
+
+  /** Whether this server is the primary as far as it knows, and has the complete log. Its lease may have expired. */
+  get isOpen(): boolean {
+    return this.#term?.isOpen === true;
   }
 
   get isLeading(): boolean {
@@ -119,8 +123,8 @@ export class PrimaryBackupLog implements LeaseOwner {
     this.progress.notify();
   }
 
-  idleMicros(): number {
-    return this.#owner.idleMicros();
+  nextWorkAt(): number {
+    return this.#term?.isSettled === true ? this.#owner.nextWorkAt() : 0;
   }
 
   /** Passes the complete log to the owner. */
@@ -207,6 +211,11 @@ class Primary {
     const { host, options } = log;
     const others = options.members.filter((member) => member !== host.name);
     this.#standbys = others.toSorted((a, b) => Number(isIn(pair, b)) - Number(isIn(pair, a)));
+  }
+
+  /** Whether it is open, and its whole log is committed. */
+  get isSettled(): boolean {
+    return this.isOpen && this.#committed >= this.#log.wal.length;
   }
 
   /** Appends a record, and returns the position after it. It takes effect once committed. */

@@ -18,8 +18,6 @@ interface ProcedureStoreOptions<M extends Message> {
   /** Name of the group of replicas. */
   readonly group: string;
   readonly members: readonly string[];
-  /** Longest duration of an idle leader's lease. */
-  readonly idleLeaseMicros: number;
   readonly isStandbySynchronous: boolean;
   /** The kinds of messages that run a procedure. */
   readonly kinds: readonly M['kind'][];
@@ -45,7 +43,7 @@ export class ProcedureStore<M extends Message> extends ReplicatedRowStore implem
 
   receive(request: ProcedureRequest<M> | Request<PrimaryBackupMessage>): void {
     if (!this.#isProcedure(request)) return this.log.receive(request);
-    this.lastRequestAt = this.#host.now();
+    this.log.lease.wake();
     this.#host.serve(request, this.#serve(request.message));
   }
 

@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/unstable/simulation';
+import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import type { NotLeading } from './leader-session.ts';
 import {
   PrimaryBackupLog,
@@ -68,22 +68,23 @@ export class RowStore {
 
 const TIMING = { leaseMicros: 800_000, clockMarginMicros: 20_000, replyMicros: 120_000 };
 const COMMIT_MICROS = 400_000;
+const REMINDER_MICROS = 500_000;
 
 /**
  * A server whose tables survive its loss: every transaction goes through a primary-backup log. It is the primary, the
  * standby, or the third server, which votes and can replace either. Subclasses handle requests, and pass the log's to it.
+ * They call `log.lease.wake()` for each request of their own.
  */
 export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
   protected readonly log: PrimaryBackupLog;
-  /** The time of the last request. Leases grow longer while there is none. */
-  protected lastRequestAt: number;
+  readonly #changed: Condition;
   #rows = new RowStore();
 
   constructor(
     host: Host<PrimaryBackupMessage>,
     options: Omit<PrimaryBackupLogOptions, keyof typeof TIMING> & Partial<typeof TIMING>,
   ) {
-    this.lastRequestAt = host.now();
+    this.#changed = new Condition(host, 'a change of the tables');
     this.log = new PrimaryBackupLog(host, { ...TIMING, ...options }, this);
   }
 
@@ -102,7 +103,7 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
   }
 
   protected get notLeading(): NotLeading {
-    return { status: 'not-leading', leader: this.log.lease.redirect() };
+    return { status: 'not-leading', leader: this.log.lease.holder };
   }
 
   /** The tables. Valid only while this server serves. */
@@ -124,8 +125,23 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
     this.closed?.();
   }
 
-  idleMicros(): number {
-    return this.log.host.now() - this.lastRequestAt;
+  nextWorkAt(): number {
+    return Infinity;
+  }
+
+  /**
+   * For work that other servers do: calls `remind` twice a second while `nextWorkAt` has passed, so that they need not
+   * poll. Runs from `opened` to the end of the term.
+   */
+  protected *remindWhileDue(remind: () => void): Task<void> {
+    const { host } = this.log;
+    const rows = this.#rows;
+    while (this.log.isOpen && this.#rows === rows) {
+      const restMicros = this.nextWorkAt() - host.now();
+      if (restMicros > 0) yield* this.#changed.wait(restMicros);
+      else remind();
+      yield* host.sleep(REMINDER_MICROS);
+    }
   }
 
   /**
@@ -133,9 +149,9 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
    * is unknown.
    */
   *change(type: string, procedure: (rows: RowStore) => void): Task<boolean> {
-    const term = this.log.serving;
+    const { host, lease, serving: term } = this.log;
+    lease.wake();
     if (term === undefined) return false;
-    const { host, lease } = this.log;
     host.always(host.now() < lease.until, 'a transaction runs only under a valid lease', () => ({
       now: host.now(),
       until: lease.until,
@@ -144,6 +160,7 @@ export abstract class ReplicatedRowStore implements PrimaryBackupLogOwner {
     const writes = this.#rows.takeWrites();
     const position = writes.length > 0 ? term.append(type, writes) : this.log.wal.length;
     this.written?.(writes);
+    this.#changed.notify();
     return yield* term.committed(position, COMMIT_MICROS);
   }
 }

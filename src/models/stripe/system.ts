@@ -44,9 +44,9 @@ export const STRIPE: DefinedSystem<Config> = defineSystem({
     reversals: random.percent(50),
   }),
   workload: WORKLOAD,
-  server(host, { topology, settings, mechanisms: config }) {
+  server(host, { topology, servers, settings, mechanisms: config }) {
     const databases = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
-    if (databases.includes(host.name)) return new DatabaseServer(host, databases, config);
+    if (databases.includes(host.name)) return new DatabaseServer(host, databases, servers.filter(isApiServer), config);
     if (host.name === CARD_NETWORK) return new CardNetwork(host);
     if (host.name === BROKER) return new EventForwarder({ host, to: WEBHOOKS, isDeduplicating: false });
     if (host.name === WEBHOOKS) return new EventForwarder({ host, to: MERCHANT, isDeduplicating: true });
@@ -55,8 +55,12 @@ export const STRIPE: DefinedSystem<Config> = defineSystem({
     return new ApiServer({ host, databases, limits, takesReversals: settings['reversals'] === true });
   },
   client(host, { servers, settings }) {
-    const api = servers.filter((name) => name.startsWith('api-'));
+    const api = servers.filter(isApiServer);
     const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
     return new MerchantClient({ host, sdk: new Sdk({ host, servers: api }), shortTimeoutMicros });
   },
 });
+
+function isApiServer(name: string): boolean {
+  return name.startsWith('api-');
+}

@@ -2,7 +2,7 @@ import type { Request, Task, VariantDefinition } from 'capcheck/unstable/simulat
 import { Device } from './clients/device.ts';
 import { Screen } from './clients/screen.ts';
 import { ChatServer } from './servers/chat-server.ts';
-import { type Config, WAKE_TRY_MICROS } from './servers/config.ts';
+import { type Config, PUSH_GATEWAY, WAKE_TRY_MICROS } from './servers/config.ts';
 import { Delivery, type Inbox } from './servers/delivery.ts';
 import type {
   Accept,
@@ -96,8 +96,8 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
           for (const { to } of message.kind === 'accept' ? [message.item] : message.items) {
             found.delete(to);
             if (this.registry.attachmentOf(to) !== undefined) found.add(to);
-            else if (this.isPrimary() && this.directory.shardOf(to) === this.shard && this.directory.pushGateway)
-              yield* this.host.call(this.directory.pushGateway, { kind: 'notify', user: to }, WAKE_TRY_MICROS);
+            else if (this.isPrimary() && this.directory.shardOf(to) === this.shard)
+              yield* this.host.call(PUSH_GATEWAY, { kind: 'notify', user: to }, WAKE_TRY_MICROS);
           }
           return yield* super.enqueue(message);
         }

@@ -1,6 +1,5 @@
-import { Component, FailureDetector, LeaderSession } from 'capcheck/unstable/parts';
+import { Component, LeaderSession } from 'capcheck/unstable/parts';
 import {
-  Condition,
   type Future,
   hashText,
   type Host,
@@ -9,14 +8,11 @@ import {
   type Task,
 } from 'capcheck/unstable/simulation';
 import {
-  CONFIRM_ROUNDS,
-  IDLE_AFTER_MICROS,
-  IDLE_PING_MICROS,
+  FAILED_DECISION_MICROS,
   PING_MICROS,
   PING_TRY_MICROS,
   STORE_TIMEOUT_MICROS,
   STORE_TRY_MICROS,
-  TIMEOUT_ROUNDS,
 } from './config.ts';
 import type { Execution } from './execution.ts';
 import type {
@@ -33,11 +29,12 @@ import type {
 import { activityName, type Change, decisionName, Shard } from './shard.ts';
 import { TaskQueue } from './task-queue.ts';
 
-/** This host, all hosts of workflows, and their common store. */
+/** This host, all hosts of workflows, their common store, and the workers. */
 interface HostGroup {
   readonly host: Host<CadenceMessage>;
   readonly hosts: readonly string[];
   readonly stores: readonly string[];
+  readonly workers: readonly string[];
   readonly shardCount: number;
 }
 
@@ -47,29 +44,27 @@ interface HostGroup {
  */
 export class HistoryServer extends Component<HostGroup> implements Program {
   readonly #store = new LeaderSession<StoreMessage>(this.host, this.stores);
-  readonly #detector = new FailureDetector(TIMEOUT_ROUNDS);
-  readonly #tasks = new TaskQueue(this.host);
+  /** The hosts that did not answer their last ping, and have sent none since. */
+  readonly #suspected = new Set<string>();
+  readonly #tasks = new TaskQueue(this.host, this.workers);
   readonly #shards = new Map<number, Shard>();
   /** Shards that are currently being acquired. */
   readonly #taking = new Set<number>();
-  /** Notified when another host turns out to have taken a shard. */
-  readonly #lost = new Condition(this.host, 'a shard to be lost');
   /**
    * Results of tasks that are being written. Workers resend a result after a timeout, and queueing the duplicates would
    * add to the delay.
    */
   readonly #inProgress = new Map<string, Future<HostReply>>();
-  #lastRequestAt = this.host.now();
+  #pingedAt = -Infinity;
 
   start(): void {
-    for (const other of this.hosts) if (other !== this.host.name) this.host.spawn(`ping ${other}`, this.#ping(other));
-    this.host.spawn('keep shards', this.#keepShards());
+    this.#pingOthers();
   }
 
   receive(request: Request<HostMessage>): void {
     const { kind, message } = request;
     if (kind === 'ping') {
-      this.#detector.heardFrom(request.from);
+      this.#suspected.delete(request.from);
       return request.reply(true);
     }
     if (kind === 'heartbeat') return this.#tasks.heartbeat(activityName(message, message.number), message.details);
@@ -78,7 +73,9 @@ export class HistoryServer extends Component<HostGroup> implements Program {
       this.host.spawn('poll', poll).onResolved((offer) => request.reply(offer ?? null));
       return;
     }
-    this.#lastRequestAt = this.host.now();
+    if (kind === 'fail-decision') return this.#tasks.postpone(decisionName(message.workflow), FAILED_DECISION_MICROS);
+    this.#pingOthers();
+    if (kind === 'shards-overdue') return this.#attendTo(message.shards);
     const name = nameOfResult(message);
     const inProgress = name === undefined ? undefined : this.#inProgress.get(name);
     if (inProgress !== undefined) return inProgress.onResolved((reply) => request.reply(reply));
@@ -178,53 +175,32 @@ export class HistoryServer extends Component<HostGroup> implements Program {
     this.host.sometimes('cadence: a shard was taken from another host', reply.range > 1);
     const previous = this.#shards.get(number);
     previous?.close();
-    const shard = new Shard(this.host, number, reply, { store: this.#store, tasks: this.#tasks, lost: this.#lost });
+    const shard = new Shard(this.host, number, reply, { store: this.#store, tasks: this.#tasks });
     if (previous !== undefined) shard.assertSucceeds(previous);
     this.#shards.set(number, shard);
   }
 
-  /**
-   * Acquires the shards that this host should own, so that their timers run without any requests, and releases the
-   * others. An idle host does so rarely, but at once when a timer finds its shard lost.
-   */
-  *#keepShards(): Task<void> {
-    let tries = 0;
-    for (let round = 1; ; round++) {
-      for (let number = 0; number < this.shardCount; number++) {
-        const shard = this.#shards.get(number);
-        if (this.#ownerOf(number) !== this.host.name) shard?.close();
-        else if (shard?.isOpen !== true) yield* this.#take(number);
-        else if (round % CONFIRM_ROUNDS === 0) yield* shard.confirm();
-      }
-      if (this.#isIdle && !this.#hasItsShards()) {
-        yield* this.host.sleep(Math.min(IDLE_PING_MICROS, PING_MICROS * 2 ** tries++));
-        continue;
-      }
-      tries = 0;
-      const isWoken = this.#isIdle ? yield* this.#lost.wait(IDLE_PING_MICROS) : yield* this.host.sleep(PING_MICROS);
-      // The detector counts rounds of pings.
-      if (isWoken !== true) this.#detector.tick();
+  /** Acquires the overdue shards that this host should own, so that their tasks and timers run without any requests. */
+  #attendTo(overdue: readonly number[]): void {
+    for (const number of overdue.filter((one) => this.#ownerOf(one) === this.host.name)) {
+      const shard = this.#shards.get(number);
+      this.host.spawn(`attend to shard ${number}`, shard?.isOpen === true ? shard.confirm() : this.#take(number));
     }
+    // The workers may have missed the last announcement.
+    this.#tasks.announce();
   }
 
-  #hasItsShards(): boolean {
-    const numbers = Array.from({ length: this.shardCount }, (_, number) => number);
-    return numbers.every(
-      (number) => this.#ownerOf(number) !== this.host.name || this.#shards.get(number)?.isOpen === true,
-    );
+  #pingOthers(): void {
+    if (this.host.now() - this.#pingedAt < PING_MICROS) return;
+    this.#pingedAt = this.host.now();
+    for (const other of this.hosts) if (other !== this.host.name) this.host.spawn(`ping ${other}`, this.#ping(other));
   }
 
+  /** Finds out whether a host is alive, and releases the shards that then belong to others. */
   *#ping(other: string): Task<void> {
-    for (;;) {
-      const isThere = yield* this.host.call(other, { kind: 'ping' }, PING_TRY_MICROS);
-      if (isThere === true) this.#detector.heardFrom(other);
-      else this.#detector.missed(other);
-      yield* this.host.sleep(this.#isIdle ? IDLE_PING_MICROS : PING_MICROS);
-    }
-  }
-
-  get #isIdle(): boolean {
-    return this.host.now() - this.#lastRequestAt > IDLE_AFTER_MICROS;
+    if (yield* this.host.call(other, { kind: 'ping' }, PING_TRY_MICROS)) this.#suspected.delete(other);
+    else this.#suspected.add(other);
+    for (const [number, shard] of this.#shards) if (this.#ownerOf(number) !== this.host.name) shard.close();
   }
 
   /** The owner of a shard: the first host in the shard's order that appears to be alive. */
@@ -232,7 +208,7 @@ export class HistoryServer extends Component<HostGroup> implements Program {
     const { hosts } = this;
     const first = number % hosts.length;
     const order = [...hosts.slice(first), ...hosts.slice(0, first)];
-    return order.find((name) => name === this.host.name || !this.#detector.isSuspected(name)) ?? this.host.name;
+    return order.find((name) => !this.#suspected.has(name)) ?? this.host.name;
   }
 }
 

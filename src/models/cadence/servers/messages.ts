@@ -66,6 +66,19 @@ interface Heartbeat extends Message<'heartbeat'>, Run {
   readonly details: unknown;
 }
 
+/** Worker → the host that assigned a decision: the workflow's code does not match its history. */
+interface FailDecision extends Message<'fail-decision'> {
+  readonly workflow: string;
+}
+
+/** Host → workers: there are tasks for which nobody polls. */
+type TasksWaiting = Message<'tasks-waiting'>;
+
+/** Store → hosts: these shards have work, but their owners have not written. It is repeated until they do. */
+export interface ShardsOverdue extends Message<'shards-overdue'> {
+  readonly shards: readonly number[];
+}
+
 /** Worker → host: requests a task, and waits up to this time for one. */
 interface PollTask extends Message<'poll-task', TaskOffer | null> {
   readonly timeoutMicros: number;
@@ -93,7 +106,7 @@ export type HostReply =
   | { readonly status: 'unavailable' }
   | NotLeading;
 
-export type HostMessage = ClientMessage | WorkerMessage | Heartbeat | PollTask | Ping;
+export type HostMessage = ClientMessage | WorkerMessage | Heartbeat | FailDecision | PollTask | Ping | ShardsOverdue;
 
 /** Host → store: acquires a shard under a new range id, and reads its workflows. */
 export interface AcquireShard extends Message<'acquire-shard', StoreReply> {
@@ -111,6 +124,10 @@ export interface AppendEvents extends Message<'append-events', StoreReply> {
   /** Position of the first event. */
   readonly from: number;
   readonly events: readonly WorkflowEvent[];
+  /** Counts the requests under this range id, so that a late copy does not replace a later `nextWorkAt`. */
+  readonly serial: number;
+  /** The time of the shard's next task or timer; null if it has none. */
+  readonly nextWorkAt: number | null;
 }
 
 export type StoreReply =
@@ -142,4 +159,4 @@ export interface LookUpCharge extends Message<'look-up-charge', boolean> {
   readonly token: string;
 }
 
-export type CadenceMessage = HostMessage | StoreMessage | Charge | LookUpCharge;
+export type CadenceMessage = HostMessage | StoreMessage | TasksWaiting | Charge | LookUpCharge;

@@ -1,16 +1,14 @@
 import type { LeaderSession } from 'capcheck/unstable/parts';
-import type { Condition, Host, Task } from 'capcheck/unstable/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import { STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
 import { Execution } from './execution.ts';
-import type { HostReply, Run, StoreMessage, StoreReply, TaskOffer, WorkflowEvent } from './messages.ts';
+import type { AppendEvents, HostReply, Run, StoreMessage, StoreReply, TaskOffer, WorkflowEvent } from './messages.ts';
 import type { TaskQueue } from './task-queue.ts';
 
 /** The parts of a host that its shards share. */
 interface ShardOwner {
   readonly store: LeaderSession<StoreMessage>;
   readonly tasks: TaskQueue;
-  /** Notified when a shard turns out to be lost. */
-  readonly lost: Condition;
 }
 
 /** The events that a request adds to a history, or the reason for its refusal. */
@@ -26,8 +24,11 @@ export class Shard {
   protected readonly owner: ShardOwner;
   readonly #range: number;
   protected readonly executions: Map<string, Execution> = new Map();
-  /** Timers that run on this host. */
-  readonly #timing = new Set<string>();
+  /** The due times of the timers that run on this host. */
+  readonly #timing = new Map<string, number>();
+  #serial = 0;
+  /** Number of changes in progress. */
+  #changing = 0;
   /** Whether this host still writes to the shard, as far as it knows. */
   isOpen = true;
 
@@ -66,9 +67,11 @@ export class Shard {
   /** Changes a workflow, one request at a time. Replies once the store has confirmed that this host owns the shard. */
   *change(workflow: string, decide: (execution: Execution) => Change): Task<HostReply> {
     const execution = this.#executionOf(workflow);
+    this.#changing++;
     yield* execution.turn.lock();
     const reply = yield* this.#change(execution, decide);
     execution.turn.unlock();
+    this.#changing--;
     return reply;
   }
 
@@ -94,21 +97,18 @@ export class Shard {
     return { status: 'done', value: [...execution.events] };
   }
 
-  /** Asks the store whether this host still owns the shard. Without requests, it would not notice a new owner. */
+  /** Tells the store when the shard has work again, and learns whether this host still owns it. */
   *confirm(): Task<void> {
     yield* this.#append('', 0, []);
   }
 
   /** Appends events under the range id, and closes the shard unless that certainly succeeded. */
   *#append(workflow: string, from: number, events: readonly WorkflowEvent[]): Task<StoreReply['status'] | undefined> {
-    const message = { kind: 'append-events', shard: this.number, range: this.#range, workflow, from, events } as const;
+    const message: AppendEvents = { kind: 'append-events', shard: this.number, range: this.#range, workflow, from, events, serial: ++this.#serial, nextWorkAt: this.#nextWorkAt() };
     const reply = yield* this.owner.store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     // The next acquisition of the shard shows whether the events were written, because the new range id fences late
     // copies of the request.
-    if (reply?.status !== 'appended') {
-      this.close();
-      this.owner.lost.notify();
-    }
+    if (reply?.status !== 'appended') this.close();
     return reply?.status;
   }
 
@@ -116,10 +116,20 @@ export class Shard {
   close(): void {
     if (!this.isOpen) return;
     this.isOpen = false;
+    for (const name of [...this.executions.values()].flatMap(taskNames)) this.owner.tasks.remove(name);
+  }
+
+  #nextWorkAt(): number | null {
+    const now = this.host.now();
+    if (this.#changing > 0) return now;
+    let next = Infinity;
     for (const execution of this.executions.values()) {
-      this.owner.tasks.remove(decisionName(execution.workflow));
-      for (const number of execution.activities.keys()) this.owner.tasks.remove(activityName(execution, number));
+      if (execution.isClosed) continue;
+      for (const name of taskNames(execution)) next = Math.min(next, this.owner.tasks.nextOfferAt(name));
+      for (const number of execution.timers.keys())
+        next = Math.min(next, this.#timing.get(activityName(execution, number)) ?? Infinity);
     }
+    return next === Infinity ? null : Math.max(now, next);
   }
 
   /** Creates the missing tasks and timers of a workflow. */
@@ -155,7 +165,7 @@ export class Shard {
   protected startTimer({ workflow, run }: Run, number: number, due: number): void {
     const name = activityName({ workflow, run }, number);
     if (this.#timing.has(name)) return;
-    this.#timing.add(name);
+    this.#timing.set(name, due);
     this.host.sometimes('cadence: a timer became due while its shard had no owner', due < this.host.now());
     this.host.spawn('timer', this.#fire({ workflow, run }, number, due));
   }
@@ -167,10 +177,10 @@ export class Shard {
 
   *#fire({ workflow, run }: Run, number: number, due: number): Task<void> {
     while (this.isOpen && this.host.now() < due) yield* this.host.sleep(due - this.host.now());
-    yield* this.change(workflow, (execution) => {
-      if (execution.isClosed || execution.run !== run || !execution.timers.has(number)) return [];
-      return [{ type: 'timer-fired', number, at: this.host.now() }];
-    });
+    const execution = this.#executionOf(workflow);
+    const isAwaited = (): boolean => !execution.isClosed && execution.run === run && execution.timers.has(number);
+    if (!isAwaited()) return;
+    yield* this.change(workflow, () => (isAwaited() ? [{ type: 'timer-fired', number, at: this.host.now() }] : []));
   }
 
   #executionOf(workflow: string): Execution {
@@ -187,6 +197,11 @@ export class Shard {
       from,
     }));
   }
+}
+
+function taskNames(execution: Execution): readonly string[] {
+  const activities = [...execution.activities.keys()].map((number) => activityName(execution, number));
+  return [decisionName(execution.workflow), ...activities];
 }
 
 export function decisionName(workflow: string): string {

@@ -1,10 +1,14 @@
 import { sameValue } from 'capcheck/unstable/checkers';
 import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/unstable/parts';
 import type { Host } from 'capcheck/unstable/simulation';
-import { IDLE_LEASE_MICROS } from './config.ts';
-import type { AppendEvents, EventRow, StoreMessage, StoreReply } from './messages.ts';
+import { OVERDUE_MICROS } from './config.ts';
+import type { AppendEvents, EventRow, ShardsOverdue, StoreMessage, StoreReply } from './messages.ts';
 
 const RANGES = 'ranges';
+const DEADLINES = 'deadlines';
+
+/** The time by which the owner of a shard must write again, with the request that set it. */
+type Deadline = Pick<AppendEvents, 'shard' | 'range' | 'serial'> & { readonly at: number | null };
 
 function tableOf(shard: number): string {
   return `events of shard ${shard}`;
@@ -12,22 +16,41 @@ function tableOf(shard: number): string {
 
 /**
  * A server of the hosts' common store. It stores range ids and histories, and rejects requests with an outdated range
- * id.
+ * id. It also knows when each shard has work, so that an owner that fails is replaced even if no request arrives.
  */
-export function storeServer(
-  host: Host<PrimaryBackupMessage>,
-  members: readonly string[],
-): ProcedureStore<StoreMessage> {
-  const tables = new HistoryTables(host);
-  return new ProcedureStore<StoreMessage>(host, {
-    group: 'store',
-    members,
-    idleLeaseMicros: IDLE_LEASE_MICROS,
-    isStandbySynchronous: true,
-    kinds: ['acquire-shard', 'append-events'],
-    takeover: 'cadence: store leader changed',
-    run: (rows, message) => tables.run(rows, message),
-  });
+export class StoreServer extends ProcedureStore<StoreMessage> {
+  readonly #host: Host<ShardsOverdue>;
+  readonly #hosts: readonly string[];
+
+  constructor(host: Host<PrimaryBackupMessage | ShardsOverdue>, members: readonly string[], hosts: readonly string[]) {
+    const tables = new HistoryTables(host);
+    super(host, {
+      group: 'store',
+      members,
+      isStandbySynchronous: true,
+      kinds: ['acquire-shard', 'append-events'],
+      takeover: 'cadence: store leader changed',
+      run: (rows, message) => tables.run(rows, message),
+    });
+    this.#host = host;
+    this.#hosts = hosts;
+  }
+
+  override nextWorkAt(): number {
+    return Math.min(...this.rows.rows<Deadline>(DEADLINES).map(({ at }) => at ?? Infinity));
+  }
+
+  protected override opened(isAfterAnother: boolean): void {
+    super.opened(isAfterAnother);
+    const reminders = this.remindWhileDue(() => this.#remind());
+    this.#host.spawn('remind hosts', reminders);
+  }
+
+  #remind(): void {
+    const overdue = this.rows.rows<Deadline>(DEADLINES).filter(({ at }) => at !== null && at <= this.#host.now());
+    const message: ShardsOverdue = { kind: 'shards-overdue', shards: overdue.map(({ shard }) => shard) };
+    for (const name of this.#hosts) this.#host.send(name, message);
+  }
 }
 
 /** The stored procedures. Each runs in one transaction. */
@@ -51,7 +74,9 @@ export class HistoryTables {
     return isStale ? { status: 'fenced' } : this.append(rows, message);
   }
 
-  protected append(rows: RowStore, { shard, workflow, from, events }: AppendEvents): StoreReply {
+  protected append(rows: RowStore, message: AppendEvents): StoreReply {
+    const { shard, workflow, from, events } = message;
+    setDeadline(rows, message);
     events.forEach((event, i) => {
       const row: EventRow = { workflow, position: from + i, event };
       const id = `${workflow}/${row.position}`;
@@ -62,4 +87,11 @@ export class HistoryTables {
     });
     return { status: 'appended' };
   }
+}
+
+function setDeadline(rows: RowStore, { shard, range, serial, nextWorkAt }: AppendEvents): void {
+  const known = rows.get<Deadline>(DEADLINES, String(shard));
+  if (known?.range === range && known.serial > serial) return;
+  const at = nextWorkAt === null ? null : nextWorkAt + OVERDUE_MICROS;
+  rows.put(DEADLINES, String(shard), { shard, range, serial, at } satisfies Deadline);
 }

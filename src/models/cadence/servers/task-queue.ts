@@ -1,6 +1,6 @@
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
 import { MAX_TASK_MICROS, PROMPT_ATTEMPTS, TASK_TIMEOUT_MICROS } from './config.ts';
-import type { TaskOffer } from './messages.ts';
+import type { CadenceMessage, TaskOffer } from './messages.ts';
 
 interface Entry {
   /**
@@ -16,12 +16,15 @@ interface Entry {
 
 /** Tasks for workers. In memory: a new owner of a shard recreates them from the histories. */
 export class TaskQueue {
-  readonly #host: Host;
+  readonly #host: Host<CadenceMessage>;
+  readonly #workers: readonly string[];
   readonly #added: Condition;
   readonly #entries = new Map<string, Entry>();
+  #waitingPolls = 0;
 
-  constructor(host: Host) {
+  constructor(host: Host<CadenceMessage>, workers: readonly string[]) {
     this.#host = host;
+    this.#workers = workers;
     this.#added = new Condition(host, 'a task');
   }
 
@@ -29,19 +32,38 @@ export class TaskQueue {
   add(name: string, offer: Entry['offer']): void {
     if (this.#entries.has(name)) return;
     this.#entries.set(name, { offer, attempt: 0, deadline: undefined, details: null });
-    this.#added.notify();
+    this.announce();
   }
 
   remove(name: string): void {
     this.#entries.delete(name);
   }
 
+  /** Hands queued tasks to the waiting polls, or else asks the workers to poll. */
+  announce(): void {
+    if (this.#waitingPolls > 0) this.#added.notify();
+    else if ([...this.#entries.values()].some(({ deadline }) => deadline === undefined))
+      for (const worker of this.#workers) this.#host.send(worker, { kind: 'tasks-waiting' });
+  }
+
+  /** The time from which a task needs a worker, unless it is completed first; Infinity if there is no such task. */
+  nextOfferAt(name: string): number {
+    const entry = this.#entries.get(name);
+    return entry === undefined ? Infinity : (entry.deadline ?? 0);
+  }
+
+  /** Sets the time until an assigned task is offered again. */
+  postpone(name: string, micros: number): void {
+    const entry = this.#entries.get(name);
+    // Only assigned tasks are watched, so a queued task that got a deadline would never be offered again.
+    if (entry?.deadline !== undefined) entry.deadline = this.#host.now() + micros;
+  }
+
   /** Extends the timeout of a task whose worker is still active. The next attempt gets the details. */
   heartbeat(name: string, details: unknown): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
-    // Only assigned tasks are watched, so a queued task that kept its deadline would never be offered again.
-    if (entry.deadline !== undefined) entry.deadline = this.#host.now() + TASK_TIMEOUT_MICROS;
+    this.postpone(name, TASK_TIMEOUT_MICROS);
     entry.details = details;
   }
 
@@ -52,7 +74,9 @@ export class TaskQueue {
       const offer = this.#take();
       const timeout = until - this.#host.now();
       if (offer !== undefined || timeout <= 0) return offer;
+      this.#waitingPolls++;
       yield* this.#added.wait(timeout);
+      this.#waitingPolls--;
     }
   }
 
@@ -79,7 +103,7 @@ export class TaskQueue {
       else {
         this.#host.reachable('cadence: a task timed out and was reassigned');
         entry.deadline = undefined;
-        this.#added.notify();
+        this.announce();
       }
     }
   }

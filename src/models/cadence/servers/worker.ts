@@ -1,11 +1,10 @@
 import { Component, LeaderSession } from 'capcheck/unstable/parts';
-import type { Host, Program, Task } from 'capcheck/unstable/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import {
-  FIRST_POLL_MICROS,
   HOST_TIMEOUT_MICROS,
   HOST_TRY_MICROS,
-  MAX_POLL_MICROS,
   PING_MICROS,
+  POLL_MICROS,
   PROVIDER,
   PROVIDER_TRY_MICROS,
 } from './config.ts';
@@ -21,22 +20,30 @@ const SEARCH_STEP_MICROS = 20_000;
 
 /** A machine that runs workflow code and activities. It has no state: each decision replays the whole history. */
 export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: readonly string[] }> implements Program {
+  /** The hosts that it is polling. */
+  readonly #polled = new Set<string>();
+
   start(): void {
-    for (const name of this.hosts) this.host.spawn(`poll ${name}`, this.#poll(name));
+    for (const name of this.hosts) this.#startPolling(name);
   }
 
-  receive(): void {
-    throw new Error('a worker received an unexpected message');
+  /** A host has tasks. */
+  receive({ from }: Request): void {
+    if (!this.#polled.has(from)) this.#startPolling(from);
   }
 
+  #startPolling(name: string): void {
+    this.#polled.add(name);
+    this.host.spawn(`poll ${name}`, this.#poll(name)).onResolved(() => this.#polled.delete(name));
+  }
+
+  /** Takes tasks until a poll returns none. */
   *#poll(name: string): Task<void> {
-    let timeoutMicros = FIRST_POLL_MICROS;
+    const message = { kind: 'poll-task', timeoutMicros: POLL_MICROS } as const;
     for (;;) {
-      const offer = yield* this.host.call(name, { kind: 'poll-task', timeoutMicros }, timeoutMicros + PING_MICROS);
-      if (offer === undefined) yield* this.host.sleep(PING_MICROS);
-      const isEmpty = offer === undefined || offer === null;
-      timeoutMicros = isEmpty ? Math.min(2 * timeoutMicros, MAX_POLL_MICROS) : FIRST_POLL_MICROS;
-      if (!isEmpty) this.host.spawn(offer.kind, this.#work(offer, name));
+      const offer = yield* this.host.call(name, message, POLL_MICROS + PING_MICROS);
+      if (offer === undefined || offer === null) return;
+      this.host.spawn(offer.kind, this.#work(offer, name));
     }
   }
 
@@ -49,7 +56,8 @@ export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: reado
     const { decisions, commands } = replay(this.codeOf(events), events);
     if (decisions.length > 0) this.host.observe('replayed', { workflow, run, decisions });
     // Without commands, the workflow is stuck and retried until its code is fixed.
-    if (commands !== undefined)
+    if (commands === undefined) this.host.send(assigner, { kind: 'fail-decision', workflow });
+    else
       yield* this.#sendResult({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
   }
 

@@ -16,7 +16,6 @@ export interface StorageOptions {
   readonly leaseMicros: number;
   /** Resolution of the stamps of puts. A coarse one produces ties between regions. */
   readonly stampTickMicros: number;
-  idleMicros(): number;
 }
 
 /**
@@ -38,7 +37,6 @@ export const CLOCK_ERROR_MICROS = 25_000;
  * section 6.2); a short one brings more failovers into a run.
  */
 export const LEADER_LEASES_MICROS: readonly number[] = [720_000, 1_560_000, 1_560_000, 1_560_000];
-const IDLE_HEARTBEAT_MICROS = 30_000_000;
 /** Number of commands after which a snapshot replaces a partition's log. */
 const SNAPSHOT_EVERY = 24;
 
@@ -116,7 +114,7 @@ export const STREAM_BATCH = 64;
 export function logOptions(
   group: string,
   members: readonly string[],
-  { leaseMicros, idleMicros }: StorageOptions,
+  { leaseMicros }: StorageOptions,
 ): LogOptions {
   return {
     group,
@@ -127,6 +125,5 @@ export function logOptions(
     electionMicros: Math.ceil(0.5 * leaseMicros),
     resignMicros: 1.5 * leaseMicros,
     snapshotEvery: SNAPSHOT_EVERY,
-    idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros },
   };
 }

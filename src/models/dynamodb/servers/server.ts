@@ -14,7 +14,7 @@ import { LocalCopy } from './table.ts';
 /** Name of the log on disk that lists the partitions from splits. */
 const PARTITIONS = 'partitions';
 
-interface DynamodbServerContext extends Omit<StorageOptions, 'idleMicros'> {
+interface DynamodbServerContext extends StorageOptions {
   readonly host: Host<DynamodbMessage>;
 }
 
@@ -23,7 +23,6 @@ interface DynamodbServerContext extends Omit<StorageOptions, 'idleMicros'> {
  * service. The first machine of a region is also its global admission control.
  */
 export class DynamodbServer extends Component<DynamodbServerContext> implements Program {
-  readonly idleMicros = (): number => this.host.now() - this.#lastRequestAt;
   readonly #replicas = new Map<string, PartitionReplica>();
   readonly #copy = new LocalCopy(this.host);
   readonly #router = new RequestRouter({
@@ -35,7 +34,6 @@ export class DynamodbServer extends Component<DynamodbServerContext> implements 
   readonly #agent = new HostAgent(this.host);
   readonly #admission = new Admission({ host: this.host, mark: 'dynamodb: a write is throttled' });
   readonly #capacity = new AdaptiveCapacity(this.host, this.writesPerSecond);
-  #lastRequestAt = this.host.now();
 
   start(): void {
     this.#agent.start();
@@ -59,14 +57,11 @@ export class DynamodbServer extends Component<DynamodbServerContext> implements 
         return;
       case 'item':
         if (!this.#agent.isLeased) return;
-        this.#wake();
         return this.#router.receive(request);
       case 'replicate':
-        this.#wake();
         return this.#router.receive(request);
       case 'storage':
       case 'adopt': {
-        this.#wake();
         const replica = this.#replicaOf(message.partition);
         return replica === undefined
           ? request.reply({ status: 'not-leading', leader: null })
@@ -117,11 +112,5 @@ export class DynamodbServer extends Component<DynamodbServerContext> implements 
     const replica = new PartitionReplica(this.host, partition, this.#copy, this);
     this.#replicas.set(partition, replica);
     replica.log.start();
-  }
-
-  /** Records a request. Leaders without work send heartbeats rarely. */
-  #wake(): void {
-    this.#lastRequestAt = this.host.now();
-    for (const { log } of this.#replicas.values()) log.wanted.notify();
   }
 }

@@ -9,7 +9,6 @@ const LEADER_LEASE_MICROS = 800_000;
 /** A third of the lease, so that the lease survives a lost heartbeat. */
 const HEARTBEAT_MICROS = 270_000;
 const ELECTION_MICROS = 450_000;
-const IDLE_HEARTBEAT_MICROS = 30_000_000;
 
 export interface ExpiryConfig {
   /** The error of its clock that the store allows for when it decides whether a reservation has expired. */
@@ -28,18 +27,18 @@ export interface Context extends ExpiryConfig {
 }
 
 export interface StoreContext extends Context {
-  /** Time since the server's last request. */
-  idleMicros(): number;
+  /** The time from which both logs need a leader, because a reservation is about to expire. */
+  nextWorkAt(): number;
 }
 
 /** The log of the stock, or that of the locks. */
-export function openLog({ host, stores, idleMicros }: StoreContext, group: string, owner: LogOwner): ReplicatedLog {
+export function openLog({ host, stores, nextWorkAt }: StoreContext, group: string, owner: LogOwner): ReplicatedLog {
   const timing = {
     leaseMicros: LEADER_LEASE_MICROS,
     heartbeatMicros: HEARTBEAT_MICROS,
     electionMicros: ELECTION_MICROS,
   };
-  const options = { group, members: stores, ...timing, idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros } };
+  const options = { group, members: stores, ...timing, nextWorkAt };
   return new ReplicatedLog(host, boundedClock(host, CLOCK_ERROR_MICROS), options, owner);
 }
 

@@ -35,6 +35,11 @@ export class StockReplica extends Component<StoreContext> implements LogOwner {
   #isServing = false;
   #commands = 0;
 
+  /** The earliest end of a held reservation; Infinity if there is none. */
+  get nextExpiry(): number {
+    return Math.min(...Array.from(this.table.holding.values(), endOf));
+  }
+
   receive(request: Request<StoreMessage>): void {
     if (this.#isServing) this.host.serve(request, this.#serve(request.message));
     else request.reply(notLeading(this.log));

@@ -5,14 +5,16 @@ import { LockReplica, LOCK_LOG } from './lock-replica.ts';
 import type { LockMessage, StoreMessage } from './messages.ts';
 import { StockReplica } from './stock-replica.ts';
 
+/** Idle logs wake this long before an expiry, in case their leaders have failed meanwhile. */
+const FAILOVER_MICROS = 1_000_000;
+
 /**
  * A server of the store, with a replica of the stock and one of the lock service. The two may have different leaders.
  */
 export class StockServer extends Component<Context> implements Program {
-  readonly idleMicros = (): number => this.host.now() - this.#lastRequestAt;
+  readonly nextWorkAt = (): number => this.#stock.nextExpiry - FAILOVER_MICROS;
   readonly #stock = new StockReplica(this);
   readonly #locks = new LockReplica(this);
-  #lastRequestAt = this.host.now();
 
   start(): void {
     this.#stock.log.start();
@@ -21,7 +23,8 @@ export class StockServer extends Component<Context> implements Program {
 
   receive(request: Request<LogMessage | StoreMessage | LockMessage>): void {
     if (isForLog(request)) return (request.message.group === LOCK_LOG ? this.#locks : this.#stock).log.receive(request);
-    this.#noteRequest();
+    this.#stock.log.quiescence.wake();
+    this.#locks.log.quiescence.wake();
     const { kind } = request;
     if (kind === 'open-stripe' || kind === 'change-stripes' || kind === 'read-item') this.#stock.receive(request);
     else this.#locks.receive(request);
@@ -34,12 +37,6 @@ export class StockServer extends Component<Context> implements Program {
   report(): void {
     const levels = this.catalog.items.map((item) => this.#stock.table.read(item));
     this.host.observe('stock-levels', { applied: this.#stock.log.chosenUpTo, levels });
-  }
-
-  #noteRequest(): void {
-    this.#lastRequestAt = this.host.now();
-    this.#stock.log.wanted.notify();
-    this.#locks.log.wanted.notify();
   }
 }
 

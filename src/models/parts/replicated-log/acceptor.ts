@@ -93,6 +93,11 @@ export class Acceptor {
     return this.#accepted.get(slot);
   }
 
+  /** Whether it has accepted a command of this ballot in this slot or a later one. */
+  hasAcceptedFrom(slot: number, ballot: Ballot): boolean {
+    return [...this.#accepted.values()].some((entry) => entry.slot >= slot && entry.ballot === ballot);
+  }
+
   #promise(ballot: Ballot): void {
     this.#host.always(ballot >= this.promised, 'a promise is never lowered', () => ({
       ballot,

@@ -31,7 +31,6 @@ export class Leadership {
   readonly #followers: readonly string[];
   /** Commands for the next slots that may have been chosen under an earlier leader. */
   readonly #inherited: readonly unknown[];
-  readonly #electedAt: number;
   readonly #proposed = new Map<number, unknown>();
   readonly #chosen = new Set<number>();
   /** Whether a reconfiguration is its last command. It then has no lease, which would not bind the new voters. */
@@ -40,8 +39,6 @@ export class Leadership {
   #leaseFrom: number;
   #leaseUntil: number;
   #answeredAt: number;
-  /** Heartbeat interval while the owner is idle; undefined while it isn't. */
-  #idleMicros: number | undefined = undefined;
 
   constructor(log: LogReplica, ballot: Ballot, leaseUntil: number, reported: readonly AcceptedEntry[]) {
     this.#log = log;
@@ -53,8 +50,7 @@ export class Leadership {
     this.#nextSlot = log.chosenUpTo;
     this.#leaseFrom = log.clock.now().latest;
     this.#leaseUntil = leaseUntil;
-    this.#electedAt = log.host.now();
-    this.#answeredAt = this.#electedAt;
+    this.#answeredAt = log.host.now();
   }
 
   /**
@@ -136,7 +132,8 @@ export class Leadership {
 
   *#append(command: unknown): Task<boolean> {
     const slot = this.#nextSlot++;
-    const { host, chosenUpTo } = this.#log;
+    const { host, chosenUpTo, quiescence } = this.#log;
+    quiescence.wake();
     host.always(!this.isCurrent || slot >= chosenUpTo, 'a leader never proposes in a chosen slot', () => ({
       slot,
       chosenUpTo,
@@ -197,7 +194,6 @@ export class Leadership {
         slot,
         command,
         chosenUpTo: this.#log.chosenUpTo,
-        idleMicros: this.#idleMicros,
       };
       const pending = this.#askFollowers(accept);
       own ??= host.spawn('accept', this.#log.acceptor.accept(this.ballot, slot, command));
@@ -230,30 +226,22 @@ export class Leadership {
   }
 
   *#beat(): Task<void> {
-    const { host, options, wanted } = this.#log;
+    const { host, options, quiescence } = this.#log;
     while (this.isCurrent) {
-      this.#idleMicros = this.#idleInterval();
-      host.spawn('heartbeat', this.#sendHeartbeat(this.#idleMicros));
-      if (this.#idleMicros === undefined) yield* host.sleep(options.heartbeatMicros);
-      else yield* wanted.wait(this.#idleMicros);
+      host.spawn('heartbeat', this.#sendHeartbeat(quiescence.countRound() && this.#isIdle));
+      yield* host.sleep(options.heartbeatMicros);
+      if (quiescence.isQuiescent) yield* quiescence.ended();
     }
   }
 
-  /** Heartbeat interval of an idle owner; undefined while leases must be renewed. */
-  #idleInterval(): number | undefined {
-    const { idle, leaseMicros } = this.#log.options;
-    if (idle === undefined) return undefined;
-    // Before the election, requests went to another server.
-    const idleMicros = Math.min(idle.idleMicros(), this.#log.host.now() - this.#electedAt);
-    const interval = Math.min(idle.heartbeatMicros, Math.floor(idleMicros / 2));
-    return interval > leaseMicros ? interval : undefined;
+  /** Whether all its proposals are chosen, and no work is due soon. */
+  get #isIdle(): boolean {
+    const { host, options, chosenUpTo } = this.#log;
+    if (options.nextWorkAt === undefined || !this.#hasTakenOver || chosenUpTo < this.#nextSlot) return false;
+    return this.holdsLease() && options.nextWorkAt() > host.now() + options.leaseMicros;
   }
 
-  /**
-   * Sends a heartbeat. An idle leader lets its lease expire, and only prevents other campaigns until the next heartbeat
-   * is due.
-   */
-  *#sendHeartbeat(idleMicros: number | undefined): Task<void> {
+  *#sendHeartbeat(quiesces: boolean): Task<void> {
     const { host, options, clock, owner, majority } = this.#log;
     const sentAt = clock.now();
     const heartbeat: Heartbeat = {
@@ -263,7 +251,7 @@ export class Leadership {
       chosenUpTo: this.#log.chosenUpTo,
       closedTimestamp: (this.#hasTakenOver && this.holdsLease() ? owner.closeTimestamp?.() : undefined) ?? null,
       closedBeforeSlot: this.#nextSlot,
-      idleMicros,
+      quiesces: quiesces || undefined,
     };
     if (!this.#log.answerHeartbeat(heartbeat, host.name).isOk) return this.#log.stepDown();
     const pending = this.#askFollowers(heartbeat);
@@ -278,7 +266,7 @@ export class Leadership {
       configuration: this.#configuration,
     }));
     this.#answeredAt = host.now();
-    if (idleMicros === undefined && !this.#isEnding) this.#extendLease(sentAt.earliest + options.leaseMicros);
+    if (!this.#isEnding) this.#extendLease(sentAt.earliest + options.leaseMicros);
   }
 
   protected resignIfUnanswered(): void {

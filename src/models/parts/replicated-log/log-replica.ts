@@ -1,4 +1,5 @@
 import type { Condition, Host, Task } from 'capcheck/unstable/simulation';
+import type { Quiescence } from '../quiescence.ts';
 import type { IntervalClock } from '../true-time.ts';
 import type { Acceptor } from './acceptor.ts';
 import type { AcceptReply, Ballot, Configuration, Heartbeat, LogMessage } from './messages.ts';
@@ -12,7 +13,7 @@ export interface LogReplica {
   readonly owner: LogOwner;
   readonly acceptor: Acceptor;
   readonly progress: Condition;
-  readonly wanted: Condition;
+  readonly quiescence: Quiescence;
   readonly barrier: Ballot;
   /** The current leadership, for comparisons by identity. */
   readonly leadership: object | undefined;

@@ -69,8 +69,6 @@ export interface Accept extends Message<'accept', AcceptReply> {
   readonly slot: number;
   readonly command: unknown;
   readonly chosenUpTo: number;
-  /** Set by an idle leader: extra time until its next heartbeat. */
-  readonly idleMicros?: number | undefined;
 }
 
 /** Leader → replicas: extends the lease, and announces which slots are chosen. */
@@ -81,8 +79,8 @@ export interface Heartbeat extends Message<'heartbeat', AcceptReply> {
   /** Closed timestamp: valid for a follower that has applied all slots below `closedBeforeSlot`. Null if none is closed. */
   readonly closedTimestamp: number | null;
   readonly closedBeforeSlot: number;
-  /** Set by an idle leader: extra time until its next heartbeat. */
-  readonly idleMicros?: number | undefined;
+  /** Set if the leader is idle, and sends no more heartbeats until there is work. */
+  readonly quiesces?: true | undefined;
 }
 
 export type AcceptReply = { readonly isOk: true } | { readonly isOk: false; readonly promised: Ballot };

@@ -34,8 +34,8 @@ export interface LogOptions {
   /** Number of commands after which a snapshot replaces them. Default: the log is never truncated. */
   readonly snapshotEvery?: number;
   /**
-   * For an owner that knows how long it has been idle: the interval of heartbeats grows to half of that time, up to
-   * `heartbeatMicros`.
+   * Lets the group quiesce while it is idle. Returns the time from which the applied commands cause work even without a
+   * request, or Infinity. The owner must call `quiescence.wake()` for each request, on any replica.
    */
-  readonly idle?: { readonly heartbeatMicros: number; idleMicros(): number };
+  readonly nextWorkAt?: () => number;
 }

@@ -21,6 +21,7 @@ import {
   type Reconfigured,
   replicaOf,
 } from './messages.ts';
+import { Quiescence } from '../quiescence.ts';
 import { type IntervalClock, waitUntilAfter } from '../true-time.ts';
 import type { LogOptions, LogOwner } from './options.ts';
 
@@ -36,8 +37,7 @@ export class ReplicatedLog {
   readonly acceptor: Acceptor;
   /** Notified when commands are applied or leadership changes. */
   readonly progress: Condition;
-  /** Notified when there is new work. Wakes an idle leader. */
-  readonly wanted: Condition;
+  readonly quiescence: Quiescence;
   /** Ballot of the last chosen `Barrier`. It outlasts a reconfiguration, as do the entries that it rules out. */
   barrier: Ballot = NO_BALLOT;
   /** Chosen commands from slot `#truncatedBelow` on, without gaps. */
@@ -64,7 +64,7 @@ export class ReplicatedLog {
     this.#configuration = { voters: options.firstVoters ?? options.members, ballot: NO_BALLOT, fromSlot: 0 };
     this.acceptor = new Acceptor(host, options.group);
     this.progress = new Condition(host, `progress of the log of ${options.group}`);
-    this.wanted = new Condition(host, `work for the log of ${options.group}`);
+    this.quiescence = new Quiescence(host);
     this.#deposed = new Condition(host, `the end of its leadership of ${options.group}`);
     this.#votes = new LeaseVotes({ clock, leaseMicros: options.leaseMicros, isRestart: host.restarts > 0 });
     this.#heardAt = host.now();
@@ -239,6 +239,7 @@ export class ReplicatedLog {
     this.host.reachable('log: leader deposed');
     this.#leadership.releaseLease();
     this.#leadership = undefined;
+    this.quiescence.wake();
     this.#heardAt = this.host.now();
     this.owner.deposed();
     this.#deposed.notify();
@@ -261,7 +262,7 @@ export class ReplicatedLog {
   }
 
   #onAccept(message: Accept, request: Request<Accept>): void {
-    this.#hear(message.ballot, request.from, message.idleMicros);
+    this.#hear(message.ballot, request.from);
     this.acceptor.assertDurableVote();
     this.host.spawn('accept', request.replyWith(this.acceptor.accept(message.ballot, message.slot, message.command)));
     this.#learn(message.ballot, message.chosenUpTo, request.from);
@@ -275,24 +276,30 @@ export class ReplicatedLog {
       'a leader reports only proposed slots as chosen',
       () => ({ chosenUpTo: message.chosenUpTo, closedBeforeSlot: message.closedBeforeSlot }),
     );
-    this.#hear(message.ballot, leader, message.idleMicros);
+    this.#hear(message.ballot, leader);
     if (message.closedTimestamp !== null)
       this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
     this.#learn(message.ballot, message.chosenUpTo, leader);
-    return message.ballot < promised ? { isOk: false, promised } : { isOk: true };
+    if (message.ballot < promised) return { isOk: false, promised };
+    // A replica that lacks a command, or has a later one, still needs a leader.
+    if (message.quiesces && this.chosenUpTo === message.chosenUpTo && !this.acceptor.hasAcceptedFrom(this.chosenUpTo, message.ballot))
+      this.quiescence.enter(this.options.nextWorkAt?.() ?? 0);
+    return { isOk: true };
   }
 
-  /** @param idleMicros extra time until the next heartbeat of an idle leader */
-  #hear(ballot: Ballot, leader: string, idleMicros = 0): void {
+  #hear(ballot: Ballot, leader: string): void {
     this.host.always(this.options.members[replicaOf(ballot)] === leader, 'no two replicas share a ballot', () => ({
       members: this.options.members,
       ballot,
       leader,
     }));
     if (ballot < this.acceptor.promised) return;
-    if (leader !== this.host.name) this.stepDown();
+    if (leader !== this.host.name) {
+      this.stepDown();
+      this.quiescence.wake();
+    }
     this.#leaderHint = leader;
-    this.#heardAt = this.host.now() + idleMicros;
+    this.#heardAt = this.host.now();
     this.#votes.give(leader);
   }
 
@@ -370,10 +377,11 @@ export class ReplicatedLog {
     const rank = members.indexOf(this.host.name);
     for (;;) {
       if (this.#leadership !== undefined) yield* this.#deposed.wait(Infinity);
+      yield* this.quiescence.ended();
       const timeout = electionMicros + rank * (electionMicros >> 2) + this.host.randomBelow(electionMicros >> 1);
       yield* this.host.sleep(Math.max(timeout >> 1, this.#heardAt + timeout + 1 - this.host.now()));
       const isQuiet = this.host.now() - this.#heardAt > timeout;
-      if (this.#leadership !== undefined || !isQuiet) continue;
+      if (this.#leadership !== undefined || !isQuiet || this.quiescence.isQuiescent) continue;
       if (!this.isVoter) this.#announceConfiguration();
       else if (this.#votes.isFreeFor(this.host.name) && (yield* hasSupport(this))) yield* this.#campaign();
     }

@@ -3,12 +3,6 @@ import type { Host } from 'capcheck/unstable/simulation';
 import type { Config } from './config.ts';
 import type { Transact, Trip } from './messages.ts';
 
-/**
- * Lease duration of an idle leader. It is short enough for a quick takeover, because a newly elected server that has
- * received no requests considers itself idle.
- */
-const IDLE_LEASE_MICROS = 4_000_000;
-
 const TRIPS = 'trips';
 /** The current trip of each driver. */
 const BUSY = 'busy';
@@ -24,7 +18,6 @@ export class TripStore extends ProcedureStore<Transact> {
     super(host, {
       group: 'trips',
       members,
-      idleLeaseMicros: IDLE_LEASE_MICROS,
       isStandbySynchronous,
       kinds: ['transact'],
       takeover: 'ringpop: trip store leader changed',

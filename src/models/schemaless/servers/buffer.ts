@@ -1,7 +1,7 @@
 import { groupBy } from 'capcheck/unstable/checkers';
 import { Component } from 'capcheck/unstable/parts';
 import { Condition, type Task } from 'capcheck/unstable/simulation';
-import { IDLE_WAIT_MICROS, REPLAY_MICROS } from './config.ts';
+import { REPLAY_MICROS } from './config.ts';
 import type { Cell } from './messages.ts';
 import type { Term } from './term.ts';
 
@@ -32,7 +32,7 @@ export class WriteBuffer extends Component<Term> {
   /** Sends copies to the clusters that they belong to. Never returns. */
   *run(): Task<void> {
     for (;;) {
-      while (this.size === 0) yield* this.#added.wait(IDLE_WAIT_MICROS);
+      while (this.size === 0) yield* this.#added.wait(Infinity);
       yield* this.host.sleep(REPLAY_MICROS);
       const cells = this.log.buffered.values();
       const byCluster = groupBy(cells, ({ row }) => this.map.clusterOf(this.map.layout.shardOf(row)));

@@ -19,9 +19,6 @@ export const SILENCE_MICROS = 450_000;
 /** Interval at which buffered cells are sent to their clusters. */
 export const REPLAY_MICROS = 250_000;
 
-/** For waits that end only when there is new work. */
-export const IDLE_WAIT_MICROS = 3_600_000_000;
-
 /**
  * Maximum time for which a leader delays the answer to a poll without new cells, and the timeout of the trigger runner
  * for it.

@@ -1,8 +1,8 @@
 import { Component, TokenBucket } from 'capcheck/unstable/parts';
 import { Condition, type Host, type Program, type Request, type Task } from 'capcheck/unstable/simulation';
-import { IDLE_POLL_MICROS, LONG_IDLE_MICROS, STALLED_POLL_MICROS } from './config.ts';
+import { SWEEP_DELAY_MICROS } from './config.ts';
 import { DatabaseSession } from './database-session.ts';
-import type { ApiReply, ApiRequest, Cancel, PostPayment, PostTransaction, StripeMessage } from './messages.ts';
+import type { ApiReply, ApiRequest, Cancel, PostPayment, PostTransaction, StripeMessage, SweepDue } from './messages.ts';
 import { PaymentFlow } from './payment-flow.ts';
 import type { Transact } from './procedures.ts';
 
@@ -22,9 +22,8 @@ export class ApiServer extends Component<ApiOptions> implements Program {
   readonly #database = new DatabaseSession({ host: this.host, servers: this.databases });
   readonly #buckets = new Map<string, TokenBucket>();
   readonly #flow = new PaymentFlow({ host: this.host, database: this.#database, takesReversals: this.takesReversals });
-  readonly #requested = new Condition(this.host, 'a payment');
+  readonly #sweepDue = new Condition(this.host, 'a sweep to be due');
   readonly #cancelled = new Set<string>();
-  #lastRequestAt = this.host.now();
   /** Number of client requests in progress. */
   #running = 0;
 
@@ -32,9 +31,10 @@ export class ApiServer extends Component<ApiOptions> implements Program {
     this.host.spawn('finish stalled payments', this.#finishStalled());
   }
 
-  receive(request: Request<ApiRequest | Cancel>): void {
+  receive(request: Request<ApiRequest | Cancel | SweepDue>): void {
     const { kind, message } = request;
     if (kind === 'cancel') this.#cancelled.add(message.request);
+    else if (kind === 'sweep-due') this.#sweepDue.notify();
     else if (kind === 'post-payment') this.#serve(request, message.order.merchant, false, this.#pay(message));
     else this.#serve(request, message.merchant, message.key === null, this.#transact(message));
   }
@@ -72,9 +72,6 @@ export class ApiServer extends Component<ApiOptions> implements Program {
   }
 
   #pay({ key, order, request }: PostPayment): Task<ApiReply> {
-    const wasIdle = this.#pollMicros > STALLED_POLL_MICROS;
-    this.#lastRequestAt = this.host.now();
-    if (wasIdle) this.#requested.notify();
     return this.#flow.run(key, order, request);
   }
 
@@ -90,9 +87,9 @@ export class ApiServer extends Component<ApiOptions> implements Program {
 
   /** The completer: completes payments of failed attempts, and voids authorizations that have expired. */
   *#finishStalled(): Task<void> {
-    for (let hasReconciled = false; ;) {
-      // Reconciliation issues new tokens, which would expire during a long interval.
-      yield* this.#requested.wait(hasReconciled ? STALLED_POLL_MICROS : this.#pollMicros);
+    for (;;) {
+      yield* this.#sweepDue.wait(Infinity);
+      yield* this.host.sleep(this.host.randomBelow(SWEEP_DELAY_MICROS));
       const sweep = yield* this.#database.transact('sweep-keys', null);
       this.host.sometimes('stripe: keys deleted after their retention period', (sweep?.forgotten ?? 0) > 0);
       for (const row of sweep?.stalled ?? []) {
@@ -100,18 +97,11 @@ export class ApiServer extends Component<ApiOptions> implements Program {
         yield* this.#flow.complete(row);
       }
       const unknown = sweep?.unknown ?? [];
-      hasReconciled = unknown.length > 0 && (yield* this.#flow.reconcile(unknown));
+      if (unknown.length > 0) yield* this.#flow.reconcile(unknown);
       for (const order of sweep?.expired ?? []) {
         this.host.reachable('stripe: authorization expired');
         yield* this.#flow.run(order.key, order, order.key);
       }
     }
-  }
-
-  /** Interval of the completer. It grows while nobody pays. */
-  get #pollMicros(): number {
-    const idleMicros = this.host.now() - this.#lastRequestAt;
-    if (idleMicros > LONG_IDLE_MICROS) return IDLE_POLL_MICROS;
-    return Math.max(STALLED_POLL_MICROS, Math.floor(idleMicros / 4));
   }
 }

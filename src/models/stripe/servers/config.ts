@@ -3,14 +3,10 @@ import type { IsolationLevel } from './transactions.ts';
 export const SECOND_MICROS = 1_000_000;
 export const HOUR_MICROS: number = 3600 * SECOND_MICROS;
 
-/** Durations of the leases for leading an idle database and for processing a key. */
-export const IDLE_LEASE_MICROS: number = 2 * HOUR_MICROS;
+/** Duration of the lease for processing a key. */
 export const KEY_LEASE_MICROS = 1_500_000;
 /** Bound on clock differences. Clocks may be off by 4 ms in either direction. */
 export const CLOCK_MARGIN_MICROS = 20_000;
-/** Idle time after which servers poll only every half hour. */
-export const LONG_IDLE_MICROS: number = 20 * SECOND_MICROS;
-export const IDLE_POLL_MICROS: number = HOUR_MICROS / 2;
 
 /** Timeouts for each attempt and each request. */
 export const DATABASE_TRY_MICROS = 450_000;
@@ -21,7 +17,8 @@ export const NETWORK_TRIES_MICROS: readonly number[] = [NETWORK_TRY_MICROS, SECO
 /** Longest pause between those tries. */
 export const NETWORK_PAUSE_MICROS = 50_000;
 export const DELIVERY_TRY_MICROS = 300_000;
-export const STALLED_POLL_MICROS = 500_000;
+/** Longest delay of a completer's sweep. It is random, because simultaneous sweeps would abort each other. */
+export const SWEEP_DELAY_MICROS = 100_000;
 
 /** An authorization without an answer is reversed after this time. A healthy card network answers sooner, even if late. */
 export const REVERSAL_MICROS = 1_200_000;

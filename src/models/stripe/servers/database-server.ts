@@ -1,31 +1,31 @@
 import { OutboxRelay, type PrimaryBackupMessage, ReplicatedRowStore, type RowWrite } from 'capcheck/unstable/parts';
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
-import { BROKER, CLOCK_MARGIN_MICROS, type Config, DELIVERY_TRY_MICROS, IDLE_LEASE_MICROS } from './config.ts';
+import { BROKER, CLOCK_MARGIN_MICROS, type Config, DELIVERY_TRY_MICROS } from './config.ts';
 import { verifyTables } from './invariants.ts';
-import { Keys, OUTBOX } from './keys.ts';
-import type { ChargeEvent, Deliver } from './messages.ts';
+import { Keys, nextSweepAt, OUTBOX } from './keys.ts';
+import type { ChargeEvent, Deliver, SweepDue } from './messages.ts';
 import { levelOf, runProcedure, type Transact, type TransactReply } from './procedures.ts';
 import { TransactionManager, type TransactionResult } from './transactions.ts';
 
-/** A database server. The primary runs stored procedures, and relays their events to the broker. */
+/** A database server. The primary runs stored procedures, relays their events, and tells the completers of work. */
 export class DatabaseServer extends ReplicatedRowStore implements Program {
-  readonly #host: Host<Deliver | PrimaryBackupMessage>;
+  readonly #host: Host<Deliver | SweepDue | PrimaryBackupMessage>;
+  readonly #completers: readonly string[];
   protected readonly config: Config;
   #transactions: TransactionManager | undefined = undefined;
   #relay: OutboxRelay<ChargeEvent> | undefined = undefined;
 
-  constructor(host: Host<Deliver | PrimaryBackupMessage>, members: readonly string[], config: Config) {
-    const timing = { idleLeaseMicros: IDLE_LEASE_MICROS, clockMarginMicros: CLOCK_MARGIN_MICROS };
-    super(host, { group: 'database', members, isStandbySynchronous: config.isStandbySynchronous, ...timing });
+  constructor(host: Host<Deliver | SweepDue | PrimaryBackupMessage>, members: readonly string[], completers: readonly string[], config: Config) {
+    super(host, { group: 'database', members, isStandbySynchronous: config.isStandbySynchronous, clockMarginMicros: CLOCK_MARGIN_MICROS });
     this.#host = host;
+    this.#completers = completers;
     this.config = config;
   }
 
   receive(request: Request<Transact | PrimaryBackupMessage>): void {
     const { kind, message } = request;
     if (kind !== 'transact') return this.log.receive(request);
-    // The completers keep sweeping even without customers.
-    if (message.procedure !== 'sweep-keys') this.lastRequestAt = this.#host.now();
+    this.log.lease.wake();
     this.#host.serve(request, this.#transact(message), message.procedure);
   }
 
@@ -41,6 +41,12 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
     });
     this.#relay = relay;
     this.#host.spawn('relay', relay.run(DELIVERY_TRY_MICROS >> 3));
+    const remind = (): void => this.#completers.forEach((name) => this.#host.send(name, { kind: 'sweep-due' }));
+    this.#host.spawn('remind completers', this.remindWhileDue(remind));
+  }
+
+  override nextWorkAt(): number {
+    return nextSweepAt(this.rows, this.config);
   }
 
   protected override closed(): void {
@@ -52,7 +58,7 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
   }
 
   report(): void {
-    const pending = this.isServing ? this.rows.rows(OUTBOX).length : 0;
+    const pending = this.log.isOpen ? this.rows.rows(OUTBOX).length : 0;
     this.#host.observe('backlog', { queue: 'outbox', pending });
   }
 

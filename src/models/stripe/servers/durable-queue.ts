@@ -1,7 +1,6 @@
 import { RelayLog } from 'capcheck/unstable/parts';
 import type { Task } from 'capcheck/unstable/simulation';
 
-const IDLE_WAIT_MICROS = 3_600_000_000;
 
 /**
  * A queue on disk with ordered at-least-once delivery. An item is removed only after the receiver acknowledged it. The
@@ -22,7 +21,7 @@ export class DurableQueue<Item> extends RelayLog<Item> {
     // Items from before a crash may not be durable yet.
     yield* this.add();
     for (;;) {
-      while (this.#cursor >= this.durable) yield* this.progress.wait(IDLE_WAIT_MICROS);
+      while (this.#cursor >= this.durable) yield* this.progress.wait(Infinity);
       const batch = this.batchFrom(this.#cursor);
       if (!(yield* handOn(batch))) continue;
       this.#cursor += batch.length;

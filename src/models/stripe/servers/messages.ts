@@ -131,8 +131,11 @@ export interface Deliver extends Message<'deliver', true> {
   readonly events: readonly ChargeEvent[];
 }
 
+/** Database → API servers: a sweep would find work. It is repeated until that is done. */
+export type SweepDue = Message<'sweep-due'>;
+
 export type ApiRequest = PostPayment | PostTransaction;
 
 export type NetworkMessage = MoveMoney | Reverse | GetStatement;
 
-export type StripeMessage = ApiRequest | Cancel | NetworkMessage | Deliver;
+export type StripeMessage = ApiRequest | Cancel | SweepDue | NetworkMessage | Deliver;

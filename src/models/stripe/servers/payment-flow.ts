@@ -49,18 +49,14 @@ export class PaymentFlow extends Component<PaymentFlowContext> {
     return this.#attempt({ key, order, request, isCompleting: true });
   }
 
-  /**
-   * Resolves payments whose tokens have expired: the card network's statement has those that it executed. Returns
-   * whether any of them can continue now.
-   */
-  *reconcile(payments: readonly KeyRow[]): Task<boolean> {
+  /** Resolves payments whose tokens have expired: the card network's statement has those that it executed. */
+  *reconcile(payments: readonly KeyRow[]): Task<void> {
     const since = Math.min(...payments.map(({ issuedAt }) => issuedAt)) - CLOCK_MARGIN_MICROS;
     const statement = yield* this.host.call(CARD_NETWORK, { kind: 'statement', since }, NETWORK_TRY_MICROS);
-    if (statement === undefined) return false;
+    if (statement === undefined) return;
     const result = yield* this.database.transact('reconcile', statement);
     this.host.sometimes('stripe: unknown payment found in the statement', (result?.found ?? 0) > 0);
     this.host.sometimes('stripe: unknown payment missing from the statement', (result?.missing ?? 0) > 0);
-    return result !== undefined && result.found + result.missing > 0;
   }
 
   /** Phase 1: claims the key. Only the attempt that holds it goes on. */

@@ -15,7 +15,7 @@ export interface ChargeRow {
 }
 
 /** An authorization that is neither captured nor voided. Beginning either deletes the row. */
-interface AuthorizationRow {
+export interface AuthorizationRow {
   readonly order: string;
   readonly merchant: string;
   readonly amount: number;

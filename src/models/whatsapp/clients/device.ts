@@ -51,13 +51,9 @@ export class Device extends Component<DeviceContext> implements Client {
   }
 
   receive(request: Request<Show | Wake>): void {
-    if (!this.#link.isRadioOn) return;
     const { kind, message } = request;
-    if (kind === 'wake') {
-      if (this.host.now() < this.#dozesUntil) return;
-      this.#link.wake();
-      return request.reply(true);
-    }
+    if (kind === 'wake') return this.#wake(request);
+    if (!this.#link.isRadioOn) return;
     const { connection, item } = message;
     if (connection !== this.#link.connection) return request.reply(false);
     this.host.always(item.to === this.host.name, 'a device receives only its own items', () => ({ to: item.to }));
@@ -67,6 +63,16 @@ export class Device extends Component<DeviceContext> implements Client {
       return request.reply(true);
     }
     this.#screen.take(item).onResolved(() => request.reply(true));
+  }
+
+  #wake(request: Request<Wake>): void {
+    if (!this.#link.isRadioOn) {
+      this.#link.missWake();
+      request.reply('absent');
+    } else if (this.host.now() >= this.#dozesUntil) {
+      this.#link.wake();
+      request.reply('awake');
+    }
   }
 
   report(): void {

@@ -4,7 +4,6 @@ import {
   CONNECT_TRY_MICROS,
   FIRST_BACK_OFF_MICROS,
   IDLE_AFTER_MICROS,
-  IDLE_EVERY_MICROS,
   MAX_BACK_OFF_MICROS,
   PING_EVERY_MICROS,
   PING_TRY_MICROS,
@@ -19,7 +18,6 @@ interface OpenLink {
   readonly connection: number;
 }
 
-const IDLE_WAIT_MICROS = 3_600_000_000;
 
 export interface LinkContext {
   readonly host: Host<WhatsappMessage>;
@@ -36,6 +34,8 @@ export class Link extends Component<LinkContext> {
   #isRadioOn = true;
   /** Whether the app maintains a connection. A sleeping app wakes up when it is used or notified. */
   #isAwake = true;
+  /** Whether the shard was told that the phone is absent. It sends no more notifications until a session is attached. */
+  #isExpected = false;
   #usedAt = this.host.now();
 
   start(): void {
@@ -58,14 +58,15 @@ export class Link extends Component<LinkContext> {
 
   /** Must be called whenever the app is used. */
   used(): void {
-    const wasIdle = this.#isIdle || !this.#isAwake;
+    const wasAsleep = !this.#isAwake;
     this.#usedAt = this.host.now();
     this.#isAwake = true;
-    if (wasIdle) this.#changed.notify();
+    if (wasAsleep) this.#changed.notify();
   }
 
-  /** Closes the connection until the app is used or woken by a notification. */
+  /** Closes the connection until the app is used or woken by a notification, unless its shard expects it. */
   sleep(): void {
+    if (this.#isExpected) return;
     const open = this.#open;
     this.#isAwake = false;
     this.#hangUp();
@@ -81,6 +82,11 @@ export class Link extends Component<LinkContext> {
     this.used();
   }
 
+  /** Called for a push notification while the radio is off. */
+  missWake(): void {
+    this.#isExpected = true;
+  }
+
   /** Sends a malformed frame, in the session or as a hello. Returns the affected session. */
   garble(isHello: boolean): string | null {
     const session = isHello ? null : (this.#open?.session ?? null);
@@ -94,7 +100,7 @@ export class Link extends Component<LinkContext> {
   *opened(): Task<OpenLink> {
     for (;;) {
       if (this.#open !== undefined) return this.#open;
-      yield* this.#changed.wait(IDLE_WAIT_MICROS);
+      yield* this.#changed.wait(Infinity);
     }
   }
 
@@ -120,7 +126,7 @@ export class Link extends Component<LinkContext> {
 
   *#run(): Task<void> {
     for (;;) {
-      if (!this.#isRadioOn || !this.#isAwake) yield* this.#changed.wait(IDLE_WAIT_MICROS);
+      if (!this.#isRadioOn || !this.#isAwake) yield* this.#changed.wait(Infinity);
       else if (this.#open === undefined) yield* this.#connect();
       else yield* this.#keep(this.#open);
     }
@@ -151,19 +157,19 @@ export class Link extends Component<LinkContext> {
     yield* this.#changed.wait((reply?.retryMicros ?? 0) + back);
   }
 
-  /** Pings the session until it is gone. */
+  /** Pings the session until it is gone, or the app is idle. */
   *#keep(link: OpenLink): Task<void> {
-    const wasIdle = this.#isIdle;
-    const nextMicros = wasIdle ? IDLE_EVERY_MICROS : PING_EVERY_MICROS;
-    const message: Ping = { kind: 'ping', session: link.session, nextMicros };
-    const isAlive = yield* this.host.call(link.server, message, PING_TRY_MICROS);
-    if (isAlive !== true) {
+    const message: Ping = { kind: 'ping', session: link.session };
+    const status = yield* this.host.call(link.server, message, PING_TRY_MICROS);
+    if (status === undefined || status === 'gone') {
       this.host.sometimes('whatsapp: device found its connection dead', this.#open === link);
       this.#sayBye(link);
       return this.lost(link);
     }
-    const isUsedSince = wasIdle && !this.#isIdle;
-    if (this.#open === link && !isUsedSince) yield* this.#changed.wait(nextMicros);
+    if (this.#open !== link) return;
+    if (status === 'attached') this.#isExpected = false;
+    if (this.host.now() - this.#usedAt > IDLE_AFTER_MICROS) this.sleep();
+    yield* this.#changed.wait(PING_EVERY_MICROS);
   }
 
   #hangUp(): void {
@@ -174,10 +180,6 @@ export class Link extends Component<LinkContext> {
   #sayBye({ server, session }: OpenLink): void {
     const message: Bye = { kind: 'bye', session };
     if (this.#isRadioOn) this.host.send(server, message);
-  }
-
-  get #isIdle(): boolean {
-    return this.host.now() - this.#usedAt > IDLE_AFTER_MICROS;
   }
 }
 
@@ -231,11 +233,12 @@ export class Outbox extends Component<{ host: Host<WhatsappMessage>; link: Link 
       const link = yield* this.link.opened();
       const [first] = this.#waiting;
       if (first === undefined) {
-        yield* this.#added.wait(IDLE_WAIT_MICROS);
+        yield* this.#added.wait(Infinity);
         continue;
       }
       this.host.sometimes('whatsapp: device retransmits', first.isTried);
       first.isTried = true;
+      this.link.used();
       const message: Submit = { kind: 'submit', session: link.session, item: first.item };
       const reply = yield* this.host.call(link.server, message, SUBMIT_TRY_MICROS);
       if (reply?.status === 'accepted') {

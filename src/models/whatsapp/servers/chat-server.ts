@@ -56,8 +56,8 @@ export class ChatServer extends Component<ChatOptions> implements Program {
           () => ({ session: message.session }),
         );
       case 'ping':
-        this.#inSession(message.session, (session) => session.pinged(message.nextMicros));
-        return request.reply(this.#open.has(message.session));
+        this.#inSession(message.session, (session) => session.pinged());
+        return request.reply(this.#open.get(message.session)?.session.status ?? 'gone');
       case 'bye':
       case 'close':
         return this.#inSession(message.session, (session) => session.close());

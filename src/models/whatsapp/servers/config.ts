@@ -1,13 +1,11 @@
 import type { RestartRule, SupervisorOptions } from './supervisor.ts';
 
 export const SECOND_MICROS = 1_000_000;
-const MINUTE_MICROS: number = 60 * SECOND_MICROS;
 
 /** Duration of the lease for leading a shard. */
 export const LEASE_MICROS = 1_200_000;
-export const IDLE_LEASE_MICROS: number = 2 * 60 * MINUTE_MICROS;
-/** Idle time after which intervals increase. */
-export const IDLE_AFTER_MICROS: number = 25 * SECOND_MICROS;
+/** Idle time after which an app goes to sleep. */
+export const IDLE_AFTER_MICROS: number = 15 * SECOND_MICROS;
 
 /** Timeouts for each attempt and each request. */
 export const SHARD_TRY_MICROS = 450_000;
@@ -20,20 +18,17 @@ export const SUBMIT_TRY_MICROS = 1_100_000;
 export const PING_TRY_MICROS = 400_000;
 export const WAKE_TRY_MICROS = 300_000;
 
-/** Intervals of notifications to an offline user: short at first, then long. */
+/** Interval of notifications to a user who is not connected. */
 export const NOTIFY_EVERY_MICROS: number = 2.5 * SECOND_MICROS;
-export const NOTIFY_OFTEN = 10;
-export const NOTIFY_RARELY_MICROS: number = 60 * MINUTE_MICROS;
 
 /** Number of consecutive unanswered deliveries after which a shard considers a session dead. */
 export const DELIVERY_MISSES = 3;
 /** Maximum number of undelivered messages in flight to one device. */
 export const DELIVERY_WINDOW = 4;
 
-/** Intervals of a device's pings and of its session's registration with the shard; longer while idle. */
+/** Intervals of a device's pings and of its session's registration with the shard. */
 export const PING_EVERY_MICROS = 1_200_000;
 export const ATTACH_EVERY_MICROS = 1_500_000;
-export const IDLE_EVERY_MICROS: number = 28 * MINUTE_MICROS;
 /** Grace period for a late ping before the session is closed. */
 export const PING_GRACE_MICROS = 1_500_000;
 

@@ -4,8 +4,7 @@ import {
   DELIVER_TRY_MICROS,
   DELIVERY_WINDOW,
   NOTIFY_EVERY_MICROS,
-  NOTIFY_OFTEN,
-  NOTIFY_RARELY_MICROS,
+  PUSH_GATEWAY,
 } from './config.ts';
 import { FlowControl } from './flow-control.ts';
 import { type DeliverReply, type Item, type Notify, rowIdOf, type WhatsappMessage } from './messages.ts';
@@ -179,45 +178,40 @@ export class SessionRegistry extends Component<SessionRegistryContext> {
   }
 }
 
-/** The notifications to one user. */
-interface Series {
-  /** How many more follow each other at short intervals. */
-  frequent: number;
-  readonly restarted: Condition;
-}
-
 interface NotifierContext {
   readonly host: Host<WhatsappMessage>;
-  readonly gateway: string | undefined;
   /** Whether items are queued for a user who is not connected. */
   readonly isNeeded: (user: string) => boolean;
 }
 
-/** Notifies offline users while messages are queued for them: frequently at first, then rarely. */
+/** Notifies users while messages are queued for them, until they connect or their phones turn out to be absent. */
 export class Notifier extends Component<NotifierContext> {
-  readonly #series = new Map<string, Series>();
+  /** The users who are being notified, and whether there has been a new reason since their last notification. */
+  readonly #hasNews = new Map<string, boolean>();
+  /** The users who are no longer notified, because their phones will connect by themselves. */
+  readonly absent: Set<string> = new Set();
 
-  /** Starts to notify a user. If that is in progress, notifications become frequent again. */
-  notify(user: string): void {
-    if (this.gateway === undefined) return;
-    const known = this.#series.get(user);
-    if (known !== undefined) {
-      known.frequent = NOTIFY_OFTEN;
-      return known.restarted.notify();
-    }
-    const series = { frequent: NOTIFY_OFTEN, restarted: new Condition(this.host, 'a reason to notify again') };
-    this.#series.set(user, series);
-    this.host.spawn(`notify ${user}`, this.#run(user, this.gateway, series));
+  get isBusy(): boolean {
+    return this.#hasNews.size > 0;
   }
 
-  *#run(user: string, gateway: string, series: Series): Task<void> {
+  notify(user: string): void {
+    const isRunning = this.#hasNews.has(user);
+    this.#hasNews.set(user, true);
+    this.absent.delete(user);
+    if (!isRunning) this.host.spawn(`notify ${user}`, this.#run(user));
+  }
+
+  *#run(user: string): Task<void> {
     const message: Notify = { kind: 'notify', user };
     do {
       this.host.sometimes('whatsapp: user notified', true);
-      this.host.send(gateway, message);
-      if (series.frequent-- > 0) yield* this.host.sleep(NOTIFY_EVERY_MICROS);
-      else yield* series.restarted.wait(NOTIFY_RARELY_MICROS);
-    } while (this.isNeeded(user));
-    this.#series.delete(user);
+      this.#hasNews.set(user, false);
+      const reply = yield* this.host.call(PUSH_GATEWAY, message, NOTIFY_EVERY_MICROS);
+      // A new reason may be that the phone has come back and left again, after this answer.
+      if (reply === 'absent' && this.#hasNews.get(user) === false) this.absent.add(user);
+      else if (reply !== undefined) yield* this.host.sleep(NOTIFY_EVERY_MICROS);
+    } while (this.isNeeded(user) && !this.absent.has(user));
+    this.#hasNews.delete(user);
   }
 }

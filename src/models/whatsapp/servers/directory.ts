@@ -1,11 +1,8 @@
 import type { Topology } from 'capcheck/unstable/simulation';
-import { PUSH_GATEWAY } from './config.ts';
 
 /** The static directory of each user's shard and the shards' servers. */
 export class Directory {
   readonly shards: readonly string[];
-  /** The push gateway; undefined if the plan has none. */
-  readonly pushGateway: string | undefined;
   readonly #members = new Map<string, string[]>();
   readonly #shardOfUser = new Map<string, string>();
 
@@ -13,7 +10,6 @@ export class Directory {
     for (const { name, quorum } of servers)
       if (quorum !== undefined) this.#members.set(quorum, [...this.membersOf(quorum), name]);
     this.shards = [...this.#members.keys()];
-    this.pushGateway = servers.find(({ name }) => name === PUSH_GATEWAY)?.name;
     for (const { name, quorum } of clients) if (quorum !== undefined) this.#shardOfUser.set(name, quorum);
   }
 

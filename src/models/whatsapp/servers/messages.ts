@@ -50,10 +50,9 @@ export type ConnectReply =
   /** The server is full or the rate limit is exceeded. The device may retry after this time. */
   | { readonly status: 'busy'; readonly retryMicros: number };
 
-/** Device → session: heartbeat, with the time until the next one. Answered by whether the session exists. */
-export interface Ping extends Message<'ping', boolean> {
+/** Device → session: heartbeat. A session is `attached` once it has registered with its shard. */
+export interface Ping extends Message<'ping', 'gone' | 'open' | 'attached'> {
   readonly session: string;
-  readonly nextMicros: number;
 }
 
 /** Device → session: closes the connection. */
@@ -124,12 +123,15 @@ export interface Garbled extends Message<'garbled'> {
 }
 
 /** Shard → push gateway: items are queued for a user who is not connected. */
-export interface Notify extends Message<'notify', true> {
+export interface Notify extends Message<'notify', WakeReply> {
   readonly user: string;
 }
 
 /** Push gateway → device: wakes the app. */
-export type Wake = Message<'wake', true>;
+export type Wake = Message<'wake', WakeReply>;
+
+/** `absent` is the mobile network's answer for a phone whose radio is off. It wakes the app when the phone is back. */
+type WakeReply = 'awake' | 'absent';
 
 type DeviceMessage = Connect | Ping | Bye | Submit | Garbled;
 

@@ -30,9 +30,8 @@ export class PushGateway implements Program {
 
   receive(request: Request<Notify>): void {
     const { user } = request.message;
-    request.reply(true);
     if (this.#wakers?.has(user) === true) return;
-    const make = (self: Child): Actor => ({ start: () => self.spawn(`wake ${user}`, this.#wake(self)) });
+    const make = (self: Child): Actor => ({ start: () => self.spawn(`wake ${user}`, this.#wake(self, request)) });
     this.#wakers?.start({ id: user, rule: 'transient', make });
   }
 
@@ -47,8 +46,9 @@ export class PushGateway implements Program {
     return {};
   }
 
-  *#wake(self: Child): Task<void> {
-    const isAwake = yield* this.#host.call(self.id, { kind: 'wake' }, WAKE_TRY_MICROS);
-    self.end(isAwake === true ? 'normal' : 'crashed');
+  *#wake(self: Child, request: Request<Notify>): Task<void> {
+    const reply = yield* this.#host.call(self.id, { kind: 'wake' }, WAKE_TRY_MICROS);
+    if (reply !== undefined) request.reply(reply);
+    self.end(reply === undefined ? 'crashed' : 'normal');
   }
 }

@@ -1,5 +1,5 @@
 import { Component, type LeaderSession } from 'capcheck/unstable/parts';
-import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
+import type { Host, Task } from 'capcheck/unstable/simulation';
 import {
   ATTACH_EVERY_MICROS,
   PING_EVERY_MICROS,
@@ -32,9 +32,7 @@ export interface SessionOptions {
 /** The server side of a connection. Each one is an actor. */
 export class Session extends Component<SessionOptions & { host: Host<WhatsappMessage>; self: Child }> implements Actor {
   readonly id: string = this.self.id;
-  /** Notified when an idle device is in use again. The shard may have dropped its registration meanwhile. */
-  readonly #woken = new Condition(this.host, 'its device to be used');
-  #nextPingMicros = PING_EVERY_MICROS;
+  status: 'open' | 'attached' = 'open';
   #heardAt = this.host.now();
   #isSilent = false;
 
@@ -50,11 +48,8 @@ export class Session extends Component<SessionOptions & { host: Host<WhatsappMes
     for (const server of this.shard.servers) this.host.send(server, message);
   }
 
-  /** Called for a ping; `nextMicros` is the time until the next one. */
-  pinged(nextMicros: number): void {
+  pinged(): void {
     this.#heardAt = this.host.now();
-    if (nextMicros < this.#nextPingMicros) this.#woken.notify();
-    this.#nextPingMicros = nextMicros;
   }
 
   /** Submits an item from the device to the shard of its user. */
@@ -96,9 +91,10 @@ export class Session extends Component<SessionOptions & { host: Host<WhatsappMes
       const reply = yield* this.shard.ask(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
       if (reply?.status === 'replaced') return this.close();
       if (reply === undefined) continue;
-      yield* this.#woken.wait(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros));
+      this.status = 'attached';
+      yield* this.host.sleep(ATTACH_EVERY_MICROS);
       const silence = this.host.now() - this.#heardAt;
-      this.#isSilent = silence > this.#nextPingMicros + PING_GRACE_MICROS;
+      this.#isSilent = silence > PING_EVERY_MICROS + PING_GRACE_MICROS;
       this.host.sometimes('whatsapp: session of a silent device closed', this.#isSilent);
       if (this.#isSilent) this.close();
     }

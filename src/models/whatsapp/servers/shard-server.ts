@@ -7,7 +7,7 @@ import {
   type RowWrite,
 } from 'capcheck/unstable/parts';
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
-import { type Config, FORWARD_TRY_MICROS, IDLE_LEASE_MICROS, LEASE_MICROS, SHARD_TIMEOUT_MICROS } from './config.ts';
+import { type Config, FORWARD_TRY_MICROS, LEASE_MICROS, SHARD_TIMEOUT_MICROS } from './config.ts';
 import { type Inbox, Notifier, SessionRegistry } from './delivery.ts';
 import type { Directory } from './directory.ts';
 import { destinationOf, Mailboxes, ownerOf } from './mailboxes.ts';
@@ -39,12 +39,12 @@ export class ShardServer extends ReplicatedRowStore implements Program {
       members: directory.membersOf(shard),
       isStandbySynchronous: config.isBackupSynchronous,
     };
-    super(host, { ...group, leaseMicros: LEASE_MICROS, idleLeaseMicros: IDLE_LEASE_MICROS });
+    super(host, { ...group, leaseMicros: LEASE_MICROS });
     this.host = host;
     this.shard = shard;
     this.directory = directory;
     this.#mailboxes = new Mailboxes({ host, shard, directory });
-    this.#notifier = new Notifier({ host, gateway: directory.pushGateway, isNeeded: (user) => this.#isAwaited(user) });
+    this.#notifier = new Notifier({ host, isNeeded: (user) => this.#isAwaited(user) });
     const left = (user: string): void => this.#callIfAwaited(user);
     this.registry = new SessionRegistry({ host, inboxOf: (user) => this.inboxOf(user), left });
   }
@@ -58,11 +58,15 @@ export class ShardServer extends ReplicatedRowStore implements Program {
         return this.registry.detach(message.user, message.session);
       case 'accept':
       case 'forward':
-        this.lastRequestAt = this.host.now();
+        this.log.lease.wake();
         return this.host.serve(request, this.enqueue(message));
       default:
         return this.log.receive(request);
     }
+  }
+
+  override nextWorkAt(): number {
+    return this.#notifier.isBusy ? 0 : Infinity;
   }
 
   codeChange(): void {
@@ -95,9 +99,11 @@ export class ShardServer extends ReplicatedRowStore implements Program {
   }
 
   report(): void {
-    if (!this.isServing) return;
+    if (!this.log.isOpen) return;
     const { rows } = this;
     for (const user of this.directory.usersOf(this.shard)) {
+      // A quiescent primary may not know that it has a successor, which has delivered these items.
+      if (!this.isServing && this.#notifier.absent.has(user)) continue;
       const server = this.registry.attachmentOf(user)?.server ?? 'no server';
       reportQueue(this.host, `for ${user}, who is connected to ${server}`, this.#mailboxes.waitingFor(rows, user));
     }
@@ -106,11 +112,9 @@ export class ShardServer extends ReplicatedRowStore implements Program {
   }
 
   #attach({ user, session, connection }: Attach, server: string): AttachReply {
-    if (!this.isServing) {
-      // A session needs a primary as much as a sender does, though it is no reason to keep the lease of one short.
-      this.lastRequestAt = this.host.now();
-      return this.notLeading;
-    }
+    this.log.lease.wake();
+    if (!this.isServing) return this.notLeading;
+    this.#notifier.absent.delete(user);
     const isAttached = this.registry.attach(user, { server, session, connection });
     const isCurrent = this.registry.attachmentOf(user)?.session === session;
     this.host.always(isCurrent || !isAttached, 'new items for a user go to the session that is attached', () => ({
