@@ -106,7 +106,7 @@ export function runPhases(
       if (plan.runner === 'service' && !hasFinalOperations) runWhileEffectsOccur(simulation, endMicros);
       if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
       else if ((hasFinalOperations || plan.runner === 'service') && phases.isEndFixed !== true)
-        runUntilDone(simulation, endMicros, SETTLE_MICROS);
+        runUntilDone(simulation, endMicros, SETTLE_MICROS, plan.runner === undefined);
       else runUntil(endMicros);
       recordWaits(simulation);
       misses = nemesis.misses();
@@ -137,13 +137,26 @@ export function runPhases(
  * Runs until the clients are done and their effects have settled, or until the given time. For a model, the plan must
  * have final operations: without them (`shrink` may remove them), the violation may come from later background work of
  * the servers.
+ *
+ * @param isRenewed whether each successful operation restarts the time limit, so that the end of a long series of
+ *   operations is not mistaken for a stuck request
  */
-function runUntilDone({ kernel, nodes }: Simulation, endMicros: number, settleMicros: number): void {
+function runUntilDone(
+  { kernel, nodes, recorder }: Simulation,
+  plannedEndMicros: number,
+  settleMicros: number,
+  isRenewed = false,
+): void {
+  const limitMicros = plannedEndMicros - kernel.nowMicros;
+  let endMicros = plannedEndMicros;
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
   while (kernel.nowMicros < endMicros && isBusy()) {
     // Clients may sleep for days, and nothing changes between events.
     const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / settleMicros));
     kernel.runUntil(Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
+    if (!isRenewed || kernel.nowMicros < endMicros) continue;
+    const success = recorder.operations.findLast(({ type, process }) => type === 'ok' && typeof process === 'number');
+    endMicros = Math.max(endMicros, Math.ceil((success?.time ?? 0) / NANOS_PER_MICRO) + limitMicros);
   }
   kernel.runUntil(Math.min(kernel.nowMicros + settleMicros, endMicros));
 }

@@ -6,7 +6,10 @@ export interface Phases {
   readonly quietMicros: number;
   /** The quiet period ends: servers report their state, then the final operations begin. */
   readonly finalMicros: number;
-  /** The latest end of the run. It ends earlier if all clients are done, unless `isEndFixed` is set. */
+  /**
+   * The planned end of the run. Unless `isEndFixed` is set, it ends earlier if all clients are done, and a model's run ends
+   * later while operations keep succeeding.
+   */
   readonly endMicros: number;
   /** Whether servers have background work after the last operation, such as expiring old keys. */
   readonly isEndFixed?: boolean;
@@ -22,7 +25,7 @@ export interface PhaseLengths {
   readonly loadAfterHealMicros: number;
   /** Time that the claim allows for recovery. */
   readonly recoveryMicros: number;
-  /** Longest time for the final operations; default: 20 seconds. A client whose server is down may need several tries for each. */
+  /** Time limit of the final operations; default: 20 seconds. In a model, each successful operation restarts it. */
   readonly finalOperationsMicros?: number;
 }
 
