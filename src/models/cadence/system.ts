@@ -1,4 +1,4 @@
-import { storeFaultTargets } from 'capcheck/unstable/parts';
+import { drawAllButSpares, hasRoles, prefixRole, singleRole, storeFaultTargets } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem, isDiskDamage, positiveSettings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripClient } from './clients/client.ts';
@@ -11,6 +11,9 @@ import { Worker } from './servers/worker.ts';
 import { VARIANTS } from './variants.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 
+/** A commit needs two servers of the store: a primary and a standby. */
+const ROLES = [prefixRole('store', 2), prefixRole('host'), prefixRole('worker'), singleRole(PROVIDER)];
+
 /** Durable workflows: event histories in shards under range ids, deterministic replay, activities, timers and signals. */
 export const CADENCE: DefinedSystem = defineSystem({
   name: 'cadence',
@@ -20,14 +23,11 @@ export const CADENCE: DefinedSystem = defineSystem({
   incidents: [FREE_MEALS_2019],
   phases: PHASES,
   faultTargets: (kind, topology) => storeFaultTargets(kind, topology, isDiskDamage(kind)),
-  /** All servers except one of each tier. */
-  drawCore(random, { servers }) {
-    const names = servers.map(({ name }) => name);
-    const lost = ['store', 'host', 'worker'].map((tier) => random.pick(named(tier, names)));
-    return names.filter((name) => !lost.includes(name));
-  },
+  drawCore: (random, topology) => drawAllButSpares(random, topology, ROLES),
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([2, 6]) }),
+  settingRanges: { shards: [1, 16_384] },
+  supports: ({ topology }) => hasRoles(topology, ROLES),
   workload: WORKLOAD,
   server(host, { servers, settings }) {
     const [hosts, stores] = [named('host', servers), named('store', servers)];

@@ -46,6 +46,17 @@ export const DYNAMODB: DefinedSystem = defineSystem({
     leaseMicros: random.pick(LEADER_LEASES_MICROS),
     retryQuota: random.pick(RETRY_QUOTAS),
   }),
+  settingRanges: {
+    clockGapMicros: [0, 3_600_000_000],
+    // Lower capacities would throttle the final writes, which must succeed.
+    writesPerSecond: [4, 1_000_000],
+    partitionWritesPerSecond: [2, 1_000_000],
+    splitAfter: [2, 1_000_000],
+    stampTickMicros: [1, 10_000_000],
+    // A lease must outlast the clock error, and end soon enough for a failover within the claimed three seconds.
+    leaseMicros: [200_000, 1_600_000],
+    retryQuota: [1, 1_000_000],
+  },
   workload: WORKLOAD,
   build: buildDynamodb,
 });

@@ -96,7 +96,11 @@ function drawSession(random: Random, client: string, id: number): DrawnOperation
 export const WORKLOAD: SystemWorkload = { name: 'dynamodb', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 function generator(random: Random, { topology, count }: RunOutline): SystemGenerator {
-  const clients = topology.clients.slice(0, topology.servers.length);
+  // The clients of each server form pairs. Both of a pair must be in one region, since they share lists and a session.
+  const partners = new Map<string, string>();
+  for (const local of groupBy(topology.clients, ({ home }) => home).values())
+    for (let i = 0; i < local.length; i += 2) partners.set(local[i]!.name, (local[i + 1] ?? local[i]!).name);
+  const clients = topology.clients.filter(({ name }) => partners.has(name));
   const written = new Map<string, number[]>(KEYS.map((key) => [key, []]));
   const write = (key: string, id: number): number => {
     written.get(key)?.push(id);
@@ -135,8 +139,7 @@ function generator(random: Random, { topology, count }: RunOutline): SystemGener
       [25, () => ['cas', [key, [random.pick([null, ...(written.get(key) ?? []).slice(-RECENT)]), write(key, id)]]]],
     ]);
     const isOfSecond = UNRETRIED.includes(f) || (f === 'get' && random.percent(50));
-    const second = topology.clients[clients.length + (id % clients.length)]?.name;
-    return { client: isOfSecond ? (second ?? client) : client, f, value };
+    return { client: isOfSecond ? partners.get(client)! : client, f, value };
   });
   const byClient = groupBy(drawn, ({ client }) => client);
   const paced = drawn.map(({ f, value, client }): GeneratedOperation => {
@@ -144,8 +147,8 @@ function generator(random: Random, { topology, count }: RunOutline): SystemGener
     return [f, value, { client, thinkMicros: stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros }) }];
   });
   const final = (turn: number): readonly GeneratedOperation[] => {
-    if (turn >= clients.length) return [];
-    const { name: client, region } = clients[turn]!;
+    const { name: client, region } = topology.clients[turn]!;
+    if (!partners.has(client)) return [];
     const lists: DrawnOperation = ['txn', listsOf(region).map((key) => ['r', key, null])];
     const session: DrawnOperation = ['get-session', { session: `session-${client}`, token: null }];
     const isWriter = clients.find((other) => other.region === region)?.name === client;

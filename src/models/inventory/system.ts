@@ -1,4 +1,4 @@
-import { storeFaultTargets } from 'capcheck/unstable/parts';
+import { hasRoles, prefixRole, storeFaultTargets } from 'capcheck/unstable/parts';
 import {
   addClients,
   type DefinedSystem,
@@ -14,6 +14,7 @@ import { Customer } from './clients/client.ts';
 import {
   CLIENT_TIMEOUT_MICROS,
   CLOCK_ERROR_MICROS,
+  LIFE_MICROS,
   LOCK_LEASE_MICROS,
   SHORT_LOCK_LEASE_MICROS,
 } from './servers/config.ts';
@@ -44,6 +45,16 @@ export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
     shortTimeoutMicros: random.pick([250_000, 250_000, CLIENT_TIMEOUT_MICROS]),
     lockLeaseMicros: random.percent(25) ? SHORT_LOCK_LEASE_MICROS : LOCK_LEASE_MICROS,
   }),
+  settingRanges: {
+    stripes: [1, 1_024],
+    shards: [1, 20],
+    // The final reads wait only for the lifetime of an ordinary reservation.
+    flashLifeMicros: [100_000, LIFE_MICROS],
+    shortTimeoutMicros: [1_000, 4_000_000],
+    // The lock of a failed shop must expire in time for overdue reservations to be returned.
+    lockLeaseMicros: [10_000, 1_000_000],
+  },
+  supports: ({ topology }) => hasRoles(topology, [prefixRole('stock-'), prefixRole('shop-'), prefixRole(SPARE, 0)]),
   workload: WORKLOAD,
   smallWorkloads,
   build: buildInventory,

@@ -1,4 +1,4 @@
-import { everySmallWorld } from 'capcheck/unstable/parts';
+import { everySmallWorld, Script } from 'capcheck/unstable/parts';
 import {
   buildTopology,
   type Phases,
@@ -7,7 +7,6 @@ import {
   positiveSettings,
   type Random,
   serverRow,
-  type GeneratedOperation,
   type RunOutline,
   type SystemGenerator,
   type SystemWorkload,
@@ -114,7 +113,7 @@ export function itemsOf(operations: readonly PlannedOperation[]): readonly strin
 /** Draws reservations, repeated requests, ends of reservations, and stock reads. */
 export const WORKLOAD: SystemWorkload = { name: 'inventory', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
-function generator(source: Random, { settings, count, paceMicros }: RunOutline): SystemGenerator {
+function generator(source: Random, { topology, settings, count, paceMicros }: RunOutline): SystemGenerator {
   const { flashLifeMicros } = positiveSettings(['flashLifeMicros'], settings);
   const random = source.stream('chaos');
   const drawing: Drawing = { random, flashLifeMicros, reserved: [], ended: [], latest: new Map() };
@@ -128,7 +127,7 @@ function generator(source: Random, { settings, count, paceMicros }: RunOutline):
       const usual = random.below(random.percent(40) ? 2_000 : 3 * paceMicros);
       return [f, value, { thinkMicros: aimedMicros ?? usual }];
     },
-    final: (client) => finalOperations(client, count, [...items]),
+    final: (client) => finalScript(count, [...items]).operationsOf(client, topology.clients.length),
   };
 }
 
@@ -205,11 +204,9 @@ function drawItem(random: Random, id: number): string {
  * and one never returns. After all reservations must have expired, all stock is read, and the returned units are
  * reserved again. The last order needs more units than one counter of its item has.
  */
-function finalOperations(turn: number, count: number, items: readonly string[]): readonly GeneratedOperation[] {
-  const operations: GeneratedOperation[] = [];
-  const plan = (client: number, thinkMicros: number, f: string, value: unknown): void => {
-    if (client === turn) operations.push([f, value, { thinkMicros }]);
-  };
+function finalScript(count: number, items: readonly string[]): Script {
+  const script = new Script();
+  const plan = (actor: number, thinkMicros: number, f: string, value: unknown): void => script.add(actor, thinkMicros, [f, value]);
   const item = 'last-0';
   const requestOf = (name: string): string => `${name}-${count}`;
   const reserve = (name: string, units: number): ReserveValue => ({
@@ -229,7 +226,7 @@ function finalOperations(turn: number, count: number, items: readonly string[]):
   plan(2, ALL_OVER_MICROS, 'stock', stocked(item));
   plan(2, 1_000, 'reserve', reserve('again', 6));
   plan(2, 1_000, 'reserve', { ...reserve('gathered', 11), ...stocked('hot-last') });
-  return operations;
+  return script;
 }
 
 const ITEM = 'last-0';

@@ -51,6 +51,8 @@ export { ReplicatedLog } from './replicated-log/replicated-log.ts';
 export { type LogOptions, type LogOwner } from './replicated-log/options.ts';
 export { ReplicatedRowStore, RowStore, type RowWrite } from './row-store.ts';
 export { drawRingTopology } from './ring-topology.ts';
+export { drawAllButSpares, hasRoles, prefixRole, type Role, singleRole } from './roles.ts';
+export { Script } from './script.ts';
 export { everySmallWorld, smallTopology } from './small-scope.ts';
 export { TokenBucket } from './token-bucket.ts';
 export { boundedClock, type IntervalClock, TimeMaster, type TimeRequest, TrueTime } from './true-time.ts';

@@ -1,4 +1,5 @@
 import { groupBy } from 'capcheck/unstable/checkers';
+import { drawAllButSpares, hasRoles, prefixRole, type Role, singleRole } from 'capcheck/unstable/parts';
 import {
   type DefinedSystem,
   defineSystem,
@@ -27,15 +28,11 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
     const isOfStorage = isDiskDamage(kind) || kind === 'rolling-upgrade';
     return servers.filter(({ votes }) => votes || !isOfStorage).map(({ name }) => name);
   },
-  /** All servers except one worker, and one server of each cluster. */
-  drawCore: (random, topology) => {
-    const names = topology.servers.map(({ name }) => name);
-    const workers = names.filter((name) => name.startsWith('worker'));
-    const spares = [workers, ...clustersOf(topology)].map((group) => random.pick(group));
-    return names.filter((name) => !spares.includes(name));
-  },
+  drawCore: (random, topology) => drawAllButSpares(random, topology, rolesOf(topology)),
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),
+  settingRanges: { shards: [1, 4_096] },
+  supports: ({ topology }) => hasRoles(topology, rolesOf(topology)),
   workload: WORKLOAD,
   server(host, { topology, settings }) {
     const clusters = clustersOf(topology);
@@ -55,4 +52,9 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
 function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
   const storage = servers.filter(({ votes }) => votes).map(({ name }) => name);
   return [...groupBy(storage, (name) => name.slice(0, -1)).values()];
+}
+
+function rolesOf(topology: Topology): readonly Role[] {
+  const clusters = clustersOf(topology).map(([first = '']) => prefixRole(first.slice(0, -1), 2));
+  return [prefixRole('worker'), ...clusters, singleRole(TRIGGERS)];
 }

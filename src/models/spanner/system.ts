@@ -1,4 +1,4 @@
-import { PARTITION_2016, TimeMaster } from 'capcheck/unstable/parts';
+import { hasRoles, PARTITION_2016, type Role, TimeMaster } from 'capcheck/unstable/parts';
 import {
   addClients,
   buildTopology,
@@ -50,6 +50,11 @@ const GROUPS = [
   { group: 'g2', origin: openTablet({ low: 'm', high: '' }) },
 ];
 
+const ROLES: readonly Role[] = [
+  { name: 'spanservers (which vote)', has: ({ votes }) => votes, min: 1 },
+  { name: 'time masters (which do not vote)', has: ({ votes }) => !votes, min: 1 },
+];
+
 /** Spanner: globally consistent transactions over Paxos groups and TrueTime. */
 export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
   name: 'spanner',
@@ -81,6 +86,16 @@ export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
     clockMarginMicros: random.pick(CLOCK_MARGINS_MICROS),
     ...(random.percent(50) && { splitsBySize: true }),
   }),
+  settingRanges: {
+    skewedKeys: 'boolean',
+    wideReads: 'boolean',
+    splitsBySize: 'boolean',
+    exactTime: 'boolean',
+    shortTimeoutMicros: [1_000, 5_000_000],
+    // The uncertainty shortens a leader's lease at both ends, and must leave time to renew it.
+    clockMarginMicros: [0, 150_000],
+  },
+  supports: ({ topology }) => hasRoles(topology, ROLES),
   workload: WORKLOAD,
   build: buildSpanner,
 });
@@ -133,8 +148,7 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, { leapSecond }: 
   const exactTime = settings['exactTime'] === true ? () => CLOCK_START_MICROS + simulation.kernel.nowMicros : undefined;
   const splitsBySize = settings['splitsBySize'] === true;
   const maxVersions = splitsBySize ? MAX_VERSIONS : undefined;
-  const { clockMarginMicros = 0 } = settings;
-  const margin = clockMarginMicros === 0 ? 0 : positiveSettings(['clockMarginMicros'], settings).clockMarginMicros;
+  const margin = Number(settings['clockMarginMicros'] ?? 0);
   for (const server of topology.servers) {
     const isUncertain = voters !== undefined && UNCERTAIN_SERVERS.includes(server.name);
     const marginMicros = isUncertain ? margin : 0;

@@ -1,4 +1,4 @@
-import { PARTITION_2016, storeFaultTargets } from 'capcheck/unstable/parts';
+import { drawAllButSpares, hasRoles, PARTITION_2016, prefixRole, singleRole, storeFaultTargets } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { MerchantClient, Sdk } from './clients/client.ts';
@@ -22,6 +22,10 @@ import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 /** Default for plans without the setting: no short client timeouts. */
 const DEFAULT_SETTINGS: Settings = { shortTimeoutMicros: SDK_TIMEOUT_MICROS };
 
+/** A commit needs a primary and a standby. */
+const DATABASE = prefixRole('db-', 2);
+const ROLES = [DATABASE, prefixRole('api-'), ...[BROKER, WEBHOOKS, CARD_NETWORK, MERCHANT].map(singleRole)];
+
 /** Stripe's charges: idempotency keys over a replicated ledger, and a card network that moves the money. */
 export const STRIPE: DefinedSystem<Config> = defineSystem({
   name: 'stripe',
@@ -43,6 +47,16 @@ export const STRIPE: DefinedSystem<Config> = defineSystem({
     shortTimeoutMicros: random.pick(SHORT_TIMEOUTS_MICROS),
     reversals: random.percent(50),
   }),
+  settingRanges: {
+    // Lower limits would refuse some of the simultaneous final requests for longer than the SDK retries.
+    requestsPerSecond: [5, 1_000_000],
+    burst: [1, 1_000_000],
+    concurrentRequests: [3, 1_000_000],
+    shortTimeoutMicros: [1_000, 5_000_000],
+    reversals: 'boolean',
+  },
+  supports: ({ topology }) => hasRoles(topology, ROLES),
+  drawCore: (random, topology) => drawAllButSpares(random, topology, [DATABASE]),
   workload: WORKLOAD,
   server(host, { topology, servers, settings, mechanisms: config }) {
     const databases = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);

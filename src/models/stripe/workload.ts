@@ -1,7 +1,7 @@
+import { Script } from 'capcheck/unstable/parts';
 import {
   buildTopology,
   type DrawnOperation,
-  type GeneratedOperation,
   listAppend,
   mix,
   type Phases,
@@ -94,9 +94,13 @@ function generator(random: Random, { topology, count, paceMicros }: RunOutline):
       [6, () => ['balances', null]],
     ]);
   };
+  let script: Script | undefined;
   return {
     next: (id, client) => [...draw(id, client), { thinkMicros: stagger(random, pace) }],
-    final: (client) => (client === 0 ? drawFinal(random, topology, count, payments.certain, bookings.final(0)) : []),
+    final(client) {
+      script ??= drawFinal(random, count, payments.certain, bookings.final(0));
+      return script.operationsOf(client, topology.clients.length);
+    },
   };
 }
 
@@ -107,40 +111,37 @@ function generator(random: Random, { topology, count, paceMicros }: RunOutline):
  */
 function drawFinal(
   random: Random,
-  { clients }: Topology,
   count: number,
   certain: readonly Charge[],
   listReads: readonly DrawnOperation[],
-): readonly GeneratedOperation[] {
-  const operations: GeneratedOperation[] = [];
-  const plan = (client: number, thinkMicros: number, operation: DrawnOperation): void =>
-    void operations.push([...operation, { client: clients[client % clients.length]!.name, thinkMicros }]);
+): Script {
+  const script = new Script();
   const last = { key: `order-${count}`, merchant: 'm1', card: 'good', amount: 4_200 };
-  for (const client of [0, 1, 2]) plan(client, 0, ['charge', last]);
+  for (const client of [0, 1, 2]) script.add(client, 0, ['charge', last]);
   const refund = { order: last.key, merchant: last.merchant, amount: last.amount / 2 };
   for (const [client, key] of ['refund-a', 'refund-b', 'refund-a'].entries())
-    plan(client, 0, ['refund', { key, ...refund }]);
-  plan(3, 0, ['write', [SETTINGS[0], count]]);
-  for (const client of [4, 5]) plan(client, 0, ['read', [SETTINGS[0], null]]);
-  for (const read of listReads) plan(4, 10_000, read);
-  for (const name of SETTINGS) plan(3, 10_000, ['read', [name, null]]);
-  for (const client of [4, 5]) plan(client, 10_000, ['journal', null]);
+    script.add(client, 0, ['refund', { key, ...refund }]);
+  script.add(3, 0, ['write', [SETTINGS[0], count]]);
+  for (const client of [4, 5]) script.add(client, 0, ['read', [SETTINGS[0], null]]);
+  for (const read of listReads) script.add(4, 10_000, read);
+  for (const name of SETTINGS) script.add(3, 10_000, ['read', [name, null]]);
+  for (const client of [4, 5]) script.add(client, 10_000, ['journal', null]);
   const each = Math.ceil(LATE_RETRIES / 3);
   const late = random.shuffle(certain).slice(0, LATE_RETRIES);
-  late.forEach((order, i) => plan(i % 3, random.below(Math.floor(RETRY_WINDOW_MICROS / each)), ['charge', order]));
+  late.forEach((order, i) => script.add(i % 3, random.below(Math.floor(RETRY_WINDOW_MICROS / each)), ['charge', order]));
   const booked = { ...last, key: `order-${count + 1}` };
   const capture = { key: 'capture-late', order: booked.key, merchant: booked.merchant, amount: 1_000 };
-  plan(6, 0, ['authorize', booked]);
-  plan(6, random.below(TERMS.holdMicros - 60 * SECOND_MICROS), ['capture', capture]);
-  plan(6, 0, ['capture', capture]);
-  plan(6, 0, ['refund', { ...capture, key: 'refund-late' }]);
+  script.add(6, 0, ['authorize', booked]);
+  script.add(6, random.below(TERMS.holdMicros - 60 * SECOND_MICROS), ['capture', capture]);
+  script.add(6, 0, ['capture', capture]);
+  script.add(6, 0, ['refund', { ...capture, key: 'refund-late' }]);
   const cancelled = { ...last, key: `order-${count + 2}` };
-  plan(7, 0, ['authorize', cancelled]);
+  script.add(7, 0, ['authorize', cancelled]);
   const release = { key: 'void-late', order: cancelled.key, merchant: cancelled.merchant };
-  for (const thinkMicros of [0, 10_000]) plan(7, thinkMicros, ['void', release]);
-  plan(5, RETRY_WINDOW_MICROS + 600_000_000, ['journal', null]);
-  plan(5, 10_000, ['balances', null]);
-  return operations;
+  for (const thinkMicros of [0, 10_000]) script.add(7, thinkMicros, ['void', release]);
+  script.add(5, RETRY_WINDOW_MICROS + 600_000_000, ['journal', null]);
+  script.add(5, 10_000, ['balances', null]);
+  return script;
 }
 
 type Charge = Omit<ChargeOrder, 'type'>;

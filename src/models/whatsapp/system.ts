@@ -1,4 +1,4 @@
-import { storeFaultTargets } from 'capcheck/unstable/parts';
+import { drawAllButSpares, storeFaultTargets } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
@@ -7,6 +7,7 @@ import { CONFIG, type Config, IMPATIENT_TIMEOUTS_MICROS, PUSH_GATEWAY, SEND_TIME
 import { Directory } from './servers/directory.ts';
 import { PushGateway } from './servers/push-gateway.ts';
 import { ShardServer } from './servers/shard-server.ts';
+import { SETTING_RANGES, shardRoles, supports } from './supported-clusters.ts';
 import { VARIANTS } from './variants.ts';
 import { makeTopology, PHASES, WORKLOAD } from './workload.ts';
 
@@ -32,6 +33,9 @@ export const WHATSAPP: DefinedSystem<Config> = defineSystem({
     connectionsPerSecond: random.pick([2, 1_000]),
     impatientTimeoutMicros: random.pick(IMPATIENT_TIMEOUTS_MICROS),
   }),
+  settingRanges: SETTING_RANGES,
+  supports,
+  drawCore: (random, topology) => drawAllButSpares(random, topology, shardRoles(topology)),
   workload: WORKLOAD,
   server(host, { topology, settings, mechanisms: config }) {
     if (host.name === PUSH_GATEWAY) return new PushGateway(host);

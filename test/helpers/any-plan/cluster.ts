@@ -46,5 +46,11 @@ function withNodes(topology: Topology, servers: readonly PlannedServer[], count?
     .filter(({ name }) => !/^c\d+$/.test(name))
     .map((client) => (homes.some(({ name }) => name === client.home) ? client : { ...client, home: homes[0]!.name }));
   const { clients } = buildTopology(servers, { homes, clients: count ?? topology.clients.length - special.length });
-  return { servers, clients: [...clients, ...special] };
+  // Where a client's quorum is not that of its local server, it gets one of a former client there.
+  const withQuorums = clients.map((client, i) => {
+    const former = topology.clients.filter(({ home }) => home === client.home);
+    const { quorum } = former[Math.floor(i / homes.length) % former.length]!;
+    return quorum === undefined ? client : { ...client, quorum };
+  });
+  return { servers, clients: [...withQuorums, ...special] };
 }

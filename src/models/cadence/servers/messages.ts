@@ -126,8 +126,8 @@ export interface AppendEvents extends Message<'append-events', StoreReply> {
   readonly events: readonly WorkflowEvent[];
   /** Counts the requests under this range id, so that a late copy does not replace a later `nextWorkAt`. */
   readonly serial: number;
-  /** The time of the shard's next task or timer; null if it has none. */
-  readonly nextWorkAt: number | null;
+  /** The time of the shard's next task or timer; null if it has none, and undefined if it is unchanged. */
+  readonly nextWorkAt: number | null | undefined;
 }
 
 export type StoreReply =

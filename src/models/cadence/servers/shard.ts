@@ -85,7 +85,7 @@ export class Shard {
 
     // Persist. Even a refusal goes to the store, since another host may own the shard by now.
     const from = execution.events.length;
-    const status = yield* this.#append(workflow, from, events);
+    const status = yield* this.#append(workflow, from, events, events.length > 0 ? this.host.now() : undefined);
     this.#verifyUnchanged(execution, from);
     if (status === 'fenced') return { status: 'not-leading', leader: null };
     if (status !== 'appended') return { status: 'unavailable' };
@@ -99,12 +99,12 @@ export class Shard {
 
   /** Tells the store when the shard has work again, and learns whether this host still owns it. */
   *confirm(): Task<void> {
-    yield* this.#append('', 0, []);
+    yield* this.#append('', 0, [], this.#nextWorkAt());
   }
 
   /** Appends events under the range id, and closes the shard unless that certainly succeeded. */
-  *#append(workflow: string, from: number, events: readonly WorkflowEvent[]): Task<StoreReply['status'] | undefined> {
-    const message: AppendEvents = { kind: 'append-events', shard: this.number, range: this.#range, workflow, from, events, serial: ++this.#serial, nextWorkAt: this.#nextWorkAt() };
+  *#append(workflow: string, from: number, events: readonly WorkflowEvent[], nextWorkAt: AppendEvents['nextWorkAt']): Task<StoreReply['status'] | undefined> {
+    const message: AppendEvents = { kind: 'append-events', shard: this.number, range: this.#range, workflow, from, events, serial: ++this.#serial, nextWorkAt };
     const reply = yield* this.owner.store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     // The next acquisition of the shard shows whether the events were written, because the new range id fences late
     // copies of the request.

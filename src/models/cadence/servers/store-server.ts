@@ -91,7 +91,7 @@ export class HistoryTables {
 
 function setDeadline(rows: RowStore, { shard, range, serial, nextWorkAt }: AppendEvents): void {
   const known = rows.get<Deadline>(DEADLINES, String(shard));
-  if (known?.range === range && known.serial > serial) return;
+  if (nextWorkAt === undefined || (known?.range === range && known.serial > serial)) return;
   const at = nextWorkAt === null ? null : nextWorkAt + OVERDUE_MICROS;
   rows.put(DEADLINES, String(shard), { shard, range, serial, at } satisfies Deadline);
 }

@@ -183,6 +183,7 @@ export class RequestRouter extends Component<RequestRouterContext> {
   protected *refreshMap(): Task<boolean> {
     const message: Locate = { kind: 'locate' };
     const others = this.members.filter((name) => name !== this.host.name);
+    if (others.length === 0) others.push(this.host.name);
     this.#polls ??= this.host.randomBelow(others.length);
     const server = others[this.#polls++ % others.length] ?? '';
     const answer = this.host.ask(server, message);
