@@ -51,9 +51,13 @@ export class TrueTime extends Component<TrueTimeOptions> implements IntervalCloc
 
   /** @throws Error before the first successful poll */
   now(): TimeInterval {
-    if (this.#synced === undefined) throw new Error('TrueTime was read before its first poll');
     const exact = this.exactTime?.();
-    if (exact !== undefined) return { earliest: exact, latest: exact };
+    return exact === undefined ? this.#estimate() : { earliest: exact, latest: exact };
+  }
+
+  /** The time of the masters. While they smear a leap second, it differs from the exact time. */
+  #estimate(): TimeInterval {
+    if (this.#synced === undefined) throw new Error('TrueTime was read before its first poll');
     const { earliest, latest, at } = this.#synced;
     const elapsed = Math.max(0, this.host.now() - at);
     const error = this.#driftIn(elapsed) + (this.marginMicros ?? 0);
@@ -83,9 +87,9 @@ export class TrueTime extends Component<TrueTimeOptions> implements IntervalCloc
     if (agreed === undefined) return;
     const polled = { earliest: at + agreed.earliest, latest: at + agreed.latest };
     this.host.always(
-      !this.isReady || !isApart(polled, this.now()),
+      !this.isReady || !isApart(polled, this.#estimate()),
       'a poll agrees with the interval before it',
-      () => ({ polled, now: this.now() }),
+      () => ({ polled, now: this.#estimate() }),
     );
     this.#synced = { ...polled, at };
     this.host.annotate('clock', () => agreed);

@@ -32,7 +32,10 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),
   settingRanges: { shards: [1, 4_096] },
-  supports: ({ topology }) => hasRoles(topology, rolesOf(topology)),
+  supports({ topology }) {
+    if (clustersOf(topology).length < 2) return 'it needs two clusters, since each write is buffered in another one';
+    return hasRoles(topology, rolesOf(topology));
+  },
   workload: WORKLOAD,
   server(host, { topology, settings }) {
     const clusters = clustersOf(topology);
@@ -54,6 +57,7 @@ function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
   return [...groupBy(storage, (name) => name.slice(0, -1)).values()];
 }
 
+/** A commit needs two servers of a cluster. */
 function rolesOf(topology: Topology): readonly Role[] {
   const clusters = clustersOf(topology).map(([first = '']) => prefixRole(first.slice(0, -1), 2));
   return [prefixRole('worker'), ...clusters, singleRole(TRIGGERS)];

@@ -26,8 +26,8 @@ interface LogClusterOptions {
   readonly snapshotEvery?: number;
   /** Whether only three servers vote, and leaders now and then hand the log to any three. */
   readonly isMoving?: boolean;
-  /** How rarely a leader beats while it is idle, and whether it is. */
-  readonly idle?: { readonly heartbeatMicros: number; idleMicros(): number };
+  /** Lets the group quiesce. */
+  readonly nextWorkAt?: () => number;
 }
 
 /** How wrong each server's clock may be, and at most is. */
@@ -135,7 +135,7 @@ export class LogCluster {
   }
 
   #programOn(host: Host<Message>): Program {
-    const { idle, resignMicros, snapshotEvery } = this.#options;
+    const { nextWorkAt, resignMicros, snapshotEvery } = this.#options;
     const clock: IntervalClock = {
       now: () => ({ earliest: host.now() - UNCERTAINTY_MICROS, latest: host.now() + UNCERTAINTY_MICROS }),
     };
@@ -164,7 +164,7 @@ export class LogCluster {
       leaseMicros: LEASE_MICROS,
       heartbeatMicros: 150_000,
       electionMicros: 350_000,
-      ...(idle === undefined ? {} : { idle }),
+      ...(nextWorkAt === undefined ? {} : { nextWorkAt }),
       ...(resignMicros === undefined ? {} : { resignMicros }),
       ...(snapshotEvery === undefined ? {} : { snapshotEvery }),
     };

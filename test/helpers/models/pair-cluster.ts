@@ -84,7 +84,6 @@ export class PairCluster {
         group: 'g',
         members: this.names,
         leaseMicros: LEASE_MICROS,
-        idleLeaseMicros: LEASE_MICROS,
         clockMarginMicros: 20_000,
         replyMicros: 100_000,
         isStandbySynchronous: this.#isStandbySynchronous,
@@ -92,7 +91,7 @@ export class PairCluster {
       {
         elected: (records) => this.#elected(host, log, records),
         deposed: () => undefined,
-        idleMicros: () => 0,
+        nextWorkAt: () => 0,
       },
     );
     this.#logs.set(host.name, log);

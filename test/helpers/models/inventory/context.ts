@@ -10,5 +10,5 @@ export const CONFIG: Omit<StoreContext, 'host'> = {
   catalog: new Catalog({ items: ['hot-0'], stripes: 3, shards: 2, flashLifeMicros: 500_000 }),
   lockLeaseMicros: LOCK_LEASE_MICROS,
   clockErrorMicros: CLOCK_ERROR_MICROS,
-  idleMicros: () => 0,
+  nextWorkAt: () => 0,
 };

@@ -5,10 +5,8 @@ import type { History } from '../../../../src/history/history.ts';
 import {
   DAY_MICROS,
   HOUR_MICROS,
-  IDLE_PING_MICROS,
   MINUTE_MICROS,
   PROVIDER,
-  TIMEOUT_ROUNDS,
 } from '../../../../src/models/cadence/servers/config.ts';
 import type { WorkflowEvent } from '../../../../src/models/cadence/servers/messages.ts';
 import { CADENCE } from '../../../../src/models/cadence/system.ts';
@@ -88,21 +86,28 @@ test('a rider who cancels before the driver arrives does not pay; one who cancel
   expect(cancelled('pass').at(-2)).toMatchObject({ type: 'activity-completed', result: 'paid' });
 });
 
-test.each([1, 25, 31, 55])('idle hosts replace an owner that dies after %d minutes within 90 minutes', (minutes) => {
-  const bound = (TIMEOUT_ROUNDS + 1) * IDLE_PING_MICROS;
-  expect(CADENCE.claim.statement).toContain(`${bound / MINUTE_MICROS} minutes`);
-  const timeoutMicros = (minutes + 1) * MINUTE_MICROS;
-  const steps: readonly Step[] = [
-    [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', timeoutMicros } }],
-    [4 * HOUR_MICROS, 'read-history', {}],
-  ];
-  const delays = ['host-1', 'host-2', 'host-3'].map((host) => {
-    const atMicros = minutes * MINUTE_MICROS;
-    const crash: Fault = { kind: 'crash', id: 1, atMicros, durationMicros: 5 * HOUR_MICROS, targets: [host] };
+test.each([1, 2, 3].flatMap((host) => [1, 2, 3].map((store) => [`host-${host}`, `store-${store}`])))(
+  'a timer fires within the recovery time if %s and %s have died while idle',
+  (...targets) => {
+    const timeoutMicros = 30 * MINUTE_MICROS;
+    const steps: readonly Step[] = [
+      [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', timeoutMicros } }],
+      [HOUR_MICROS, 'read-history', {}],
+    ];
+    const crash: Fault = { kind: 'crash', id: 1, atMicros: MINUTE_MICROS, durationMicros: 5 * HOUR_MICROS, targets };
     const events = eventsOf(run('trip', 1, steps, [crash]).history);
-    return (events.find(({ type }) => type === 'timer-fired')?.at ?? Infinity) - events[0]!.at - timeoutMicros;
-  });
-  // One of the three was the owner.
-  expect(delays.filter((delay) => delay > MINUTE_MICROS)).toHaveLength(1);
-  expect(Math.max(...delays)).toBeLessThan(bound);
+    const dueAt = events[0]!.at + timeoutMicros;
+    expect(events.at(-1)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'nobody came' }] });
+    expect(events.at(-1)!.at - dueAt).toBeLessThan(CADENCE.claim.recoveryMicros);
+  },
+);
+
+test('a payment follows soon after the provider has been down for ten minutes', () => {
+  const durationMicros = 10 * MINUTE_MICROS;
+  const steps: readonly Step[] = [
+    [0, 'start-workflow', { workflowType: 'pass', input: { rider: 'ann', validMicros: 1 } }],
+    [durationMicros + MINUTE_MICROS, 'read-history', {}],
+  ];
+  const crash: Fault = { kind: 'crash', id: 1, atMicros: 1, durationMicros, targets: [PROVIDER] };
+  expect(eventsOf(run('pass', 1, steps, [crash]).history).at(-2)).toMatchObject({ type: 'activity-completed' });
 });

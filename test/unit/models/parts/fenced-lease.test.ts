@@ -13,14 +13,13 @@ const MARGIN_MICROS = 20_000;
 function candidacies(): readonly number[] {
   const asked: number[] = [];
   let lease: FencedLease | undefined;
-  const owner = { elected: () => expect.fail('nobody voted for it'), deposed: () => undefined, idleMicros: () => 0 };
+  const owner = { elected: () => expect.fail('nobody voted for it'), deposed: () => undefined, nextWorkAt: () => 0 };
   function* work(host: Host<Message>): Task<void> {
     lease = new FencedLease({
       host,
       group: 'g',
       members: MEMBERS,
       lengthMicros: LENGTH_MICROS,
-      idleLengthMicros: LENGTH_MICROS,
       marginMicros: MARGIN_MICROS,
       owner,
     });

@@ -45,9 +45,9 @@ test('a fenced lease is over its length after the last request for it', () => {
           const owner = {
             elected: (token: number) => void tokens.set(host.name, token),
             deposed: () => undefined,
-            idleMicros: () => 0,
+            nextWorkAt: () => 0,
           };
-          const lengths = { lengthMicros: LENGTH_MICROS, idleLengthMicros: LENGTH_MICROS, marginMicros: 20_000 };
+          const lengths = { lengthMicros: LENGTH_MICROS, marginMicros: 20_000 };
           const lease = new FencedLease({ host, group: 'g', members: names, ...lengths, owner });
           leases.set(host.name, lease);
           lease.start();

@@ -91,7 +91,7 @@ test('a record that a standby has not synced is not committed when the standby r
 });
 
 test.each<PrimaryBackupMessage>([
-  { kind: 'lease-renewal', token: LATER_TOKEN, lengthMicros: 1 },
+  { kind: 'lease-renewal', token: LATER_TOKEN, round: 1 },
   { kind: 'fetch-tail', token: LATER_TOKEN, ends: [] },
   { kind: 'replicate', token: LATER_TOKEN, from: 0, previousToken: 0, records: [] },
 ])('a voter that has answered $kind still refuses lower tokens after a power loss', (message) => {

@@ -4,9 +4,10 @@ import {
   CARD_NETWORK,
   CONFIG,
   KEY_LEASE_MICROS,
-  STALLED_POLL_MICROS,
+  SWEEP_DELAY_MICROS,
 } from '../../../../src/models/stripe/servers/config.ts';
 import { type ClaimArgument, Keys } from '../../../../src/models/stripe/servers/keys.ts';
+import type { SweepDue } from '../../../../src/models/stripe/servers/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
@@ -30,17 +31,22 @@ function movesMoney(key: 'kept' | 'forgotten'): boolean {
           new Keys({ tx, now: KEY_LEASE_MICROS, config: CONFIG }).claim(argument as ClaimArgument),
         );
   let isAsked = false;
+  let api: ApiServer | undefined;
   const receive = (request: Request, host: Host<Message>): void => {
     if (host.name === CARD_NETWORK) isAsked = true;
+    else if (host.name === 'api') api?.receive(request as Request<SweepDue>);
     else request.reply({ status: 'committed', result: perform(request.message as Transact) });
   };
   const limits = { requestsPerSecond: 100, burst: 100, concurrentRequests: 100 };
   const start = (host: Host<Message>): void => {
-    if (host.name === 'api') new ApiServer({ host, databases: ['database'], limits, takesReversals: true }).start();
+    if (host.name === 'database') host.send('api', { kind: 'sweep-due' });
+    if (host.name !== 'api') return;
+    api = new ApiServer({ host, databases: ['database'], limits, takesReversals: true });
+    api.start();
   };
   const simulation = clusterOf({ start, receive }, { names: ['api', 'database', CARD_NETWORK] });
   simulation.start();
-  simulation.kernel.runUntil(2 * STALLED_POLL_MICROS);
+  simulation.kernel.runUntil(2 * SWEEP_DELAY_MICROS);
   return isAsked;
 }
 

@@ -3,7 +3,7 @@ import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts'
 import type { SystemPlan } from '../../../../src/definition/systems/system.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
-import { Directory } from '../../../../src/models/whatsapp/servers/directory.ts';
+import { PUSH_GATEWAY } from '../../../../src/models/whatsapp/servers/config.ts';
 import { WHATSAPP } from '../../../../src/models/whatsapp/system.ts';
 import { makeTopology } from '../../../../src/models/whatsapp/workload.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
@@ -124,7 +124,7 @@ test('a sleeping app is woken by a notification', () => {
 test('a lost notification is repeated after the primary’s lease has lapsed and was renewed', () => {
   const simulation = start(null, ['c3', 2 * SECOND, 'sleep', { user: 'c3' }], write('c1', 3 * SECOND, 'c3', 'a'));
   const stores = makeTopology().servers.filter(({ votes }) => votes);
-  const gateway = simulation.nodeNamed(new Directory(makeTopology()).pushGateway ?? '');
+  const gateway = simulation.nodeNamed(PUSH_GATEWAY);
   simulation.crash(gateway);
   simulation.kernel.runUntil(4.5 * SECOND);
   simulation.restart(gateway);
@@ -293,3 +293,25 @@ test.each([
     expect(tagsShownTo(simulation, 'c3')).toEqual(tags);
   },
 );
+
+test('a sleeping app is woken soon after the push gateway has been down for two minutes', () => {
+  const simulation = start(null, ['c3', 2 * SECOND, 'sleep', { user: 'c3' }], write('c1', 3 * SECOND, 'c3', 'a'));
+  const gateway = simulation.nodeNamed(PUSH_GATEWAY);
+  simulation.crash(gateway);
+  simulation.kernel.runUntil(120 * SECOND);
+  expect(tagsShownTo(simulation, 'c3')).toEqual([]);
+  simulation.restart(gateway);
+  simulation.kernel.runUntil(120 * SECOND + WHATSAPP.claim.recoveryMicros);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a']);
+});
+
+test('a phone that missed a notification fetches its messages, even if the app is closed as the radio returns', () => {
+  const simulation = start(
+    null,
+    ['c3', SECOND, 'offline', { user: 'c3', micros: 60 * SECOND }, 'final'],
+    ['c3', 60 * SECOND + 1, 'sleep', { user: 'c3' }, 'final'],
+    ['c1', 3 * SECOND, 'send', { from: 'c1', to: 'c3', tags: ['a'] }, 'final'],
+  );
+  simulation.kernel.runUntil(FINAL + 61 * SECOND + WHATSAPP.claim.recoveryMicros);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a']);
+});
