@@ -38,7 +38,11 @@ export {
 export { minorityRefuses } from '../../checkers/availability/minority-refuses.ts';
 export { regionalAvailability } from '../../checkers/availability/regional-availability.ts';
 export { timelyEvacuation } from '../../checkers/availability/timely-evacuation.ts';
-export { AVAILABLE_READS, TOTAL_AVAILABILITY } from '../../checkers/availability/total-availability.ts';
+export {
+  AVAILABLE_READS,
+  TOTAL_AVAILABILITY,
+  totalAvailabilityExcept,
+} from '../../checkers/availability/total-availability.ts';
 export { checkBank, type BankOptions } from '../../checkers/bank/check-bank.ts';
 export { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
 export { Cluster } from '../../checkers/core/cluster/cluster.ts';

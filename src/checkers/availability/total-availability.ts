@@ -36,17 +36,28 @@ export const AVAILABLE_READS: Guarantee = {
   ...availabilityOf(['read']),
 };
 
-function availabilityOf(accesses: readonly string[]): Required<Pick<Guarantee, 'check' | 'choice'>> {
+/** For a history, whether a request is outside the claim. */
+type Exemption = (history: History) => (request: Invocation) => boolean;
+
+/** Like `TOTAL_AVAILABILITY`, for a claim with a stated limit. Exempt requests count as excused. */
+export function totalAvailabilityExcept(promise: string, exemption: Exemption): Guarantee {
+  return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], exemption) };
+}
+
+function availabilityOf(
+  accesses: readonly string[],
+  exemption?: Exemption,
+): Required<Pick<Guarantee, 'check' | 'choice'>> {
   const covers: Covers = ({ access, requires }) => requires === 'any-server' && accesses.includes(access);
   return {
-    check: (history) => checkAvailability(history, covers),
+    check: (history) => checkAvailability(history, covers, exemption?.(history)),
     choice: { cap: 'AP', counter: 'duringPartitions', situation: 'during partitions', outcome: 'all answered', covers },
   };
 }
 
 type Covers = (declared: OperationClass) => boolean;
 
-function checkAvailability(history: History, covers: Covers): Verdict {
+function checkAvailability(history: History, covers: Covers, isExempt?: ReturnType<Exemption>): Verdict {
   const requests = history.invocations.filter((invocation) => {
     const isRejected = invocation.outcome === 'fail' && isAnswered(history, invocation);
     return covers(classOf(history, invocation)) && !isRejected;
@@ -55,7 +66,7 @@ function checkAvailability(history: History, covers: Covers): Verdict {
   if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
   const reachable = withoutInterrupted(
     history,
-    requests.filter((request) => cluster.canReachAnyone(request)),
+    requests.filter((request) => cluster.canReachAnyone(request) && isExempt?.(request) !== true),
   );
   const states = reachable.map((request) => cluster.statesDuring(request));
   const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;

@@ -5,6 +5,7 @@ import { DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import type { Seed } from './servers/membership.ts';
 import { Operator, OPERATOR } from './clients/operator.ts';
 import { DynamoServer } from './servers/server.ts';
+import { SETTING_RANGES, supports } from './supported-clusters.ts';
 import { VARIANTS } from './variants.ts';
 import { drawTopology, PHASES, smallWorkloads, WORKLOAD } from './workload.ts';
 
@@ -23,6 +24,8 @@ export const DYNAMO: DefinedSystem = defineSystem({
       .map(({ name }) => name),
   drawTopology,
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
+  settingRanges: SETTING_RANGES,
+  supports,
   workload: WORKLOAD,
   smallWorkloads,
   build(simulation, plan) {
@@ -49,6 +52,7 @@ export const DYNAMO: DefinedSystem = defineSystem({
     const orders = operations.filter(({ client }) => client === OPERATOR);
     if (orders.length === 0) return;
     const place = { rack: 'office', zone: 'office', region: 'office' };
-    simulation.addNode(OPERATOR, place, 'client', (host) => new Operator({ host, operations: orders }));
+    const { quietMicros } = simulation.phases!;
+    simulation.addNode(OPERATOR, place, 'client', (host) => new Operator({ host, operations: orders, quietMicros }));
   },
 });

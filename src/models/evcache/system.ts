@@ -4,6 +4,7 @@ import { CacheClient } from './clients/client.ts';
 import { JOURNAL_COPIES, readConfig, SHADOW } from './servers/config.ts';
 import { type Placement, placementOf, regionOf } from './servers/placement.ts';
 import { CacheServer, ShadowServer } from './servers/server.ts';
+import { SETTING_RANGES, supports } from './supported-clusters.ts';
 import { drawTopology, faultyServers, PHASES, WORKLOAD } from './workload.ts';
 import { VARIANTS } from './variants.ts';
 
@@ -30,6 +31,8 @@ export const EVCACHE: DefinedSystem = defineSystem({
     missingAnswers: random.pick([0, 1]),
     waitsForQuorum: random.percent(33),
   }),
+  settingRanges: SETTING_RANGES,
+  supports,
   workload: WORKLOAD,
   build(simulation, plan) {
     const { servers } = plan.topology;

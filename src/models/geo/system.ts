@@ -19,6 +19,9 @@ export const GEO: DefinedSystem = defineSystem({
   phases: PHASES,
   drawTopology,
   drawSettings: () => ({ malformedPercent: 40 }),
+  settingRanges: { malformedPercent: [0, 100] },
+  supports: ({ topology }) =>
+    topology.servers.every(({ region, quorum }) => quorum === region) || 'the quorum of each server must be its region',
   workload: WORKLOAD,
   server(host, { servers, topology }) {
     const byRegion = groupBy(servers, (name) => topology.servers.find((server) => server.name === name)!.region);

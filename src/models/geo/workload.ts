@@ -102,7 +102,7 @@ export const WORKLOAD: SystemWorkload = {
   name: 'city',
   ...VOCABULARY,
   guarantees: CLAIM.guarantees,
-  generator(random, { topology: { clients }, settings, count }) {
+  generator(random, { topology: { servers, clients }, settings, count }) {
     const malformedPercent = Number(settings['malformedPercent']);
     const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
     const stands = Array.from({ length: 3 }, () => drawPlace(random));
@@ -110,6 +110,8 @@ export const WORKLOAD: SystemWorkload = {
       ...stand,
       radiusMeters: random.between(MIN_RADIUS_METERS, MAX_RADIUS_METERS),
     }));
+    const regions = [...new Set(servers.map(({ region }) => region))];
+    const otherRegions = (region: string): readonly string[] => regions.filter((other) => other !== region);
     const maps: MapData[] = [];
     const rides: Booking[] = [];
     const blocks = clients.map(() => ({ drivers: [] as string[], queued: [] as DrawnOperation[] }));
@@ -126,7 +128,10 @@ export const WORKLOAD: SystemWorkload = {
         [1, () => drawRush(random, random.pick(stands), id, queued)],
         [5, () => ['publish-map', drawOrRepeat(random, maps, drawMap(random, version, malformedPercent))]],
         [6, () => ['ride', drawOrRepeat(random, rides, { trip, from: region, to: region })]],
-        [22, () => ['travel', { trip, from: region, to: drawDestination(random, region) }]],
+        [
+          regions.length > 1 ? 22 : 0,
+          () => ['travel', { trip, from: region, to: drawDestination(random, otherRegions(region)) }],
+        ],
         [3, () => ['bookings', null]],
       ]);
       return [...operation, { thinkMicros: random.between(0, 2 * paceMicros) }];
@@ -169,14 +174,9 @@ function drawOrRepeat<T>(random: Random, earlier: T[], value: T): T {
   return value;
 }
 
-/** Mostly the smallest other region. */
-function drawDestination(random: Random, region: string): string {
-  const others = otherRegions(region);
+/** Mostly the last of the other regions, which is usually the smallest. */
+function drawDestination(random: Random, others: readonly string[]): string {
   return random.percent(40) ? others.at(-1)! : random.pick(others);
-}
-
-function otherRegions(region: string): readonly string[] {
-  return Object.keys(REGIONS).filter((other) => other !== region);
 }
 
 /** One of a client's drivers. Some stop reporting and are replaced, since each report repairs earlier damage. */

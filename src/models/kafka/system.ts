@@ -1,10 +1,11 @@
 import { PARTITION_2016 } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
+import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { Broker } from './servers/broker.ts';
 import { CLAIM } from './claim.ts';
 import { KafkaClient } from './clients/client.ts';
 import { type Config, drawConfig, PARTITIONS, readConfig } from './servers/config.ts';
 import { Metadata, type MetadataImage, type PartitionState } from './servers/metadata.ts';
+import { SETTING_RANGES, supports } from './supported-clusters.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 import { SPLIT_BRAIN_2013 } from './incidents/split-brain-2013.ts';
 import { VARIANTS } from './variants.ts';
@@ -19,13 +20,22 @@ export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem({
   phases: PHASES,
   drawTopology,
   drawSettings: drawConfig,
+  settingRanges: SETTING_RANGES,
+  supports,
   workload: WORKLOAD,
-  server(host, { settings, servers: members, mechanisms }) {
-    const config = { ...readConfig(settings), ...mechanisms };
-    return new Broker({ host, config, members, metadata: new Metadata(newCluster(members), config.minInsyncReplicas) });
+  build(simulation, plan, mechanisms) {
+    const members = plan.topology.servers.map(({ name }) => name);
+    const config = { ...readConfig(plan.settings), ...mechanisms };
+    for (const server of plan.topology.servers)
+      simulation.addNode(server.name, server, 'server', (host) => {
+        const metadata = new Metadata(newCluster(members), config.minInsyncReplicas);
+        return new Broker({ host, config, members, metadata });
+      });
+    addClients(simulation, plan, (host, { name, home }) => {
+      const isWorker = plan.operations.some(({ client, f }) => client === name && f === 'process');
+      return new KafkaClient({ host, config, servers: members.toSorted(), home, isWorker });
+    });
   },
-  client: (host, { settings, servers }) =>
-    new KafkaClient({ host, config: readConfig(settings), servers: servers.toSorted(), home: servers[0]! }),
 });
 
 /** Every partition has a replica on every broker, with different preferred leaders. No broker is registered yet. */

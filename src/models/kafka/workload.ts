@@ -28,7 +28,7 @@ export const PHASES: Phases = phasesOf({
   recoveryMicros: CLAIM.recoveryMicros,
 });
 
-/** Number of clients that only process orders. */
+/** Number of clients that only process orders, if at least as many others remain. */
 const WORKERS = 3;
 const POLLED: readonly string[] = [...ORDERS, BILLS];
 
@@ -50,7 +50,8 @@ export const WORKLOAD: SystemWorkload = {
   guarantees: CLAIM.guarantees,
   generator(random, { topology: { clients }, paceMicros, count }) {
     const streams = clients.map(({ name }) => random.stream(name));
-    const roles = reserve(clients.map(({ name }) => name).reverse(), [[WORKERS, 'worker']], 'user');
+    const workers = Math.min(WORKERS, clients.length >> 1);
+    const roles = reserve(clients.map(({ name }) => name).reverse(), [[workers, 'worker']], 'user');
     const isWorker = (client: number): boolean => roles.get(clients[client]!.name) === 'worker';
     return {
       next(id, client) {

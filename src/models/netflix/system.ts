@@ -1,3 +1,4 @@
+import { groupBy } from 'capcheck/unstable/checkers';
 import { NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
 import { addClients, type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import type { PlannedServer, Random, Settings, Simulation, SystemPlan } from 'capcheck/unstable/simulation';
@@ -7,6 +8,7 @@ import { MAX_SLEEP_MICROS, readConfig } from './servers/config.ts';
 import { Gateway } from './servers/gateway.ts';
 import { ProfileServer } from './servers/profile-server.ts';
 import { type Instances, UserReplica } from './servers/users.ts';
+import { SETTING_RANGES, supports } from './supported-clusters.ts';
 import { drawTopology, hasOnlyUsers, hasBursts, PHASES, WORKLOAD } from './workload.ts';
 import { CHRISTMAS_EVE_2012 } from './incidents/christmas-eve-2012.ts';
 import { VARIANTS } from './variants.ts';
@@ -28,16 +30,20 @@ export const NETFLIX: DefinedSystem = defineSystem({
       votes ? kind !== 'slow-dependency' && kind !== 'delay' : kind !== 'pause';
     return servers.filter(isHit).map(({ name }) => name);
   },
-  /** Draws one zone with a gateway of each region, and adds the replica that completes its quorum. */
+  /** Draws a gateway and a profile server of each region, and adds the replicas that complete its quorum. */
   drawCore(random, { servers }) {
-    const regions = [...new Set(servers.map(({ region }) => region))];
-    const zones = regions.map(
-      (region) => random.pick(servers.filter((server) => server.votes && server.region === region)).zone,
-    );
-    return servers.filter((server) => zones.includes(server.zone) || hasOnlyUsers(server)).map(({ name }) => name);
+    const core = [...groupBy(random.shuffle(servers), ({ region }) => region).values()].flatMap((own) => {
+      const replicas = own.filter(({ votes }) => !votes);
+      const profileServers = replicas.filter((server) => !hasOnlyUsers(server));
+      const quorum = [...profileServers.slice(0, 1), ...replicas.filter(hasOnlyUsers), ...profileServers.slice(1)];
+      return [own.find(({ votes }) => votes), ...quorum.slice(0, (replicas.length >> 1) + 1)];
+    });
+    return servers.filter((server) => core.includes(server)).map(({ name }) => name);
   },
   drawTopology,
   drawSettings,
+  settingRanges: SETTING_RANGES,
+  supports,
   workload: WORKLOAD,
   build: buildNetflix,
 });
@@ -62,8 +68,6 @@ function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
   const gateways = servers.filter(({ votes }) => votes);
   const userReplicas = servers.filter(({ votes }) => !votes);
   const profileServers = userReplicas.filter((server) => !hasOnlyUsers(server));
-  const alone = gateways.find(({ region }) => !profileServers.some((server) => server.region === region));
-  if (alone !== undefined) throw new RangeError(`${alone.name} has no profile server in its region`);
   const namesOf = (chosen: typeof servers): readonly string[] => chosen.map(({ name }) => name);
   for (const { name, votes, ...place } of servers)
     simulation.addNode(name, place, 'server', (host) => {

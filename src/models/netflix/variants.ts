@@ -1,4 +1,3 @@
-import { serversToTry } from 'capcheck/unstable/parts';
 import type { Host, Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { Device } from './clients/client.ts';
 import { CircuitBreaker } from './servers/circuit-breaker.ts';
@@ -39,8 +38,8 @@ export const VARIANTS: readonly VariantDefinition[] = [
     preset: 'christmas-eve-2012',
     overrides: [
       class extends Device {
-        protected override gatewaysToTry(preferred: string): Generator<string, never> {
-          return serversToTry(preferred, this.gateways.near);
+        protected override knownGateways(): readonly string[] {
+          return this.gateways.near;
         }
       },
     ],

@@ -2,10 +2,12 @@ import { buildTopology, type DefinedSystem, defineSystem, zonePlace } from 'capc
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
 import { Appliance } from './servers/appliance.ts';
-import { APPLIANCES, EMBEDDED, ORIGIN } from './servers/config.ts';
+import { isEmbedded, isExchange, ORIGIN } from './servers/config.ts';
 import { Origin } from './servers/origin.ts';
 import { VARIANTS } from './variants.ts';
 import { WORKLOAD } from './workload.ts';
+
+const APPLIANCES = ['isp-1', 'isp-2', 'isp-3', 'ix-1', 'ix-2'];
 
 /** Content delivery based on Netflix's Open Connect: files reach the caches before anyone asks for them. */
 export const OPEN_CONNECT: DefinedSystem = defineSystem({
@@ -18,9 +20,27 @@ export const OPEN_CONNECT: DefinedSystem = defineSystem({
   drawTopology() {
     const appliances = APPLIANCES.map((name, i) => ({ name, votes: true, ...zonePlace(i) }));
     const origin = { name: ORIGIN, votes: false, ...zonePlace(appliances.length, true) };
-    const homes = appliances.filter(({ name }) => EMBEDDED.includes(name));
+    const homes = appliances.filter(({ name }) => isEmbedded(name));
     return buildTopology([...appliances, origin], { homes, clients: 3 * homes.length });
   },
-  server: (host) => (host.name === ORIGIN ? new Origin({ host }) : new Appliance(host)),
-  client: (host, { servers }) => new Device({ host, local: servers[0]! }),
+  settingRanges: {},
+  supports({ topology: { servers, clients } }) {
+    const names = servers.map(({ name }) => name);
+    const unknown = names.find((name) => name !== ORIGIN && !isAppliance(name));
+    if (unknown !== undefined)
+      return `unknown server ${unknown}; expected ${ORIGIN}, or a name that begins with isp- or ix-`;
+    if (!names.includes(ORIGIN)) return `titles are published at the server ${ORIGIN}, which is missing`;
+    if (!names.some(isExchange)) return 'only exchanges (ix-1, …) have every title in full quality, and there is none';
+    return clients.every(({ home }) => isAppliance(home)) || 'the local server of each device must be an appliance';
+  },
+  server: (host, { servers }) =>
+    host.name === ORIGIN
+      ? new Origin({ host, appliances: servers.filter(isAppliance) })
+      : new Appliance(host, servers.filter(isExchange)),
+  client: (host, { servers }) =>
+    new Device({ host, local: servers[0]!, appliances: servers.filter(isAppliance).sort() }),
 });
+
+function isAppliance(name: string): boolean {
+  return isEmbedded(name) || isExchange(name);
+}

@@ -2,7 +2,7 @@ import type { Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { Player, type Segment } from './clients/player.ts';
 import { Appliance } from './servers/appliance.ts';
 import { Catalog } from './servers/catalog.ts';
-import { APPLIANCES, BASE_KBPS, BITRATES } from './servers/config.ts';
+import { BASE_KBPS, BITRATES } from './servers/config.ts';
 import { type Manifest, type Master, type Url, urlOf } from './servers/messages.ts';
 import { Steering } from './servers/steering.ts';
 
@@ -44,7 +44,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
     overrides: [
       class extends Steering {
         override isDeployed(master: Master): boolean {
-          return APPLIANCES.some((appliance) => this.holds(appliance, urlOf(master, BASE_KBPS)));
+          return this.appliances.some((appliance) => this.holds(appliance, urlOf(master, BASE_KBPS)));
         }
       },
     ],

@@ -1,7 +1,7 @@
 import { type SystemWorkload, zipf } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { VOCABULARY } from './operations.ts';
-import { EMBEDDED, TITLES } from './servers/config.ts';
+import { TITLES } from './servers/config.ts';
 
 /** For each bitrate, a line that carries it and no higher one, the fastest first. */
 const LINES_KBPS = [20_000, 4_000, 1_000];
@@ -14,7 +14,7 @@ export const WORKLOAD: SystemWorkload = {
   name: 'streams',
   ...VOCABULARY,
   guarantees: CLAIM.guarantees,
-  generator(random, { count, paceMicros }) {
+  generator(random, { topology: { clients }, count, paceMicros }) {
     const lastPublication = random.between(count >> 2, count);
     return {
       next(id) {
@@ -26,7 +26,9 @@ export const WORKLOAD: SystemWorkload = {
         return ['publish', { title, version, content: `${title}-${version}`, forecast }, schedule];
       },
       final: (client) =>
-        client < EMBEDDED.length ? TITLES.map((title) => ['watch', { title, lineKbps: LINES_KBPS[client % 2] }]) : [],
+        client === clients.findIndex(({ home }) => home === clients[client]!.home)
+          ? TITLES.map((title) => ['watch', { title, lineKbps: LINES_KBPS[client % 2] }])
+          : [],
     };
   },
 };

@@ -25,6 +25,11 @@ interface Persistence<R> {
   isAnswer?(reply: R): boolean;
   /** Delay after any other reply. */
   readonly pauseMicros?: number;
+  /**
+   * The number of further tries that go to all servers at once. Turns can miss every live server if there are many, or
+   * if they fail one after another. Default: 0.
+   */
+  readonly broadcasts?: number;
 }
 
 /** Sends a client's requests to one of several equal servers: the one that answered last, or others if it is silent. */
@@ -48,7 +53,7 @@ export class Failover<in P extends Message> {
   /** Returns the answer; without one, the last reply, or undefined if there was none. */
   *ask<K extends P['kind']>(
     message: MessageOf<P, K>,
-    { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0 }: Persistence<ReplyTo<P, K>>,
+    { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0, broadcasts = 0 }: Persistence<ReplyTo<P, K>>,
   ): Task<ReplyTo<P, K> | undefined> {
     const servers = this.serversToTry();
     let last: ReplyTo<P, K> | undefined;
@@ -62,6 +67,14 @@ export class Failover<in P extends Message> {
         return reply;
       }
       yield* this.#host.sleep(pauseMicros);
+    }
+    const isUseful = (reply: ReplyTo<P, K>): boolean => reply !== undefined && isAnswer(reply);
+    for (let i = 0; i < broadcasts; i++) {
+      const { accepted, rejected } = yield* this.#host.quorum(this.#servers, message, 1, tryMicros, isUseful);
+      for (const { reply } of rejected) last = reply;
+      if (accepted[0] === undefined) continue;
+      this.preferred = accepted[0].from;
+      return accepted[0].reply;
     }
     return last;
   }

@@ -4,6 +4,7 @@ import { CLAIM } from './claim.ts';
 import { PhoneClient } from './clients/client.ts';
 import { type Config, DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import { RingpopServer } from './servers/server.ts';
+import { SETTING_RANGES, supports } from './supported-clusters.ts';
 import { CELLS, drawTopology, PHASES, WORKLOAD } from './workload.ts';
 import { DOUBLE_DISPATCH_2010 } from './incidents/double-dispatch-2010.ts';
 import { VARIANTS } from './variants.ts';
@@ -29,6 +30,8 @@ export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem({
   },
   drawTopology,
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
+  settingRanges: SETTING_RANGES,
+  supports,
   workload: WORKLOAD,
   server(host, { topology, settings, servers: nodes, mechanisms }) {
     const stores = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);

@@ -14,6 +14,10 @@ export const SYNOD: DefinedSystem = defineSystem({
   variants: VARIANTS,
   runsByDefault: false,
   drawTopology: () => smallTopology(5, [0, 1, 2, 3, 4]),
+  settingRanges: {},
+  supports: ({ topology: { servers } }) =>
+    servers.every(({ region }) => region === servers[0]!.region) ||
+    'all servers must be in one region, since a ballot times out before a message reaches another',
   workload: WORKLOAD,
   smallWorkloads,
   server: (host, { servers }) => new SynodServer({ host, servers }),

@@ -1,6 +1,7 @@
-import { type Claim, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/unstable/checkers';
+import { type Claim, goodputRecovery, LIVENESS } from 'capcheck/unstable/checkers';
 import { EVERYDAY_FAULTS } from 'capcheck/unstable/simulation';
 import { COMPLETE_TIMELINES } from './checks/complete-timelines.ts';
+import { leasedAvailability } from './checks/leased-availability.ts';
 import { NO_REAPPEARING_TWEET } from './checks/no-reappearing-tweet.ts';
 import { ORDERLY_TIMELINES } from './checks/orderly-timelines.ts';
 import { READ_YOUR_REMOVALS } from './checks/read-your-removals.ts';
@@ -17,7 +18,7 @@ export const CLAIM: Claim = {
   scope: 'Tweets and timelines, on any server, for as long as its worker id lease lasts.',
   statement:
     'Any server that a client can reach accepts tweets and serves timelines, under any partition that is shorter ' +
-    'than its worker id lease. Soon after the faults end, each timeline has the newest tweets of the authors ' +
+    'than half of its worker id lease. Soon after the faults end, each timeline has the newest tweets of the authors ' +
     'that its user follows, and no others.',
   ...VOCABULARY,
   guarantees: [
@@ -29,7 +30,7 @@ export const CLAIM: Claim = {
     READ_YOUR_REMOVALS,
     NO_REAPPEARING_TWEET,
     goodputRecovery({ percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000 }),
-    TOTAL_AVAILABILITY,
+    leasedAvailability({ renewalMicros: 1_000_000 }),
     LIVENESS,
   ],
   tradeoffs: [STALE_TIMELINES, RESURRECTED_TWEETS],

@@ -2,6 +2,8 @@ import { type Fields, found, phrase, type Vocabulary } from 'capcheck/unstable/c
 
 /** The app can't delete a tweet that never got an id. */
 export const UNKNOWN_TWEET = 'unknown tweet';
+/** Servers answered, but none could issue an id. */
+export const NO_ID = 'no tweet id available';
 
 export const VOCABULARY: Vocabulary = {
   units: { until: 'timestamp', granted: 'timestamp', grants: 'timestamp', renews: 'timestamp' },

@@ -16,6 +16,8 @@ const SERVERS = 5;
 const USERS = 8;
 /** The user whom everyone follows when the nemesis creates a hot key. */
 const STAR = 'c1';
+/** An account without a client, which a single user follows and blocks. */
+const SILENT_USER = 'nobody';
 
 /** Servers in separate zones. Each user has one local server. */
 export function drawTopology(): Topology {
@@ -75,7 +77,7 @@ export const WORKLOAD: SystemWorkload = {
     const next = (id: number, client: number): GeneratedOperation => {
       const user = users[client]!;
       const tags = written.get(user) ?? [];
-      const author = random.pick(users.filter((other) => other !== user));
+      const author = users.length === 1 ? SILENT_USER : random.pick(users.filter((other) => other !== user));
       const tweet = (): Drawn => {
         written.set(user, [...tags, `t${id}`]);
         return ['tweet', { tag: `t${id}`, ...(texts.percent(COMMON_PERCENT) && { text: texts.pick(COMMON_TEXTS) }) }];

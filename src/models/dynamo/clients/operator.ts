@@ -10,6 +10,8 @@ const RETRY_MICROS = 500_000;
 interface OperatorContext {
   readonly host: Host<DynamoMessage>;
   readonly operations: readonly PlannedOperation[];
+  /** The time since the start from which no client begins an operation, so that the servers can recover. */
+  readonly quietMicros: number;
 }
 
 /**
@@ -26,8 +28,12 @@ export class Operator extends Component<OperatorContext> implements Program {
   }
 
   *#orderAll(): Task<void> {
-    for (const [i, { thinkMicros, f, value }] of this.operations.entries()) {
-      yield* this.host.sleep(thinkMicros);
+    const startedAt = this.host.now();
+    for (const [i, { thinkMicros, earliestMicros = 0, f, value }] of this.operations.entries()) {
+      const elapsed = this.host.now() - startedAt;
+      const dueMicros = Math.max(elapsed + thinkMicros, earliestMicros);
+      if (dueMicros >= this.quietMicros) continue;
+      yield* this.host.sleep(dueMicros - elapsed);
       const order: RingChangeOrder = { kind: f === 'join' ? 'join' : 'leave', number: i + 1 };
       const server = String(value);
       this.host.observe(f, server);

@@ -72,7 +72,17 @@ export class CacheClient extends Component<CacheClientContext> implements Client
       if (entry === null) isMissing = true;
       else if (entry !== undefined) return { entry, node };
     }
-    return isMissing ? 'miss' : 'no-answer';
+    if (isMissing) return 'miss';
+    // Turns can miss every live server if there are many, or if they fail one after another.
+    const { accepted, rejected } = yield* this.host.quorum(
+      servers,
+      { kind: 'get', key },
+      1,
+      SERVER_MICROS,
+      (entry) => entry !== null,
+    );
+    if (accepted[0] !== undefined) return { entry: accepted[0].reply!, node: accepted[0].from };
+    return rejected.length > 0 ? 'miss' : 'no-answer';
   }
 
   /**

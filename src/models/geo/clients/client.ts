@@ -14,7 +14,9 @@ import { atStadium, type Fix, type Report } from '../workload.ts';
 import { Sampler } from './sampler.ts';
 
 const TRY_MICROS = 700_000;
-const TRIES = 12;
+/** The tries of a request at one server after another, and the further ones at all servers. */
+const TRIES = 8;
+const BROADCASTS = 4;
 /** The retry budget of each app in a crowd. */
 const CROWD_TRIES = 2;
 const NO_ANSWER = 'no server answered';
@@ -140,7 +142,10 @@ export class PhoneClient implements Client {
   protected *sendBooking(value: Booking): Task<Completion> {
     let tries = 0;
     const mayTry = (i: number): boolean => (tries = i + 1) <= TRIES;
-    const reply = yield* this.#servers.ask({ kind: 'book', ...value }, { tryMicros: TRY_MICROS, mayTry });
+    const reply = yield* this.#servers.ask(
+      { kind: 'book', ...value },
+      { tryMicros: TRY_MICROS, mayTry, broadcasts: BROADCASTS },
+    );
     if (reply?.status === 'booked')
       return { type: 'ok', value, extra: { node: this.#servers.preferred, map: this.map.drawn } };
     // A server that did not answer an earlier try may have booked the trip.
@@ -175,11 +180,12 @@ export class PhoneClient implements Client {
     if (isUsable) this.map.drawn = data.version;
   }
 
-  /** Sends a request to one server after another. */
+  /** Sends a request to one server after another, and then to all, unless it has a budget of tries. */
   protected request<K extends AppMessage['kind']>(
     message: MessageOf<AppMessage, K>,
-    tries: number = TRIES,
+    budget?: number,
   ): Task<ReplyTo<AppMessage, K> | undefined> {
-    return this.#servers.ask(message, { tryMicros: TRY_MICROS, mayTry: (i) => i < tries });
+    const [tries, broadcasts] = budget === undefined ? [TRIES, BROADCASTS] : [budget, 0];
+    return this.#servers.ask(message, { tryMicros: TRY_MICROS, mayTry: (i) => i < tries, broadcasts });
   }
 }

@@ -15,13 +15,17 @@ type SendStep = readonly ['send', string, unknown];
 const ASSIGN_MICROS = 50;
 
 /** An application: sends records and polls partitions. */
-export class KafkaClient extends Component<SessionContext> implements Client {
+export class KafkaClient extends Component<SessionContext & { isWorker: boolean }> implements Client {
   readonly #session = new Session(this);
   readonly #producer = new Producer({ host: this.host, session: this.#session });
   readonly #consumer = new Consumer({ host: this.host, session: this.#session });
 
   readonly #transactional = new TransactionalProducer({ session: this.#session, transactionalId: this.host.name });
   readonly #worker = new Worker(childContext(this, { session: this.#session, heartbeats: new Session(this) }));
+
+  start(): void {
+    if (this.isWorker) this.#worker.subscribe();
+  }
 
   perform(operation: PlannedOperation): Task<Completion> {
     switch (operation.f) {

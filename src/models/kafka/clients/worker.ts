@@ -41,6 +41,11 @@ export class Worker extends Component<{ host: Host; config: Config; session: Ses
   /** Number of times that it reloaded the committed offset. */
   #readings = 0;
 
+  /** Joins the group. A worker does so when it starts, since each join takes partitions from others and fences them. */
+  subscribe(): void {
+    this.#member.start();
+  }
+
   /** Processes some orders of one of its partitions. */
   *process(operation: PlannedOperation): Task<Completion> {
     const { id, value, phase } = operation;
@@ -159,7 +164,6 @@ interface GroupMemberContext {
 export class GroupMember extends Component<GroupMemberContext> {
   #generation = -1;
   #partitions: readonly string[] = [];
-  #hasBegun = false;
   /**
    * Whether its last join failed or made it revoke partitions. The coordinator may know of neither, and so may not
    * request another join.
@@ -181,10 +185,12 @@ export class GroupMember extends Component<GroupMemberContext> {
     return this.host.now() - this.#confirmedAt < this.config.memberSessionMicros;
   }
 
-  /** Waits for assigned partitions. The first call joins the group. */
+  start(): void {
+    this.host.spawn('membership of a worker', this.#stayIn());
+  }
+
+  /** Waits for assigned partitions. */
   *awaitPartitions(deadline: number): Task<void> {
-    if (!this.#hasBegun) this.host.spawn('membership of a worker', this.#stayIn());
-    this.#hasBegun = true;
     while (this.#partitions.length === 0 && this.host.now() < deadline)
       yield* this.#given.wait(deadline - this.host.now());
   }

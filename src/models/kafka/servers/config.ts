@@ -32,7 +32,7 @@ export interface Config {
   /** Maximum wait of a fetch at the leader, and its timeout at the follower. */
   readonly fetchWaitMicros: number;
   readonly fetchTimeoutMicros: number;
-  /** Maximum number of records in the answer to a fetch. */
+  /** Maximum number of records in the answer to a fetch, unless half of the reader's backlog is more. */
   readonly fetchRecords: number;
   /** Interval at which the operating system writes the page cache to disk. */
   readonly writeBackMicros: number;

@@ -75,7 +75,7 @@ export function* replicate(replica: Replica, follower: string, request: ReplicaF
   // Answer, as soon as there is something new.
   if (offset >= log.end) yield* replica.changed.wait(config.fetchWaitMicros);
   if (replica.leadership !== leadership) return { status: 'fenced' };
-  const records = log.slice(offset, offset + config.fetchRecords);
+  const records = log.slice(offset, offset + batchSize(replica, log.end - offset));
   return { status: 'ok', records, highWatermark: replica.highWatermark, start: log.start.offset };
 }
 
@@ -85,10 +85,10 @@ export function* replicate(replica: Replica, follower: string, request: ReplicaF
  */
 export function read(replica: Replica, { offset }: Fetch): FetchReply {
   if (replica.leadership === undefined) return redirect(replica);
-  const { host, config, log, producers, lastStableOffset, highWatermark } = replica;
+  const { host, log, producers, lastStableOffset, highWatermark } = replica;
   const from = Math.max(offset, log.start.offset);
   host.sometimes('kafka: a consumer fetches records that retention has removed', from > offset);
-  const next = Math.max(from, Math.min(lastStableOffset, from + config.fetchRecords));
+  const next = Math.max(from, Math.min(lastStableOffset, from + batchSize(replica, lastStableOffset - from)));
   host.always(next === from || next <= highWatermark, 'consumers read only committed records', () => ({
     next,
     from,
@@ -99,6 +99,11 @@ export function read(replica: Replica, { offset }: Fetch): FetchReply {
     if (type === 'data' && !producers.isAborted(from + i)) records.push([from + i, value]);
   });
   return { status: 'ok', records, next, isAtEnd: next >= highWatermark };
+}
+
+/** With batches of a fixed size, the time to catch up would grow with the backlog, beyond any recovery time. */
+function batchSize({ config }: Replica, backlog: number): number {
+  return Math.max(config.fetchRecords, backlog >> 1);
 }
 
 function redirect({ state }: Replica): Redirect {

@@ -13,6 +13,8 @@ import type { Instances } from '../servers/users.ts';
 import { onHotProfile } from '../workload.ts';
 
 const NO_ANSWER = 'no gateway answered';
+/** After this many timeouts, a device asks all silent gateways at once. In turn, a large region would delay its evacuation. */
+const SILENCES_IN_TURN = 5;
 
 /** An answer with the gateway that gave it. */
 type Answer = readonly [gateway: string, reply: Exclude<GatewayReply, { status: 'unavailable' }>];
@@ -58,21 +60,25 @@ export class Device extends Component<DeviceContext> implements Client {
     return onHotProfile(operation);
   }
 
-  protected gatewaysToTry(preferred: string): Generator<string, never> {
-    return serversToTry(preferred, this.gateways.all);
+  protected knownGateways(): readonly string[] {
+    return this.gateways.all;
   }
 
   /** Returns the gateway that answered, and its answer. Late answers count: the only reachable gateway may be slow. */
   *#ask(message: GatewayRequest): Task<Answer | undefined> {
     const { gateway: fallback = this.#home, until = 0 } = this.#fallback ?? {};
     const preferred = this.host.now() < until ? fallback : this.#home;
-    const gateways = this.gatewaysToTry(preferred);
+    const gateways = serversToTry(preferred, this.knownGateways());
     const pending: (readonly [gateway: string, reply: Future<GatewayReply>])[] = [];
+    const isSilent = (name: string): boolean => pending.every(([asked, reply]) => asked !== name || !reply.isDone);
     let silences = 0;
     for (let i = 0; silences < MAX_SILENCES && i < MAX_TRIES; i++) {
       const gateway = gateways.next().value;
       const reply = this.host.ask(gateway, message);
       pending.push([gateway, reply]);
+      if (silences >= SILENCES_IN_TURN)
+        for (const other of this.knownGateways().filter((name) => name !== gateway && isSilent(name)))
+          pending.push([other, this.host.ask(other, message)]);
       yield* this.host.wait(reply, GATEWAY_TRY_MICROS, `${gateway} to answer ${message.kind}`);
       const answer = firstAnswer(pending);
       if (answer !== undefined) {

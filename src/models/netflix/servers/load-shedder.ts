@@ -11,6 +11,13 @@ const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = {
   browse: 60,
   activity: 70,
 };
+const KINDS = Object.keys(PRIORITIES) as readonly GatewayRequest['kind'][];
+
+/** Whether a gateway with this much unfinished work refuses a request. */
+export function sheds(kind: GatewayRequest['kind'], queuedMicros: number): boolean {
+  const load = queuedMicros / QUEUE_MICROS;
+  return PRIORITIES[kind] > 100 * (1 - load * load * load);
+}
 
 /**
  * Load shedding by priority: a gateway admits at most as many requests as it can serve before their devices time out. The
@@ -24,11 +31,10 @@ export class LoadShedder extends Component<{ host: Host; config: Config }> {
 
   /** Admits and processes a request. Returns false if the request is shed. */
   *admit(kind: GatewayRequest['kind']): Task<boolean> {
-    const load = (this.#requests * this.config.workMicros) / QUEUE_MICROS;
-    const threshold = 100 * (1 - load * load * load);
-    const isShed = PRIORITIES[kind] > threshold;
-    const isLast = !isShed || kind !== 'play' || Object.values(PRIORITIES).every((priority) => priority > threshold);
-    this.host.always(isLast, 'playback is shed only if everything else is', () => ({ load }));
+    const queuedMicros = this.#requests * this.config.workMicros;
+    const isShed = sheds(kind, queuedMicros);
+    const isLast = !isShed || kind !== 'play' || KINDS.every((other) => sheds(other, queuedMicros));
+    this.host.always(isLast, 'playback is shed only if everything else is', () => ({ queuedMicros }));
     this.host.always(!isShed || this.#requests > 0, 'an idle gateway sheds nothing', () => ({ kind }));
     this.host.sometimes('netflix: a gateway sheds load', isShed);
     return !isShed && (yield* this.process(kind));

@@ -13,6 +13,7 @@ interface DeviceContext {
   readonly host: Host<OriginRequest>;
   /** The appliance in the device's provider. */
   readonly local: string;
+  readonly appliances: readonly string[];
 }
 
 /** A viewer's device. It also stands in for the studios that publish titles. */
@@ -37,7 +38,7 @@ export class Device extends Component<DeviceContext> implements Client {
     this.host.sometimes('open-connect: a stream starts without the origin', fresh === undefined);
     const manifest = fresh ?? this.#manifests.get(title) ?? { title, version: 0, sources: [] };
     this.#manifests.set(title, manifest);
-    const played = yield* new Player({ host: this.host, manifest }).play(lineKbps);
+    const played = yield* new Player({ host: this.host, manifest, appliances: this.appliances }).play(lineKbps);
     if (played === undefined) return { type: 'fail', value, error: 'no appliance delivered a segment' };
     const { segments, stallMicros } = played;
     return {

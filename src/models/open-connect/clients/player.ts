@@ -1,6 +1,6 @@
 import { Component } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
-import { APPLIANCES, BASE_KBPS, BITRATES, SEGMENT_TRY_MICROS } from '../servers/config.ts';
+import { BASE_KBPS, BITRATES, SEGMENT_TRY_MICROS } from '../servers/config.ts';
 import { type Manifest, type OriginRequest, urlOf } from '../servers/messages.ts';
 
 /** Runs are short, so titles are too. */
@@ -20,7 +20,11 @@ export interface Segment {
 }
 
 /** Plays one stream. It keeps the version of its manifest, and chooses a bitrate and an appliance for each segment. */
-export class Player extends Component<{ host: Host<OriginRequest>; manifest: Manifest }> {
+export class Player extends Component<{
+  host: Host<OriginRequest>;
+  manifest: Manifest;
+  appliances: readonly string[];
+}> {
   /** The sources of the manifest that have not failed during this stream. */
   protected sources: Manifest['sources'] = this.manifest.sources;
 
@@ -79,7 +83,7 @@ export class Player extends Component<{ host: Host<OriginRequest>; manifest: Man
     const url = urlOf(this.manifest, BASE_KBPS);
     const first = this.host.future<Segment>();
     for (let round = 0; round < MAX_ROUNDS && !first.isDone; round++) {
-      for (const appliance of APPLIANCES)
+      for (const appliance of this.appliances)
         this.host.ask(appliance, { kind: 'get', url }).onResolved((content) => {
           this.host.always(content !== null, 'every appliance has the base file of a released version', () => ({
             appliance,

@@ -1,6 +1,6 @@
 import { DurableLog } from 'capcheck/unstable/parts';
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
-import { BASE_KBPS, EMBEDDED, EXCHANGES, FIRST_MASTERS, ORIGIN, TRY_MICROS } from './config.ts';
+import { BASE_KBPS, FIRST_MASTERS, isEmbedded, ORIGIN, TRY_MICROS } from './config.ts';
 import { type ApplianceRequest, type Url, urlOf } from './messages.ts';
 
 /** A file that was stored, or without content, evicted. */
@@ -16,8 +16,10 @@ export class Appliance implements Program {
   protected readonly filling: Set<Url> = new Set();
   readonly #host: Host<ApplianceRequest>;
   readonly #log: DurableLog<Change>;
+  readonly #upstreams: readonly string[];
 
-  constructor(host: Host<ApplianceRequest>) {
+  constructor(host: Host<ApplianceRequest>, exchanges: readonly string[]) {
+    this.#upstreams = isEmbedded(host.name) ? [...exchanges, ORIGIN] : [ORIGIN];
     this.#host = host;
     this.#log = new DurableLog(host, 'files');
     for (const master of FIRST_MASTERS) this.#apply([urlOf(master, BASE_KBPS), master.content]);
@@ -49,7 +51,7 @@ export class Appliance implements Program {
   /** Copies a file from the nearest tier that has it. If none answers, the next poll starts another attempt. */
   protected *fill(url: Url): Task<void> {
     this.filling.add(url);
-    for (const upstream of EMBEDDED.includes(this.#host.name) ? [...EXCHANGES, ORIGIN] : [ORIGIN]) {
+    for (const upstream of this.#upstreams) {
       const content = yield* this.#host.call(upstream, { kind: 'get', url }, TRY_MICROS);
       if (typeof content !== 'string') continue;
       this.#host.sometimes('open-connect: an appliance is filled from an exchange', upstream !== ORIGIN);

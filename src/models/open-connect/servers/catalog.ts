@@ -1,5 +1,5 @@
 import type { Host, Task } from 'capcheck/unstable/simulation';
-import { BASE_KBPS, BITRATES, EMBEDDED, EMBEDDED_TITLES, FIRST_MASTERS } from './config.ts';
+import { BASE_KBPS, BITRATES, EMBEDDED_TITLES, FIRST_MASTERS, isEmbedded } from './config.ts';
 import { type Master, type Url, urlOf } from './messages.ts';
 
 const LOG = 'catalog';
@@ -47,7 +47,7 @@ export class Catalog {
   plan(appliance: string): readonly Url[] {
     const masters = [...this.#released.values(), ...this.#upcoming];
     const newest = new Map(masters.map((master) => [master.title, master]));
-    const room = EMBEDDED.includes(appliance) ? EMBEDDED_TITLES : Infinity;
+    const room = isEmbedded(appliance) ? EMBEDDED_TITLES : Infinity;
     const popular = this.rankTitles([...newest.values()]).slice(0, room);
     return masters.flatMap((master) =>
       (popular.includes(master.title) ? BITRATES : [BASE_KBPS]).map((kbps) => urlOf(master, kbps)),

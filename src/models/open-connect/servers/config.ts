@@ -1,12 +1,18 @@
 import type { Master } from './messages.ts';
 
 export const ORIGIN = 'origin';
-/** Appliances inside internet providers. They have room for the higher bitrates of only a few titles. */
-export const EMBEDDED: readonly string[] = ['isp-1', 'isp-2', 'isp-3'];
+
+/** Whether an appliance is inside an internet provider. It has room for the higher bitrates of only a few titles. */
+export function isEmbedded(name: string): boolean {
+  return name.startsWith('isp-');
+}
+
+/** Whether an appliance is at an internet exchange, with room for the whole catalog. */
+export function isExchange(name: string): boolean {
+  return name.startsWith('ix-');
+}
+
 export const EMBEDDED_TITLES = 2;
-/** Appliances at internet exchanges, with room for the whole catalog. */
-export const EXCHANGES: readonly string[] = ['ix-1', 'ix-2'];
-export const APPLIANCES: readonly string[] = [...EMBEDDED, ...EXCHANGES];
 
 export const TITLES: readonly string[] = ['crown', 'dark', 'ozark', 'roma'];
 /** The first catalog. Appliances are shipped with its base files. */

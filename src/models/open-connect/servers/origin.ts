@@ -2,17 +2,20 @@ import { Component } from 'capcheck/unstable/parts';
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { isBaseFile } from './appliance.ts';
 import { Catalog } from './catalog.ts';
-import { APPLIANCES, POLL_MICROS, TRY_MICROS } from './config.ts';
+import { POLL_MICROS, TRY_MICROS } from './config.ts';
 import type { ApplianceRequest, Manifest, OriginRequest } from './messages.ts';
 import { Steering } from './steering.ts';
 
 /** The part that runs in the cloud: it stores the masters, tells appliances what to hold, and tells devices where to go. */
-export class Origin extends Component<{ host: Host<ApplianceRequest> }> implements Program {
+export class Origin
+  extends Component<{ host: Host<ApplianceRequest>; appliances: readonly string[] }>
+  implements Program
+{
   readonly #catalog = new Catalog(this.host);
-  readonly #steering = new Steering();
+  readonly #steering = new Steering(this);
 
   start(): void {
-    for (const appliance of APPLIANCES) this.host.spawn(`poll ${appliance}`, this.#poll(appliance));
+    for (const appliance of this.appliances) this.host.spawn(`poll ${appliance}`, this.#poll(appliance));
     this.host.spawn('release', this.#release());
   }
 
@@ -29,7 +32,7 @@ export class Origin extends Component<{ host: Host<ApplianceRequest> }> implemen
   }
 
   report(): void {
-    const plans = APPLIANCES.map((name) => [name, this.#catalog.plan(name).filter((url) => !isBaseFile(url))]);
+    const plans = this.appliances.map((name) => [name, this.#catalog.plan(name).filter((url) => !isBaseFile(url))]);
     this.host.observe('placement', Object.fromEntries(plans));
   }
 

@@ -1,8 +1,9 @@
-import { APPLIANCES, BASE_KBPS, BITRATES, EXCHANGES } from './config.ts';
+import { Component } from 'capcheck/unstable/parts';
+import { BASE_KBPS, BITRATES, isExchange } from './config.ts';
 import { type Manifest, type Master, type Url, urlOf } from './messages.ts';
 
 /** The health and the files of the appliances. They are only in memory, since one round of polls restores them. */
-export class Steering {
+export class Steering extends Component<{ appliances: readonly string[] }> {
   readonly #files = new Map<string, readonly Url[]>();
   readonly #healthy = new Set<string>();
 
@@ -15,12 +16,12 @@ export class Steering {
 
   /** Whether a stream of this version can fail over to any appliance. */
   isDeployed(master: Master): boolean {
-    return APPLIANCES.every((appliance) => this.holds(appliance, urlOf(master, BASE_KBPS)));
+    return this.appliances.every((appliance) => this.holds(appliance, urlOf(master, BASE_KBPS)));
   }
 
   /** Lists the healthy appliances on a device's route, the nearest first, each with what it can serve. */
   steer(master: Master, local: string): Manifest {
-    const sources = [local, ...EXCHANGES]
+    const sources = [local, ...this.appliances.filter(isExchange)]
       .filter((appliance) => this.#healthy.has(appliance))
       .map((appliance) => ({
         appliance,

@@ -86,18 +86,10 @@ export class PhoneClient extends Component<PhoneClientContext> implements Client
     return { type: message.kind === 'trip' ? 'fail' : 'info', value, error };
   }
 
-  /** Tries the nodes in turn, and in the second half of the timeout all at once: under loss, turns can miss every live node. */
-  *#request(message: CellRequest): Task<CellReply | undefined> {
+  /** Tries the nodes in turn, and in the second half of the timeout all at once. */
+  #request(message: CellRequest): Task<CellReply | undefined> {
     const { tryTimeoutMicros: tryMicros, requestTimeoutMicros } = this.config;
-    const mayTry = (i: number): boolean => 2 * i * tryMicros < requestTimeoutMicros;
-    const reply = yield* this.#failover.ask(message, { tryMicros, mayTry });
-    for (let i = 0; reply === undefined && mayTry(i); i++) {
-      const [first] = (yield* this.host.quorum(this.nodes, message, 1, tryMicros, (answer) => answer !== undefined))
-        .accepted;
-      if (first === undefined) continue;
-      this.#failover.preferred = first.from;
-      return first.reply;
-    }
-    return reply;
+    const tries = Math.ceil(requestTimeoutMicros / tryMicros / 2);
+    return this.#failover.ask(message, { tryMicros, mayTry: (i) => i < tries, broadcasts: tries });
   }
 }

@@ -10,11 +10,13 @@ import type {
 } from 'capcheck/unstable/simulation';
 import { Device } from './device.ts';
 import type { Change, Edit, NewId, Post, Read, TwitterMessage } from '../servers/messages.ts';
-import { UNKNOWN_TWEET } from '../operations.ts';
+import { NO_ID, UNKNOWN_TWEET } from '../operations.ts';
 import { onStar } from '../workload.ts';
 
 const TRY_MICROS = 500_000;
-const REQUEST_TIMEOUT_MICROS = 8_000_000;
+/** The time for trying servers in turn, and the number of further tries that go to all at once. */
+const REQUEST_TIMEOUT_MICROS = 6_000_000;
+const BROADCASTS = 4;
 /** Delay before a retry after a refusal. */
 const REFUSED_MICROS = 100_000;
 /** Share of the reads that a load balancer sends to any server. A session that never moves can't show a stale one. */
@@ -80,8 +82,7 @@ export class UserClient extends Component<UserClientContext> implements Client {
     // Get an id. A failure is definite, since nothing has been posted.
     const request: NewId = { kind: 'new-id', previous: this.#lastId };
     const id = yield* this.#ask(request, (reply) => reply !== null);
-    if (typeof id !== 'string')
-      return { type: 'fail', value, error: id === null ? 'no tweet id available' : NO_ANSWER };
+    if (typeof id !== 'string') return { type: 'fail', value, error: id === null ? NO_ID : NO_ANSWER };
     this.#lastId = { id, server: this.#failover.preferred };
     this.#ids.set(tag, id);
 
@@ -132,6 +133,7 @@ export class UserClient extends Component<UserClientContext> implements Client {
       mayTry: (i) => i * TRY_MICROS < REQUEST_TIMEOUT_MICROS || this.host.now() < deadline,
       isAnswer,
       pauseMicros: REFUSED_MICROS,
+      broadcasts: BROADCASTS,
     });
   }
 

@@ -20,7 +20,7 @@ export function readConfig(settings: Settings): Config {
 }
 
 /**
- * The default worker id lease. It outlasts every partition; otherwise a server that is cut off could not accept tweets.
+ * The default worker id lease. A server that is cut off accepts tweets only until it expires.
  */
 export const LEASE_MICROS = 30_000_000;
 

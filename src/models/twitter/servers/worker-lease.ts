@@ -22,7 +22,7 @@ interface Grant extends Lease {
 }
 
 /**
- * A lease on a unique worker id. A majority of all servers grants it for longer than any partition lasts, and it
+ * A lease on a unique worker id. A majority of all servers grants it for longer than most partitions last, and it
  * survives restarts, so a server that is cut off keeps issuing ids. The first leases are part of the deployment, so
  * that this holds from the start.
  */
@@ -58,8 +58,10 @@ export class WorkerLease {
     // Choose at random, or servers that start together would keep claiming the same id and each vote for itself.
     let number = this.number ?? this.#host.randomBelow(choices);
     for (;;) {
+      const before = this.lease;
       const isTaken = yield* this.#claim(number);
-      if (this.number !== undefined) yield* this.#host.sleep(this.micros >> 2);
+      // A failed renewal is repeated soon, or a few brief faults could end the lease.
+      if (this.number !== undefined) yield* this.#host.sleep(this.lease === before ? CLAIM_MICROS : this.micros >> 2);
       else if (isTaken) number = this.#host.randomBelow(++choices);
     }
   }

@@ -30,9 +30,9 @@ function givenUp(wasLeftBehind: boolean): readonly string[] {
   function* work(host: Host<Message>): Task<void> {
     const config = readConfig({ ...drawConfig(new Random('member')), isCooperative: true });
     const session = new Session({ host, config, servers: [BROKER], home: BROKER });
-    yield* new GroupMember({ host, config, session, revoked: (partition) => revoked.push(partition) }).awaitPartitions(
-      Infinity,
-    );
+    const member = new GroupMember({ host, config, session, revoked: (partition) => revoked.push(partition) });
+    member.start();
+    yield* member.awaitPartitions(Infinity);
   }
   clusterWithTask(work, receive, { names: ['n1', BROKER] }).kernel.runUntil(10_000_000);
   expect(joins).toBeGreaterThan(1);
@@ -66,7 +66,9 @@ test.each([
       // A join has one try.
       const config = { ...drawn, tryTimeoutMicros: drawn.memberSessionMicros };
       const session = new Session({ host, config, servers: [BROKER], home: BROKER });
-      yield* new GroupMember({ host, config, session, revoked: () => undefined }).awaitPartitions(Infinity);
+      const member = new GroupMember({ host, config, session, revoked: () => undefined });
+      member.start();
+      yield* member.awaitPartitions(Infinity);
     }
     clusterWithTask(work, receive, { names: ['n1', BROKER] }).kernel.runUntil(10_000_000);
     expect(owned).toEqual(expected);

@@ -83,6 +83,7 @@ test('a commit that is answered after its partition was taken away leaves no pos
     const config = readConfig({ ...drawConfig(new Random('worker')), isCooperative: true });
     const sessionOf = (): Session => new Session({ host, config, servers: [BROKER], home: BROKER });
     const worker = new Worker({ host, config, session: sessionOf(), heartbeats: sessionOf() });
+    worker.subscribe();
     for (const id of [0, 4, 8]) {
       completions.push(yield* worker.process(operation(id)));
       yield* host.sleep(THINK_MICROS);
@@ -147,6 +148,7 @@ test("a worker that is fenced while it owns the partition reclaims it, and resum
     const config = readConfig(drawConfig(new Random('worker')));
     const sessionOf = (): Session => new Session({ host, config, servers: [BROKER], home: BROKER });
     const worker = new Worker({ host, config, session: sessionOf(), heartbeats: sessionOf() });
+    worker.subscribe();
     completions.push(yield* worker.process(operation(4)));
   }
   clusterWithTask(work, fencingBroker(readFrom), { names: ['n1', BROKER] }).kernel.runUntil(10_000_000);
@@ -172,6 +174,7 @@ test('a fenced worker does not resume from its old position while it cannot load
     const config = readConfig(drawConfig(new Random('worker')));
     const sessionOf = (): Session => new Session({ host, config, servers: [BROKER], home: BROKER });
     const worker = new Worker({ host, config, session: sessionOf(), heartbeats: sessionOf() });
+    worker.subscribe();
     for (const id of [4, 8]) yield* worker.process(operation(id));
   }
   clusterWithTask(work, receive, { names: ['n1', BROKER] }).kernel.runUntil(10_000_000);
@@ -194,6 +197,7 @@ test('a worker that gets no responses stops claiming its transactional id, which
   function* work(host: Host<Message>): Task<void> {
     const sessionOf = (): Session => new Session({ host, config, servers: [BROKER], home: BROKER });
     const worker = new Worker({ host, config, session: sessionOf(), heartbeats: sessionOf() });
+    worker.subscribe();
     for (const id of [4, 8]) {
       yield* worker.process(operation(id));
       yield* host.sleep(config.memberSessionMicros);
