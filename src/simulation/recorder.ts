@@ -15,6 +15,11 @@ export class Recorder {
     this.#kernel = kernel;
   }
 
+  /** The time of the history, which no clock fault changes. */
+  get nowMicros(): number {
+    return this.#kernel.nowMicros;
+  }
+
   /** Records one entry of the history and returns its index. `extra` fields are added to Jepsen's. */
   record(
     process: number | string,

@@ -90,9 +90,10 @@ export class ClientProgram implements Program {
   }
 
   *#performAll(): Task<void> {
-    const startedAt = this.#host.now();
+    // By its own clock, which may jump, a client could begin its final operations before the final phase.
+    const startedAt = this.#recorder.nowMicros;
     for (const operation of this.#operations) {
-      const elapsed = this.#host.now() - startedAt;
+      const elapsed = this.#recorder.nowMicros - startedAt;
       const { phase, earliestMicros = 0 } = operation;
       const thinkMicros = Math.max(operation.thinkMicros, earliestMicros - elapsed, this.#client.backOffMicros ?? 0);
       if (phase === 'chaos' && elapsed + thinkMicros >= this.#phases.quietMicros) continue;
@@ -110,7 +111,7 @@ export class ClientProgram implements Program {
       );
     }
     if (this.#client.finish !== undefined) {
-      yield* this.#host.sleep(Math.max(0, this.#phases.finalMicros + 1 - (this.#host.now() - startedAt)));
+      yield* this.#host.sleep(Math.max(0, this.#phases.finalMicros + 1 - (this.#recorder.nowMicros - startedAt)));
       yield* this.#awaitFinalPhase();
       yield* this.#client.finish();
     }

@@ -9,9 +9,9 @@ import { isAnswered } from './answers.ts';
 
 /**
  * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if at some
- * moment every server was down, paused or partitioned from its client, or if clogs delayed the messages of all other
- * servers for most of its duration. If only a core healed, a request of another client that the end of the run
- * interrupted is excused too, unless it had waited longer than all successful ones of its kind.
+ * moment every server was down, paused or partitioned from its client, or if for most of its duration all other servers
+ * were clogged or, for a write, had stalled disks. If only a core healed, a request of another client that the end of the
+ * run interrupted is excused too, unless it had waited longer than all successful ones of its kind.
  */
 export const TOTAL_AVAILABILITY: Guarantee = {
   name: 'total-availability',
@@ -64,9 +64,11 @@ function checkAvailability(history: History, covers: Covers, isExempt?: ReturnTy
   });
   const cluster = Cluster.of(history);
   if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
+  // No server may acknowledge a write that its stalled disk has not stored.
+  const isWrite = (request: Invocation): boolean => classOf(history, request).access === 'write';
   const reachable = withoutInterrupted(
     history,
-    requests.filter((request) => cluster.canReachAnyone(request) && isExempt?.(request) !== true),
+    requests.filter((request) => cluster.canReachAnyone(request, isWrite(request)) && isExempt?.(request) !== true),
   );
   const states = reachable.map((request) => cluster.statesDuring(request));
   const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;

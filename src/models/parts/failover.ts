@@ -16,6 +16,33 @@ export function* serversToTry(preferred: string, servers: readonly string[]): Ge
   }
 }
 
+/** If half of all round trips are lost, this many fail less than once in ten million times. */
+const BROADCASTS = 24;
+
+/**
+ * A client's last resort: sends a request to all servers repeatedly, and returns the first answer, however late. Tries in
+ * turn can miss the only reachable server if it is slow, loses messages, or is another one each time.
+ *
+ * @returns undefined after the timeout
+ */
+export function* askAll<P extends Message, K extends P['kind']>(
+  host: Host<P>,
+  servers: readonly string[],
+  message: MessageOf<P, K>,
+  timeoutMicros: number,
+  isAnswer: (reply: ReplyTo<P, K>, from: string) => boolean = () => true,
+): Task<{ readonly from: string; readonly reply: ReplyTo<P, K> } | undefined> {
+  const first = host.future<{ from: string; reply: ReplyTo<P, K> }>();
+  for (let round = 0; round < BROADCASTS && !first.isDone; round++) {
+    for (const from of servers)
+      host.ask<K>(from, message).onResolved((reply) => {
+        if (isAnswer(reply, from)) first.resolve({ from, reply });
+      });
+    yield* host.wait(first, Math.ceil(timeoutMicros / BROADCASTS), `any server to answer ${message.kind}`);
+  }
+  return first.value;
+}
+
 /** Options for one request. */
 interface Persistence<R> {
   readonly tryMicros: number;
@@ -25,11 +52,8 @@ interface Persistence<R> {
   isAnswer?(reply: R): boolean;
   /** Delay after any other reply. */
   readonly pauseMicros?: number;
-  /**
-   * The number of further tries that go to all servers at once. Turns can miss every live server if there are many, or
-   * if they fail one after another. Default: 0.
-   */
-  readonly broadcasts?: number;
+  /** If set, the tries are followed by `askAll` with this timeout. */
+  readonly broadcastMicros?: number;
 }
 
 /** Sends a client's requests to one of several equal servers: the one that answered last, or others if it is silent. */
@@ -53,7 +77,7 @@ export class Failover<in P extends Message> {
   /** Returns the answer; without one, the last reply, or undefined if there was none. */
   *ask<K extends P['kind']>(
     message: MessageOf<P, K>,
-    { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0, broadcasts = 0 }: Persistence<ReplyTo<P, K>>,
+    { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0, broadcastMicros }: Persistence<ReplyTo<P, K>>,
   ): Task<ReplyTo<P, K> | undefined> {
     const servers = this.serversToTry();
     let last: ReplyTo<P, K> | undefined;
@@ -68,14 +92,13 @@ export class Failover<in P extends Message> {
       }
       yield* this.#host.sleep(pauseMicros);
     }
-    const isUseful = (reply: ReplyTo<P, K>): boolean => reply !== undefined && isAnswer(reply);
-    for (let i = 0; i < broadcasts; i++) {
-      const { accepted, rejected } = yield* this.#host.quorum(this.#servers, message, 1, tryMicros, isUseful);
-      for (const { reply } of rejected) last = reply;
-      if (accepted[0] === undefined) continue;
-      this.preferred = accepted[0].from;
-      return accepted[0].reply;
-    }
-    return last;
+    if (broadcastMicros === undefined) return last;
+    const answer = yield* askAll(this.#host, this.#servers, message, broadcastMicros, (reply) => {
+      last = reply;
+      return reply !== undefined && isAnswer(reply);
+    });
+    if (answer === undefined) return last;
+    this.preferred = answer.from;
+    return answer.reply;
   }
 }

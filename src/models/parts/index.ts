@@ -13,7 +13,7 @@ export { resurrectedEntries } from './checks/resurrected-entries.ts';
 export { childContext, Component } from './component.ts';
 export { type Connection, Connections, Connector, type Reconnect } from './connections.ts';
 export { DurableLog } from './durable-log.ts';
-export { Failover, serversToTry } from './failover.ts';
+export { askAll, Failover, serversToTry } from './failover.ts';
 export { storeFaultTargets } from './fault-targets.ts';
 export { FailureDetector, hasLaterStatus, type Member, MemberTable } from './gossip.ts';
 export { HashRing, type RingMember } from './hash-ring.ts';

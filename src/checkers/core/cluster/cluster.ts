@@ -72,19 +72,21 @@ export class Cluster {
   /**
    * Whether the client of an operation could reach at least one server throughout. Clogs lose nothing, so they count
    * only if they delay the messages of all these servers for more than half of the time that the client waited.
+   *
+   * @param needsDisk whether a stalled disk delays the operation as a clog does
    */
-  canReachAnyone(invocation: Invocation): boolean {
+  canReachAnyone(invocation: Invocation, needsDisk = false): boolean {
     const home = this.topology.homes[this.clientOf(invocation)];
     if (home === undefined) return false;
     const [begin, end] = [invocation.invoke.time, invocation.completion?.time ?? Infinity];
-    let cloggedNanos = 0;
+    let delayedNanos = 0;
     for (const state of this.statesDuring(invocation)) {
       const servers = usableServers(this.topology, state, home);
       if (servers.length === 0) return false;
-      if (servers.every((server) => state.clogged[server] === 1))
-        cloggedNanos += Math.min(end, state.untilNanos) - Math.max(begin, state.fromNanos);
+      if (servers.every((server) => state.clogged[server] === 1 || (needsDisk && state.stalled[server] === 1)))
+        delayedNanos += Math.min(end, state.untilNanos) - Math.max(begin, state.fromNanos);
     }
-    return cloggedNanos !== Infinity && 2 * cloggedNanos <= end - begin;
+    return delayedNanos !== Infinity && 2 * delayedNanos <= end - begin;
   }
 }
 

@@ -17,6 +17,8 @@ export interface FaultState {
   readonly lossy: Uint8Array;
   /** 1 for each server whose messages are delayed. */
   readonly clogged: Uint8Array;
+  /** 1 for each server on which some or all syncs do not complete. */
+  readonly stalled: Uint8Array;
   /** 1 at `a * servers + b` if messages from server `a` reach server `b`. */
   readonly links: Uint8Array;
   /** Number of active partitions. */
@@ -35,7 +37,8 @@ const DOWN_KINDS: readonly string[] = [
   'shutdown',
 ];
 
-const SEPARATING_KINDS: readonly string[] = ['partition', 'clog', ...DOWN_KINDS];
+const STALLING_KINDS: readonly string[] = ['stalled-disk', 'selective-stall'];
+const SEPARATING_KINDS: readonly string[] = ['partition', 'clog', ...STALLING_KINDS, ...DOWN_KINDS];
 
 /** The message loss rate, in parts per million, at or above which a server counts as unusable. */
 const HEAVY_LOSS = 500_000;
@@ -99,24 +102,26 @@ export function statesDuring(
 function stateOf(
   { servers }: RecordedTopology,
   faults: readonly ActiveFault[],
-): Pick<FaultState, 'live' | 'lossy' | 'clogged' | 'links' | 'partitions'> {
+): Pick<FaultState, 'live' | 'lossy' | 'clogged' | 'stalled' | 'links' | 'partitions'> {
   const count = servers.length;
   const numbersOf = (names: readonly string[]): readonly number[] =>
     names.map((name) => servers.findIndex((server) => server.name === name)).filter((number) => number >= 0);
   const live = new Uint8Array(count).fill(1);
   const lossy = new Uint8Array(count);
   const clogged = new Uint8Array(count);
+  const stalled = new Uint8Array(count);
   const links = new Uint8Array(count * count).fill(1);
   for (const { kind, targets, grudge } of faults) {
     for (const server of numbersOf(targets)) {
       if (kind === 'loss' || kind === 'selective-loss') lossy[server] = 1;
       else if (kind === 'clog') clogged[server] = 1;
+      else if (STALLING_KINDS.includes(kind)) stalled[server] = 1;
       else live[server] = 0;
     }
     for (const [receiver, unheard] of Object.entries(grudge))
       for (const to of numbersOf([receiver])) for (const from of numbersOf(unheard)) links[from * count + to] = 0;
   }
-  return { live, lossy, clogged, links, partitions: faults.filter(({ kind }) => kind === 'partition').length };
+  return { live, lossy, clogged, stalled, links, partitions: faults.filter(({ kind }) => kind === 'partition').length };
 }
 
 /** An interval with at least one active fault, in nanoseconds. */

@@ -1,4 +1,4 @@
-import { Component } from 'capcheck/unstable/parts';
+import { askAll, Component } from 'capcheck/unstable/parts';
 import type {
   Client,
   Completion,
@@ -13,7 +13,6 @@ import {
   type ClientMessage,
   type DynamoMessage,
   type GetReply,
-  type Ping,
   type Put,
   type PutReply,
   type Refusal,
@@ -105,12 +104,13 @@ function union(carts: readonly unknown[]): readonly string[] {
   return [...new Set((carts as readonly (readonly string[])[]).flat())].sort();
 }
 
-/** Number of tries at the end of a request that go to a coordinator that has just answered a ping. */
-const LAST_TRIES = 2;
-
-/** A client's connection to the cluster. Retries alternate between the local coordinator and the others. */
+/**
+ * A client's connection to the cluster. Retries alternate between the local coordinator and the others, and in the second
+ * half of the timeout go to all.
+ */
 export class Session extends Component<{ host: Host<DynamoMessage>; config: Config; coordinators: readonly string[] }> {
   #preferred = 0;
+  #puts = 0;
 
   /** Reads a key. A refusal contains the reason. */
   get(key: string): Task<GetReply | Refusal> {
@@ -124,7 +124,10 @@ export class Session extends Component<{ host: Host<DynamoMessage>; config: Conf
 
   /** Writes a key through the coordinator that answered last. After a refusal, the outcome is unknown. */
   put(key: string, dot: Dot | null, context: DotSet | null, value: unknown): Task<PutReply | Refusal> {
-    return this.request({ kind: 'put', key, dot, context, value }, this.#preferred, this.config.requestTimeoutMicros);
+    const put: Put = { kind: 'put', key, dot, context, value };
+    // Without a dot, each copy of a broadcast would become a sibling.
+    const named: Put = { ...put, dot: dot ?? { actor: `${this.host.name}-${++this.#puts}`, count: 1 } };
+    return this.request<'put'>(put, this.#preferred, this.config.requestTimeoutMicros, named);
   }
 
   /** Has a coordinator name the next version of a key. */
@@ -136,13 +139,13 @@ export class Session extends Component<{ host: Host<DynamoMessage>; config: Conf
     message: MessageOf<ClientMessage, K>,
     first: number,
     timeoutMicros: number,
+    broadcast: MessageOf<ClientMessage, K> = message,
   ): Task<ReplyTo<ClientMessage, K> | Refusal> {
     const { tryTimeoutMicros } = this.config;
     let refusal: Refusal = { refused: 'no coordinator answered' };
-    for (let turn = 0; turn * tryTimeoutMicros < timeoutMicros; turn++) {
-      const isLate = turn > 0 && (turn + LAST_TRIES) * tryTimeoutMicros >= timeoutMicros;
-      const i = isLate ? yield* this.#findLive() : this.#coordinatorFor(first, turn);
-      if (i === undefined) continue;
+    const turns = Math.ceil(timeoutMicros / tryTimeoutMicros / 2);
+    for (let turn = 0; turn < turns; turn++) {
+      const i = this.#coordinatorFor(first, turn);
       const coordinator = this.coordinators[i] ?? this.host.name;
       this.#preferred = i;
       const reply = yield* this.host.call(coordinator, message, tryTimeoutMicros);
@@ -150,19 +153,13 @@ export class Session extends Component<{ host: Host<DynamoMessage>; config: Conf
       this.host.sometimes(`a ${message.kind} succeeded after an earlier coordinator timed out`, turn > 0);
       if (!('refused' in reply)) return reply;
       refusal = reply;
-      if (turn + 1 >= this.coordinators.length) break;
+      if (turn + 1 >= this.coordinators.length) return refusal;
     }
-    return refusal;
-  }
-
-  /**
-   * Index of the first coordinator that answers a ping. Sequential attempts can miss them all if servers fail and
-   * recover one after another.
-   */
-  *#findLive(): Task<number | undefined> {
-    const ping: Ping = { kind: 'ping' };
-    const { accepted } = yield* this.host.quorum(this.coordinators, ping, 1, this.config.tryTimeoutMicros, () => true);
-    return accepted[0] && this.coordinators.indexOf(accepted[0].from);
+    const leftMicros = timeoutMicros - turns * tryTimeoutMicros;
+    const answer = leftMicros > 0 ? yield* askAll(this.host, this.coordinators, broadcast, leftMicros) : undefined;
+    if (answer === undefined) return refusal;
+    this.#preferred = this.coordinators.indexOf(answer.from);
+    return answer.reply;
   }
 
   /**

@@ -129,7 +129,7 @@ export class WriteCoordinator extends Component<Context> {
       // The coordinator may stand in for other owners, but not for itself: that hint would come back and leave one copy
       // instead of two.
       const standIn = (hint.hintFor === host.name ? undefined : standIns.shift()) ?? host.name;
-      if (!(yield* this.#isKept(standIn, hint))) continue;
+      if (!(yield* standIn === host.name ? this.replica.keep(hint) : this.#isKept(standIn, hint))) continue;
       host.reachable(standIn === host.name ? 'a hint stayed with its coordinator' : 'a fallback server took a hint');
       return standIn;
     }

@@ -30,9 +30,6 @@ export interface Reserve extends Message<'reserve', Dot> {
   readonly key: string;
 }
 
-/** Client → coordinator. */
-export type Ping = Message<'ping', true>;
-
 /** The value of a version that deletes those in its context. */
 export const TOMBSTONE = null;
 
@@ -117,15 +114,4 @@ export interface RingChangeOrder extends Message<'join' | 'leave', true | undefi
 export type ClientMessage = Get | Reserve | Put;
 
 export type DynamoMessage =
-  | ClientMessage
-  | Ping
-  | Fetch
-  | Store
-  | Repair
-  | Handoff
-  | Gossip
-  | News
-  | Hashes
-  | Exchange
-  | Transfer
-  | RingChangeOrder;
+  ClientMessage | Fetch | Store | Repair | Handoff | Gossip | News | Hashes | Exchange | Transfer | RingChangeOrder;

@@ -38,8 +38,6 @@ export class DynamoServer extends Component<Context> implements Program {
     switch (kind) {
       case 'get':
         return this.host.serve(request, this.#reads.get(message));
-      case 'ping':
-        return request.reply(true);
       case 'reserve':
         return request.reply(this.#writes.nextDot(message.key));
       case 'put':

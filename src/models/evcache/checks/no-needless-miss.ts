@@ -223,7 +223,11 @@ function checkZones(
     for (const key of keys) {
       const put = currentPut(key, reports[0]!.time);
       // A server that fails during a put may confirm it, and then copy from zones that don't have it yet.
-      if (put?.outcome !== 'ok' || cluster.statesDuring(put).length > 1) continue;
+      if (
+        put?.outcome !== 'ok' ||
+        cluster.statesDuring(put).some(({ live }, _, [first]) => live.join() !== first!.live.join())
+      )
+        continue;
       due++;
       if (cached.has(key)) continue;
       findings.add(

@@ -1,4 +1,4 @@
-import { Component } from 'capcheck/unstable/parts';
+import { askAll, Component } from 'capcheck/unstable/parts';
 import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import {
   type Config,
@@ -66,23 +66,16 @@ export class CacheClient extends Component<CacheClientContext> implements Client
   protected *find(key: string, servers: readonly string[]): Task<Found> {
     const owners = this.region.ownersOf(key).length;
     let isMissing = false;
-    for (let i = 0; i * SERVER_MICROS < READ_TIMEOUT_MICROS && !(isMissing && i >= owners); i++) {
+    for (let i = 0; i * SERVER_MICROS < READ_TIMEOUT_MICROS / 2 && !(isMissing && i >= owners); i++) {
       const node = servers[i % servers.length]!;
       const entry = yield* this.host.call(node, { kind: 'get', key }, SERVER_MICROS);
       if (entry === null) isMissing = true;
       else if (entry !== undefined) return { entry, node };
     }
     if (isMissing) return 'miss';
-    // Turns can miss every live server if there are many, or if they fail one after another.
-    const { accepted, rejected } = yield* this.host.quorum(
-      servers,
-      { kind: 'get', key },
-      1,
-      SERVER_MICROS,
-      (entry) => entry !== null,
-    );
-    if (accepted[0] !== undefined) return { entry: accepted[0].reply!, node: accepted[0].from };
-    return rejected.length > 0 ? 'miss' : 'no-answer';
+    const answer = yield* askAll(this.host, servers, { kind: 'get', key }, READ_TIMEOUT_MICROS / 2);
+    if (answer === undefined) return 'no-answer';
+    return answer.reply === null ? 'miss' : { entry: answer.reply, node: answer.from };
   }
 
   /**

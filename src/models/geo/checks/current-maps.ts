@@ -52,9 +52,11 @@ function checkCurrentMaps(history: History): Verdict {
   };
   const dataOf = ({ invoke }: Invocation) => fieldsOf(invoke, '{ version, streets }');
   const published = succeeded('publish-map').map((release) => use(release, dataOf(release)['version']));
+  const final = new Set(finalInvocations(history));
   const served = history
     .view(readLookups)
-    .filter(({ isStale }) => !isStale)
+    // During faults, a search may name no map.
+    .filter(({ isStale, invocation }) => !isStale && (resultOf(invocation)['map'] !== null || final.has(invocation)))
     .map(({ invocation }) => use(invocation, resultOf(invocation)['map']));
   const drawn = succeeded('ride', 'travel').map((booking) =>
     use(booking, resultOf(booking)['map'], topology && clientOf(topology, booking.invoke.process)),
@@ -90,7 +92,6 @@ function checkCurrentMaps(history: History): Verdict {
   const newest = newestOf(
     [...published, ...served].filter(({ operation }) => resultOf(operation).index < recovery && hasReached(operation)),
   );
-  const final = new Set(finalInvocations(history));
   const finalServed = served.filter(({ operation }) => final.has(operation));
   for (const later of finalServed) compare('outdated-map', later, newest);
   for (const later of drawn.filter(({ operation }) => final.has(operation))) {

@@ -14,9 +14,9 @@ import { atStadium, type Fix, type Report } from '../workload.ts';
 import { Sampler } from './sampler.ts';
 
 const TRY_MICROS = 700_000;
-/** The tries of a request at one server after another, and the further ones at all servers. */
-const TRIES = 8;
-const BROADCASTS = 4;
+/** The tries of a request at one server after another, and the time for which it then goes to all. */
+const TRIES = 6;
+const BROADCAST_MICROS = 4_200_000;
 /** The retry budget of each app in a crowd. */
 const CROWD_TRIES = 2;
 const NO_ANSWER = 'no server answered';
@@ -121,7 +121,7 @@ export class PhoneClient implements Client {
     const reply = yield* this.request(message);
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
     const { map, isPartial, ...found } = reply;
-    this.map.known = Math.max(this.map.known, map);
+    this.map.known = Math.max(this.map.known, map ?? 0);
     return {
       type: 'ok',
       value: { ...value, ...found },
@@ -144,7 +144,7 @@ export class PhoneClient implements Client {
     const mayTry = (i: number): boolean => (tries = i + 1) <= TRIES;
     const reply = yield* this.#servers.ask(
       { kind: 'book', ...value },
-      { tryMicros: TRY_MICROS, mayTry, broadcasts: BROADCASTS },
+      { tryMicros: TRY_MICROS, mayTry, broadcastMicros: BROADCAST_MICROS },
     );
     if (reply?.status === 'booked')
       return { type: 'ok', value, extra: { node: this.#servers.preferred, map: this.map.drawn } };
@@ -185,7 +185,8 @@ export class PhoneClient implements Client {
     message: MessageOf<AppMessage, K>,
     budget?: number,
   ): Task<ReplyTo<AppMessage, K> | undefined> {
-    const [tries, broadcasts] = budget === undefined ? [TRIES, BROADCASTS] : [budget, 0];
-    return this.#servers.ask(message, { tryMicros: TRY_MICROS, mayTry: (i) => i < tries, broadcasts });
+    const mayTry = (i: number): boolean => i < (budget ?? TRIES);
+    const lastResort = budget === undefined && { broadcastMicros: BROADCAST_MICROS };
+    return this.#servers.ask(message, { tryMicros: TRY_MICROS, mayTry, ...lastResort });
   }
 }

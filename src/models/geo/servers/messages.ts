@@ -44,8 +44,8 @@ export interface NearbyReply {
   readonly isPartial: boolean;
   /** Whether the answer is an earlier one, repeated because of overload. */
   readonly isStale: boolean;
-  /** Version of the newest map data; 0 if there is none. */
-  readonly map: number;
+  /** The version of the server's newest map data; null if its disk did not confirm that in time. */
+  readonly map: number | null;
 }
 
 /** Map producer → any server; answered by true once it is durable. */

@@ -12,6 +12,8 @@ const SEARCHES_AT_ONCE = 8;
 const SEARCH_MICROS = 40_000;
 /** Time for which an answer may be repeated. */
 const REPEAT_MICROS = 1_000_000;
+/** Time after which an answer goes without the version of the map, so that a stalled disk does not block searches. */
+const MAP_MICROS = 100_000;
 
 /** Answers searches by reading all quarters around the rider from their owners in this region. */
 export class Search extends Component<{ host: Host; processor: Processor; router: Router; map: StreetMap }> {
@@ -63,7 +65,8 @@ export class Search extends Component<{ host: Host; processor: Processor; router
       .map(({ driver, version }) => [driver, version] as const);
     const isPartial = served.size < quarters.length;
     this.host.sometimes('geo: a search lacked some quarters', isPartial);
-    const map = (yield* this.map.read())?.version ?? 0;
+    const data = yield* this.host.wait(this.host.spawn('map', this.map.read()), MAP_MICROS, 'the map to be durable');
+    const map = data === undefined ? null : (data?.version ?? 0);
     const answer: NearbyReply = { drivers, isPartial, isStale: false, map };
     this.#answers.set(nameOf(circle), { answer, at: begunAt });
     return answer;

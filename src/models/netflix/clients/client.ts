@@ -4,7 +4,7 @@ import {
   AWAY_MICROS,
   FIRST_BACK_OFF_MICROS,
   MAX_BACK_OFF_MICROS,
-  MAX_SILENCES,
+  MAX_SILENCE_MICROS,
   MAX_TRIES,
   GATEWAY_TRY_MICROS,
 } from '../servers/config.ts';
@@ -13,8 +13,12 @@ import type { Instances } from '../servers/users.ts';
 import { onHotProfile } from '../workload.ts';
 
 const NO_ANSWER = 'no gateway answered';
-/** After this many timeouts, a device asks all silent gateways at once. In turn, a large region would delay its evacuation. */
-const SILENCES_IN_TURN = 5;
+/**
+ * After timeouts of this total length, a device asks all silent gateways at once, at a short interval. In turn, a large
+ * region would delay its evacuation, and the only reachable gateway would get too few tries to make up for lost messages.
+ */
+const IN_TURN_MICROS = 2_500_000;
+const RESEND_MICROS = 150_000;
 
 /** An answer with the gateway that gave it. */
 type Answer = readonly [gateway: string, reply: Exclude<GatewayReply, { status: 'unavailable' }>];
@@ -71,15 +75,17 @@ export class Device extends Component<DeviceContext> implements Client {
     const gateways = serversToTry(preferred, this.knownGateways());
     const pending: (readonly [gateway: string, reply: Future<GatewayReply>])[] = [];
     const isSilent = (name: string): boolean => pending.every(([asked, reply]) => asked !== name || !reply.isDone);
-    let silences = 0;
-    for (let i = 0; silences < MAX_SILENCES && i < MAX_TRIES; i++) {
+    let silentMicros = 0;
+    for (let i = 0; silentMicros < MAX_SILENCE_MICROS && i < MAX_TRIES; i++) {
       const gateway = gateways.next().value;
       const reply = this.host.ask(gateway, message);
       pending.push([gateway, reply]);
-      if (silences >= SILENCES_IN_TURN)
+      const isUrgent = silentMicros >= IN_TURN_MICROS;
+      const waitMicros = isUrgent ? RESEND_MICROS : GATEWAY_TRY_MICROS;
+      if (isUrgent)
         for (const other of this.knownGateways().filter((name) => name !== gateway && isSilent(name)))
           pending.push([other, this.host.ask(other, message)]);
-      yield* this.host.wait(reply, GATEWAY_TRY_MICROS, `${gateway} to answer ${message.kind}`);
+      yield* this.host.wait(reply, waitMicros, `${gateway} to answer ${message.kind}`);
       const answer = firstAnswer(pending);
       if (answer !== undefined) {
         if (answer[0] !== preferred) this.#fallback = { gateway: answer[0], until: this.host.now() + AWAY_MICROS };
@@ -87,9 +93,9 @@ export class Device extends Component<DeviceContext> implements Client {
       }
       // A gateway that sheds playback is reachable and will have capacity, so timeouts at other gateways must not end
       // the retries. Other requests may lack a service for a long time, and retrying them would delay playback.
-      if (reply.isDone && message.kind === 'play') silences = 0;
+      if (reply.isDone && message.kind === 'play') silentMicros = 0;
       if (reply.isDone) yield* this.host.sleep(backOffMicros(this.host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
-      else silences++;
+      else silentMicros += waitMicros;
     }
     return undefined;
   }

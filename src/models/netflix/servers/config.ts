@@ -43,9 +43,9 @@ export const MISS_MICROS = 50_000;
 export const RENEW_MICROS = 500_000;
 export const LEASE_MICROS = 1_600_000;
 
-/** A device's timeout for a gateway, and its limits of timeouts (for playback: in a row) and of attempts. */
+/** A device's timeout for a gateway, and its limits of the sum of timeouts (for playback: in a row) and of attempts. */
 export const GATEWAY_TRY_MICROS = 500_000;
-export const MAX_SILENCES = 12;
+export const MAX_SILENCE_MICROS = 6_000_000;
 export const MAX_TRIES = 60;
 /** Time that a device stays with a remote gateway, like the time-to-live of a DNS record. */
 export const AWAY_MICROS = 1_000_000;

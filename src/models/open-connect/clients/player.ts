@@ -1,4 +1,4 @@
-import { Component } from 'capcheck/unstable/parts';
+import { askAll, Component } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
 import { BASE_KBPS, BITRATES, SEGMENT_TRY_MICROS } from '../servers/config.ts';
 import { type Manifest, type OriginRequest, urlOf } from '../servers/messages.ts';
@@ -10,8 +10,8 @@ const SEGMENT_MICROS = 250_000;
 const BUFFER_MICROS = 400_000;
 /** The share of the measured throughput that a bitrate may use. */
 const HEADROOM = 0.7;
-/** The viewer gives up after this many timeouts in a row. */
-const MAX_ROUNDS = 24;
+/** The viewer gives up after this time without a segment. */
+const PATIENCE_MICROS = 6_000_000;
 
 export interface Segment {
   readonly content: string;
@@ -81,19 +81,20 @@ export class Player extends Component<{
   /** The buffer is running out, so this asks all appliances at once for the base file. Late answers count. */
   *#fetchFromAnyAppliance(): Task<Segment | undefined> {
     const url = urlOf(this.manifest, BASE_KBPS);
-    const first = this.host.future<Segment>();
-    for (let round = 0; round < MAX_ROUNDS && !first.isDone; round++) {
-      for (const appliance of this.appliances)
-        this.host.ask(appliance, { kind: 'get', url }).onResolved((content) => {
-          this.host.always(content !== null, 'every appliance has the base file of a released version', () => ({
-            appliance,
-            url,
-          }));
-          if (content !== null && !first.isDone) first.resolve({ content, kbps: BASE_KBPS, appliance });
-        });
-      yield* this.host.wait(first, SEGMENT_TRY_MICROS, 'any appliance to deliver a segment');
-    }
-    return first.value;
+    const answer = yield* askAll(
+      this.host,
+      this.appliances,
+      { kind: 'get', url },
+      PATIENCE_MICROS,
+      (content, appliance) => {
+        this.host.always(content !== null, 'every appliance has the base file of a released version', () => ({
+          appliance,
+          url,
+        }));
+        return content !== null;
+      },
+    );
+    return answer && { content: answer.reply!, kbps: BASE_KBPS, appliance: answer.from };
   }
 
   #observeSwitch(previous: Segment, segment: Segment, sourcesBefore: number): void {

@@ -89,7 +89,7 @@ export class PhoneClient extends Component<PhoneClientContext> implements Client
   /** Tries the nodes in turn, and in the second half of the timeout all at once. */
   #request(message: CellRequest): Task<CellReply | undefined> {
     const { tryTimeoutMicros: tryMicros, requestTimeoutMicros } = this.config;
-    const tries = Math.ceil(requestTimeoutMicros / tryMicros / 2);
-    return this.#failover.ask(message, { tryMicros, mayTry: (i) => i < tries, broadcasts: tries });
+    const broadcastMicros = requestTimeoutMicros / 2;
+    return this.#failover.ask(message, { tryMicros, mayTry: (i) => i * tryMicros < broadcastMicros, broadcastMicros });
   }
 }

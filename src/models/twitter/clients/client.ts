@@ -14,9 +14,9 @@ import { NO_ID, UNKNOWN_TWEET } from '../operations.ts';
 import { onStar } from '../workload.ts';
 
 const TRY_MICROS = 500_000;
-/** The time for trying servers in turn, and the number of further tries that go to all at once. */
-const REQUEST_TIMEOUT_MICROS = 6_000_000;
-const BROADCASTS = 4;
+/** The tries of a request at one server after another, and the time for which it then goes to all. */
+const TRIES = 8;
+const BROADCAST_MICROS = 5_000_000;
 /** Delay before a retry after a refusal. */
 const REFUSED_MICROS = 100_000;
 /** Share of the reads that a load balancer sends to any server. A session that never moves can't show a stale one. */
@@ -126,14 +126,12 @@ export class UserClient extends Component<UserClientContext> implements Client {
     message: MessageOf<TwitterMessage, K>,
     isAnswer: (reply: ReplyTo<TwitterMessage, K>) => boolean = () => true,
   ): Task<ReplyTo<TwitterMessage, K> | undefined> {
-    const deadline = this.host.now() + REQUEST_TIMEOUT_MICROS;
     return this.#failover.ask(message, {
       tryMicros: TRY_MICROS,
-      // Time during which the client itself was paused must not cost it attempts.
-      mayTry: (i) => i * TRY_MICROS < REQUEST_TIMEOUT_MICROS || this.host.now() < deadline,
+      mayTry: (i) => i < TRIES,
       isAnswer,
       pauseMicros: REFUSED_MICROS,
-      broadcasts: BROADCASTS,
+      broadcastMicros: BROADCAST_MICROS,
     });
   }
 
