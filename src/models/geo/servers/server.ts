@@ -13,6 +13,8 @@ import { StreetMap } from './street-map.ts';
 /** Processor time to send map data to an app, and to accept a write. */
 const READ_MAP_MICROS = 40_000;
 const WRITE_MICROS = 1_000;
+/** The requests that queue for the processor, except searches, which have their own limit. */
+const DROPPABLE: readonly GeoMessage['kind'][] = ['locate', 'book', 'read-map', 'publish-map'];
 
 interface GeoServerContext {
   readonly host: Host<GeoMessage>;
@@ -39,6 +41,7 @@ export class GeoServer extends Component<GeoServerContext> implements Configurab
 
   receive(request: Request<GeoMessage>): void {
     const { kind, message } = request;
+    if (this.#processor.isFull && DROPPABLE.includes(kind)) return;
     switch (kind) {
       case 'ping':
         return request.reply(true);

@@ -59,9 +59,23 @@ export class HomeTimelines extends Component<{ host: Host; config: Config; graph
     return this.graph.authorsFor(user).filter((author) => author !== user).length;
   }
 
-  read({ user, cached }: Read): Timeline {
+  /** Completes the user's list, and answers from it. */
+  read(request: Read): Timeline {
+    const { user } = request;
     this.#fetchPostponed(user);
-    const tweets = this.tweets.lookUp(this.merge(user, this.graph.authorsFor(user)));
+    const ids = this.merge(user, this.graph.authorsFor(user));
+    this.host.always(this.authorsToFetch(user) === 0, 'a read leaves a complete list', () => ({ user }));
+    return this.#answer(request, ids);
+  }
+
+  /** Answers from the store, as if all authors were celebrities, and copies nothing. */
+  readWithoutList(request: Read): Timeline {
+    const authors = this.graph.authorsFor(request.user);
+    return this.#answer(request, this.cut([...this.#idsOf(authors, true), ...this.#idsOf(authors, false)]));
+  }
+
+  #answer({ user, cached }: Read, ids: readonly string[]): Timeline {
+    const tweets = this.tweets.lookUp(ids);
     this.#verify(user, tweets);
     const blocked = this.graph.blockedFor(user);
     const isGone = (id: string): boolean =>
@@ -89,7 +103,6 @@ export class HomeTimelines extends Component<{ host: Host; config: Config; graph
     host.always(tweets.length <= this.config.timelineLength, 'a timeline stays within its length', details);
     host.always(tweets.every(isFollowed), 'a timeline has only followed authors', details);
     host.always(authors.every(isFed), 'a user is among the followers of each followed author', details);
-    host.always(this.authorsToFetch(user) === 0, 'a read leaves a complete list', details);
   }
 
   #idsOf(authors: readonly string[], isFannedOut: boolean): readonly string[] {

@@ -60,6 +60,7 @@ export class TwitterServer implements Program {
       case 'edit':
         return this.#host.serve(request, this.#accept(message.change));
       case 'read':
+        if (this.#processor.isFull) return;
         return this.#host.serve(request, this.#read(message));
       case 'feed':
         return this.#host.serve(request, this.#follow(message));
@@ -100,9 +101,11 @@ export class TwitterServer implements Program {
 
   *#read(message: Read): Task<Timeline> {
     yield* this.#processor.work(READ_MICROS);
-    const authors = this.#timelines.authorsToFetch(message.user);
+    const micros = this.#timelines.authorsToFetch(message.user) * this.#config.copyMicros;
+    // A read that times out is repeated at other servers, so unlimited copying would overload them all.
+    if (micros > 0 && this.#copyingMicros + micros > COPYING_MICROS) return this.#timelines.readWithoutList(message);
     const timeline = this.#timelines.read(message);
-    if (authors > 0) yield* this.#processor.work(authors * this.#config.copyMicros);
+    if (micros > 0) yield* this.#spendOnCopies(micros);
     return timeline;
   }
 
@@ -146,13 +149,17 @@ export class TwitterServer implements Program {
   }
 
   protected *copy(tweets: readonly Tweet[], micros: number): Task<void> {
+    yield* this.#spendOnCopies(micros);
+    for (const tweet of tweets) this.#timelines.copy(tweet);
+  }
+
+  *#spendOnCopies(micros: number): Task<void> {
     this.#copyingMicros += micros;
     this.#batches++;
     yield* this.#processor.work(micros);
     this.#copyingMicros -= micros;
     this.#batches--;
     this.#verifyDrained();
-    for (const tweet of tweets) this.#timelines.copy(tweet);
   }
 
   #verifyDrained(): void {
