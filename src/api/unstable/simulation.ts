@@ -17,7 +17,7 @@ export type { Settings } from '../../definition/plan.ts';
 export { defineSystem } from '../../definition/systems/define-system.ts';
 export {
   type Cluster,
-  positiveSettings,
+  numericSettings,
   type SettingRanges,
   type SmallWorkload,
   type System,

@@ -10,6 +10,7 @@ import type { TimeWindow } from '../../simulation/deviations.ts';
 import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { Plan, RecordedOptions, Settings } from '../plan.ts';
@@ -20,18 +21,18 @@ import type { CodeSource } from './code-source.ts';
 import type { Override } from './overrides.ts';
 
 /**
- * Reads settings that must be positive integers.
+ * Reads required settings that are numbers. `settingRanges` limits their values.
  *
- * @throws RangeError for any other value
+ * @throws UsageError for a missing setting, or one that is not a number
  */
-export function positiveSettings<Name extends string>(
+export function numericSettings<Name extends string>(
   names: readonly Name[],
   settings: Settings,
 ): Readonly<Record<Name, number>> {
   const read = (name: Name): number => {
     const value = settings[name];
-    if (typeof value === 'number' && Number.isInteger(value) && value > 0) return value;
-    throw new RangeError(`setting "${name}" must be a positive integer, not ${String(value)}`);
+    if (typeof value === 'number') return value;
+    throw new UsageError(`setting ${name} must be a number, but is ${value ?? 'missing'}.`);
   };
   return Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, number>;
 }

@@ -1,5 +1,5 @@
 import { drawAllButSpares, hasRoles, prefixRole, singleRole, storeFaultTargets } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem, isDiskDamage, positiveSettings } from 'capcheck/unstable/simulation';
+import { type DefinedSystem, defineSystem, isDiskDamage, numericSettings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripClient } from './clients/client.ts';
 import { FREE_MEALS_2019 } from './incidents/free-meals-2019.ts';
@@ -34,7 +34,13 @@ export const CADENCE: DefinedSystem = defineSystem({
     if (stores.includes(host.name)) return new StoreServer(host, stores, hosts);
     if (host.name === PROVIDER) return new PaymentProvider(host);
     if (!hosts.includes(host.name)) return new Worker({ host, hosts });
-    return new HistoryServer({ host, hosts, stores, workers: named('worker', servers), shardCount: positiveSettings(['shards'], settings).shards });
+    return new HistoryServer({
+      host,
+      hosts,
+      stores,
+      workers: named('worker', servers),
+      shardCount: numericSettings(['shards'], settings).shards,
+    });
   },
   client: (host, { servers }) => new TripClient({ host, hosts: named('host', servers) }),
 });

@@ -4,7 +4,7 @@ import {
   addClients,
   type DefinedSystem,
   defineSystem,
-  positiveSettings,
+  numericSettings,
   type Simulation,
   type SystemPlan,
   type Topology,
@@ -68,7 +68,7 @@ export const DYNAMODB: DefinedSystem = defineSystem({
 function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
   const { topology, settings } = plan;
   const regions = regionsOf(topology);
-  const { retryQuota, ...limits } = positiveSettings(
+  const { retryQuota, ...limits } = numericSettings(
     ['writesPerSecond', 'partitionWritesPerSecond', 'splitAfter', 'leaseMicros', 'stampTickMicros', 'retryQuota'],
     { stampTickMicros: 1, ...settings },
   );

@@ -3,6 +3,7 @@ import {
   type DrawnOperation,
   type GeneratedOperation,
   mix,
+  numericSettings,
   type Phases,
   phasesOf,
   type PlannedOperation,
@@ -103,7 +104,7 @@ export const WORKLOAD: SystemWorkload = {
   ...VOCABULARY,
   guarantees: CLAIM.guarantees,
   generator(random, { topology: { servers, clients }, settings, count }) {
-    const malformedPercent = Number(settings['malformedPercent']);
+    const { malformedPercent } = numericSettings(['malformedPercent'], settings);
     const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
     const stands = Array.from({ length: 3 }, () => drawPlace(random));
     const circles = stands.map((stand) => ({

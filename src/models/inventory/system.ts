@@ -4,7 +4,7 @@ import {
   type DefinedSystem,
   defineSystem,
   isDiskDamage,
-  positiveSettings,
+  numericSettings,
   type Simulation,
   type SystemPlan,
 } from 'capcheck/unstable/simulation';
@@ -65,7 +65,7 @@ function buildInventory(simulation: Simulation, plan: SystemPlan, expiry: Expiry
   requirePromisedLimits(plan);
   const catalog = Catalog.of(itemsOf(operations), settings);
   const defaults = { shortTimeoutMicros: CLIENT_TIMEOUT_MICROS, lockLeaseMicros: LOCK_LEASE_MICROS };
-  const { shortTimeoutMicros, lockLeaseMicros } = positiveSettings(['shortTimeoutMicros', 'lockLeaseMicros'], {
+  const { shortTimeoutMicros, lockLeaseMicros } = numericSettings(['shortTimeoutMicros', 'lockLeaseMicros'], {
     ...defaults,
     ...settings,
   });

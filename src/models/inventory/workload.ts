@@ -4,7 +4,7 @@ import {
   type Phases,
   phasesOf,
   type PlannedOperation,
-  positiveSettings,
+  numericSettings,
   type Random,
   serverRow,
   type RunOutline,
@@ -114,7 +114,7 @@ export function itemsOf(operations: readonly PlannedOperation[]): readonly strin
 export const WORKLOAD: SystemWorkload = { name: 'inventory', ...VOCABULARY, guarantees: CLAIM.guarantees, generator };
 
 function generator(source: Random, { topology, settings, count, paceMicros }: RunOutline): SystemGenerator {
-  const { flashLifeMicros } = positiveSettings(['flashLifeMicros'], settings);
+  const { flashLifeMicros } = numericSettings(['flashLifeMicros'], settings);
   const random = source.stream('chaos');
   const drawing: Drawing = { random, flashLifeMicros, reserved: [], ended: [], latest: new Map() };
   const items = new Set<string>();
@@ -206,7 +206,8 @@ function drawItem(random: Random, id: number): string {
  */
 function finalScript(count: number, items: readonly string[]): Script {
   const script = new Script();
-  const plan = (actor: number, thinkMicros: number, f: string, value: unknown): void => script.add(actor, thinkMicros, [f, value]);
+  const plan = (actor: number, thinkMicros: number, f: string, value: unknown): void =>
+    script.add(actor, thinkMicros, [f, value]);
   const item = 'last-0';
   const requestOf = (name: string): string => `${name}-${count}`;
   const reserve = (name: string, units: number): ReserveValue => ({

@@ -1,3 +1,4 @@
+import { hasRoles, prefixRole, singleRole } from 'capcheck/unstable/parts';
 import { buildTopology, type DefinedSystem, defineSystem, zonePlace } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
@@ -24,15 +25,11 @@ export const OPEN_CONNECT: DefinedSystem = defineSystem({
     return buildTopology([...appliances, origin], { homes, clients: 3 * homes.length });
   },
   settingRanges: {},
-  supports({ topology: { servers, clients } }) {
-    const names = servers.map(({ name }) => name);
-    const unknown = names.find((name) => name !== ORIGIN && !isAppliance(name));
-    if (unknown !== undefined)
-      return `unknown server ${unknown}; expected ${ORIGIN}, or a name that begins with isp- or ix-`;
-    if (!names.includes(ORIGIN)) return `titles are published at the server ${ORIGIN}, which is missing`;
-    if (!names.some(isExchange)) return 'only exchanges (ix-1, …) have every title in full quality, and there is none';
-    return clients.every(({ home }) => isAppliance(home)) || 'the local server of each device must be an appliance';
-  },
+  /** Only exchanges have every title in full quality, so there must be one. */
+  supports: ({ topology }) =>
+    topology.clients.some(({ home }) => home === ORIGIN)
+      ? 'the local server of each device must be an appliance'
+      : hasRoles(topology, [singleRole(ORIGIN), prefixRole('ix-'), prefixRole('isp-', 0)]),
   server: (host, { servers }) =>
     host.name === ORIGIN
       ? new Origin({ host, appliances: servers.filter(isAppliance) })

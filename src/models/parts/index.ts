@@ -43,6 +43,7 @@ export {
   type AcceptReply,
   type Ballot,
   ballotAbove,
+  MAX_REPLICAS,
   highestAccepted,
   type LogMessage,
   type PrepareReply,

@@ -1,3 +1,4 @@
+import type { Role } from 'capcheck/unstable/parts';
 import type { Cluster, SettingRanges } from 'capcheck/unstable/simulation';
 import { readConfig } from './servers/config.ts';
 
@@ -17,12 +18,14 @@ export const SETTING_RANGES: SettingRanges = {
   requestTimeoutMicros: [3_000_000, 15_000_000],
 };
 
+export const TRIP_STORE: Role = { name: 'voting servers', has: ({ votes }) => votes, min: 2 };
+
 /** A slow round trip between regions. */
 const ROUND_TRIP_MICROS = 80_000;
 
 export function supports({ topology: { servers }, settings }: Cluster): true | string {
   const config = readConfig(settings);
-  if (servers.filter(({ votes }) => votes).length < 2)
+  if (servers.filter(TRIP_STORE.has).length < TRIP_STORE.min)
     return 'the trip store needs two voting servers, a primary and a standby';
   if (config.pingRequestTimeoutMicros < config.pingTimeoutMicros + ROUND_TRIP_MICROS)
     return `pingRequestTimeoutMicros must cover pingTimeoutMicros and a round trip of ${ROUND_TRIP_MICROS} µs, or no helper can report a failed ping`;

@@ -1,10 +1,10 @@
-import { PARTITION_2016 } from 'capcheck/unstable/parts';
+import { drawAllButSpares, PARTITION_2016 } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './clients/client.ts';
 import { type Config, DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import { RingpopServer } from './servers/server.ts';
-import { SETTING_RANGES, supports } from './supported-clusters.ts';
+import { SETTING_RANGES, supports, TRIP_STORE } from './supported-clusters.ts';
 import { CELLS, drawTopology, PHASES, WORKLOAD } from './workload.ts';
 import { DOUBLE_DISPATCH_2010 } from './incidents/double-dispatch-2010.ts';
 import { VARIANTS } from './variants.ts';
@@ -28,6 +28,7 @@ export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem({
       CLOCK_FAULTS.includes(kind) ? !votes : votes || kind !== 'disk-loss';
     return servers.filter(({ votes }) => eligible(votes)).map(({ name }) => name);
   },
+  drawCore: (random, topology) => drawAllButSpares(random, topology, [TRIP_STORE]),
   drawTopology,
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
   settingRanges: SETTING_RANGES,

@@ -4,7 +4,7 @@ import {
   type DefinedSystem,
   defineSystem,
   isDiskDamage,
-  positiveSettings,
+  numericSettings,
   type Topology,
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
@@ -36,7 +36,7 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   workload: WORKLOAD,
   server(host, { topology, settings }) {
     const clusters = clustersOf(topology);
-    const { shards } = positiveSettings(['shards'], settings);
+    const { shards } = numericSettings(['shards'], settings);
     const map = new ShardMap({ host, layout: new Layout({ clusters, shards }) });
     const cluster = clusters.findIndex((members) => members.includes(host.name));
     if (cluster >= 0) return new StorageServer({ host, map, cluster });

@@ -6,7 +6,7 @@ import {
   type Phases,
   phasesOf,
   type PlannedServer,
-  positiveSettings,
+  numericSettings,
   type Random,
   type RunOutline,
   serverRow,
@@ -73,7 +73,7 @@ export const WORKLOAD: SystemWorkload = { name: 'cells', ...VOCABULARY, guarante
  * move meanwhile, in some runs often enough to come back.
  */
 function generator(random: Random, { topology: { clients }, settings, paceMicros }: RunOutline): SystemGenerator {
-  const { shards } = positiveSettings(['shards'], settings);
+  const { shards } = numericSettings(['shards'], settings);
   const written = new Set<string>();
   /** The highest ref key of each column. */
   const refs = new Map<string, number>();

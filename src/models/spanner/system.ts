@@ -10,7 +10,7 @@ import {
   type Phases,
   phasesOf,
   type PlannedServer,
-  positiveSettings,
+  numericSettings,
   type Random,
   type Simulation,
   type SystemPlan,
@@ -161,7 +161,7 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, { leapSecond }: 
     else node.clock.shift(1_000_000 * (members.indexOf(server.name) + 1));
   }
   const defaults = { shortTimeoutMicros: OPERATION_TIMEOUT_MICROS };
-  const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
+  const { shortTimeoutMicros } = numericSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
   addClients(
     simulation,
     plan,

@@ -1,5 +1,12 @@
-import { drawAllButSpares, hasRoles, PARTITION_2016, prefixRole, singleRole, storeFaultTargets } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import {
+  drawAllButSpares,
+  hasRoles,
+  PARTITION_2016,
+  prefixRole,
+  singleRole,
+  storeFaultTargets,
+} from 'capcheck/unstable/parts';
+import { type DefinedSystem, defineSystem, numericSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { MerchantClient, Sdk } from './clients/client.ts';
 import { ApiServer } from './servers/api-server.ts';
@@ -65,12 +72,12 @@ export const STRIPE: DefinedSystem<Config> = defineSystem({
     if (host.name === BROKER) return new EventForwarder({ host, to: WEBHOOKS, isDeduplicating: false });
     if (host.name === WEBHOOKS) return new EventForwarder({ host, to: MERCHANT, isDeduplicating: true });
     if (host.name === MERCHANT) return new MerchantEndpoint(host);
-    const limits = positiveSettings(['requestsPerSecond', 'burst', 'concurrentRequests'], settings);
+    const limits = numericSettings(['requestsPerSecond', 'burst', 'concurrentRequests'], settings);
     return new ApiServer({ host, databases, limits, takesReversals: settings['reversals'] === true });
   },
   client(host, { servers, settings }) {
     const api = servers.filter(isApiServer);
-    const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
+    const { shortTimeoutMicros } = numericSettings(['shortTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
     return new MerchantClient({ host, sdk: new Sdk({ host, servers: api }), shortTimeoutMicros });
   },
 });

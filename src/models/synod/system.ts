@@ -1,4 +1,4 @@
-import { smallTopology } from 'capcheck/unstable/parts';
+import { MAX_REPLICAS, smallTopology } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { SynodClient } from './clients/client.ts';
@@ -15,9 +15,11 @@ export const SYNOD: DefinedSystem = defineSystem({
   runsByDefault: false,
   drawTopology: () => smallTopology(5, [0, 1, 2, 3, 4]),
   settingRanges: {},
-  supports: ({ topology: { servers } }) =>
-    servers.every(({ region }) => region === servers[0]!.region) ||
-    'all servers must be in one region, since a ballot times out before a message reaches another',
+  supports({ topology: { servers } }) {
+    if (servers.length > MAX_REPLICAS) return `ballots are unique for at most ${MAX_REPLICAS} servers`;
+    const isLocal = servers.every(({ region }) => region === servers[0]!.region);
+    return isLocal || 'all servers must be in one region, since a ballot times out before a message reaches another';
+  },
   workload: WORKLOAD,
   smallWorkloads,
   server: (host, { servers }) => new SynodServer({ host, servers }),

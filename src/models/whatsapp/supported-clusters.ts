@@ -1,6 +1,6 @@
 import { groupBy } from 'capcheck/unstable/checkers';
 import { hasRoles, prefixRole, type Role, singleRole } from 'capcheck/unstable/parts';
-import { type Cluster, positiveSettings, type SettingRanges, type Topology } from 'capcheck/unstable/simulation';
+import { type Cluster, numericSettings, type SettingRanges, type Topology } from 'capcheck/unstable/simulation';
 import { PUSH_GATEWAY } from './servers/config.ts';
 
 export const SETTING_RANGES: SettingRanges = {
@@ -22,7 +22,7 @@ export function shardRoles({ servers, clients }: Topology): readonly Role[] {
 export function supports({ topology, settings }: Cluster): true | string {
   const homeless = topology.clients.find(({ quorum }) => quorum === undefined);
   if (homeless !== undefined) return `${homeless.name} needs a "quorum", which names the shard of its user`;
-  const limits = positiveSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
+  const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
   for (const [region, { length: devices }] of groupBy(topology.clients, (client) => client.region)) {
     const { length: servers } = topology.servers.filter((server) => CHAT.has(server) && server.region === region);
     if (devices > servers * limits.sessionsAtOnce)

@@ -1,5 +1,5 @@
 import { drawAllButSpares, storeFaultTargets } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { type DefinedSystem, defineSystem, numericSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
 import { ChatServer } from './servers/chat-server.ts';
@@ -42,14 +42,14 @@ export const WHATSAPP: DefinedSystem<Config> = defineSystem({
     const directory = new Directory(topology);
     const shard = topology.servers.find(({ name }) => name === host.name)?.quorum;
     if (shard !== undefined) return new ShardServer(host, shard, directory, config);
-    const limits = positiveSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
+    const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
     return new ChatServer({ host, ...config, ...limits, directory });
   },
   client(host, { topology, servers, settings }) {
     const { region } = topology.clients.find(({ name }) => name === host.name)!;
     const local = topology.servers.filter((server) => server.region === region && server.quorum === undefined);
     const chatServers = servers.filter((server) => local.some(({ name }) => name === server));
-    const timeouts = positiveSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
+    const timeouts = numericSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
     return new Device({ host, servers: chatServers, ...timeouts });
   },
 });

@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /** Parameters of a Dynamo cluster and its clients, by the names in the plan's settings. */
 export interface Config {
@@ -33,7 +33,6 @@ export const DEFAULT_CONFIG: Config = {
   antiEntropyMicros: 800_000,
 };
 
-/** @throws RangeError for a missing setting or one that is not a positive integer */
 export function readConfig(settings: Settings): Config {
-  return positiveSettings(Object.keys(DEFAULT_CONFIG) as (keyof Config)[], settings);
+  return numericSettings(Object.keys(DEFAULT_CONFIG) as (keyof Config)[], settings);
 }

@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /** Parameters of a cache and its clients, by the names in the plan's settings. */
 export interface Config {
@@ -14,8 +14,7 @@ export interface Config {
 
 export function readConfig(settings: Settings): Config {
   return {
-    ...positiveSettings(['lifeMicros', 'capacity'], settings),
-    missingAnswers: Number(settings['missingAnswers']),
+    ...numericSettings(['lifeMicros', 'capacity', 'missingAnswers'], settings),
     waitsForQuorum: settings['waitsForQuorum'] === true,
   };
 }

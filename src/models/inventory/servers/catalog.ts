@@ -1,5 +1,5 @@
 import { Component } from 'capcheck/unstable/parts';
-import { hashText, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { hashText, numericSettings, type Settings } from 'capcheck/unstable/simulation';
 import { LIFE_MICROS } from './config.ts';
 
 /** Kinds of items: the first part of an item's name. */
@@ -24,7 +24,7 @@ interface CatalogSettings {
 export class Catalog extends Component<CatalogSettings> {
   /** @throws RangeError for a missing setting or one that is not a positive integer */
   static of(items: readonly string[], settings: Settings): Catalog {
-    return new Catalog({ items, ...positiveSettings(['stripes', 'shards', 'flashLifeMicros'], settings) });
+    return new Catalog({ items, ...numericSettings(['stripes', 'shards', 'flashLifeMicros'], settings) });
   }
 
   stockOf(item: string): number {

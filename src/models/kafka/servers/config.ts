@@ -1,4 +1,4 @@
-import { positiveSettings, type Random, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Random, type Settings } from 'capcheck/unstable/simulation';
 
 /** Partitions that users produce to and consume from. */
 export const ORDERS: readonly string[] = ['orders-0', 'orders-1', 'orders-2'];
@@ -108,17 +108,12 @@ export function drawConfig(random: Random): Settings {
   return { ...DURATIONS, ...timeouts, fetchRecords, isCooperative, ...retained };
 }
 
-/** @throws RangeError for a missing number or one that is not a positive integer */
 export function readConfig(settings: Settings): Config {
-  const numbers = positiveSettings(Object.keys(DURATIONS) as (keyof typeof DURATIONS)[], settings);
-  const retainedRecords =
-    settings['retainedRecords'] === undefined
-      ? Infinity
-      : positiveSettings(['retainedRecords'], settings).retainedRecords;
+  const numbers = numericSettings(Object.keys(DURATIONS) as (keyof typeof DURATIONS)[], settings);
   return {
     ...numbers,
     acks: 'all',
-    retainedRecords,
+    retainedRecords: Number(settings['retainedRecords'] ?? Infinity),
     isCooperative: settings['isCooperative'] === true,
     isFailbackImmediate: settings['isFailbackImmediate'] === true,
   };

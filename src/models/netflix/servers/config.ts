@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 import type { BreakerSettings } from './circuit-breaker.ts';
 
 /** Parameters of a gateway, named as in the plan's settings. */
@@ -18,7 +18,7 @@ export const MAX_SLEEP_MICROS = 1_000_000;
 export function readConfig(settings: Settings): Config {
   return {
     ...BREAKER,
-    ...positiveSettings(['workMicros', 'minCalls', 'sleepMicros', 'callsAtOnce', 'maxAttempts'], settings),
+    ...numericSettings(['workMicros', 'minCalls', 'sleepMicros', 'callsAtOnce', 'maxAttempts'], settings),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { Message } from 'capcheck/unstable/simulation';
 
-const MAX_REPLICAS = 64;
+export const MAX_REPLICAS = 64;
 
 /** A ballot number: ordered by round, and within a round by replica, so that no two replicas share one. */
 export type Ballot = number;

@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /**
  * Parameters of a node and its clients, by the names in the plan's settings. The protocol period is ringpop's; the
@@ -41,7 +41,6 @@ export const DEFAULT_CONFIG: Config = {
   requestTimeoutMicros: 6_000_000,
 };
 
-/** @throws RangeError for a missing setting or one that is not a positive integer */
 export function readConfig(settings: Settings): Config {
-  return positiveSettings(Object.keys(DEFAULT_CONFIG) as Exclude<keyof Config, 'isStandbySynchronous'>[], settings);
+  return numericSettings(Object.keys(DEFAULT_CONFIG) as Exclude<keyof Config, 'isStandbySynchronous'>[], settings);
 }

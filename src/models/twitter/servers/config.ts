@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /** Settings of the timelines. The field names are those of the plan's settings. */
 export interface Config {
@@ -16,7 +16,7 @@ export interface Config {
 }
 
 export function readConfig(settings: Settings): Config {
-  return positiveSettings(['timelineLength', 'celebrityFollowers', 'copyMicros', 'leaseMicros'], settings);
+  return numericSettings(['timelineLength', 'celebrityFollowers', 'copyMicros', 'leaseMicros'], settings);
 }
 
 /**
