@@ -1,4 +1,4 @@
-import { positiveSettings, type Random, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Random, type Settings } from 'capcheck/unstable/simulation';
 
 /** Partitions that users produce to and consume from. */
 export const ORDERS: readonly string[] = ['orders-0', 'orders-1', 'orders-2'];
@@ -32,7 +32,7 @@ export interface Config {
   /** Maximum wait of a fetch at the leader, and its timeout at the follower. */
   readonly fetchWaitMicros: number;
   readonly fetchTimeoutMicros: number;
-  /** Maximum number of records in the answer to a fetch. */
+  /** Maximum number of records in the answer to a fetch, unless half of the reader's backlog is more. */
   readonly fetchRecords: number;
   /** Interval at which the operating system writes the page cache to disk. */
   readonly writeBackMicros: number;
@@ -108,17 +108,12 @@ export function drawConfig(random: Random): Settings {
   return { ...DURATIONS, ...timeouts, fetchRecords, isCooperative, ...retained };
 }
 
-/** @throws RangeError for a missing number or one that is not a positive integer */
 export function readConfig(settings: Settings): Config {
-  const numbers = positiveSettings(Object.keys(DURATIONS) as (keyof typeof DURATIONS)[], settings);
-  const retainedRecords =
-    settings['retainedRecords'] === undefined
-      ? Infinity
-      : positiveSettings(['retainedRecords'], settings).retainedRecords;
+  const numbers = numericSettings(Object.keys(DURATIONS) as (keyof typeof DURATIONS)[], settings);
   return {
     ...numbers,
     acks: 'all',
-    retainedRecords,
+    retainedRecords: Number(settings['retainedRecords'] ?? Infinity),
     isCooperative: settings['isCooperative'] === true,
     isFailbackImmediate: settings['isFailbackImmediate'] === true,
   };

@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { numericSettings, type Settings } from 'capcheck/unstable/simulation';
 
 /** Settings of the timelines. The field names are those of the plan's settings. */
 export interface Config {
@@ -16,11 +16,11 @@ export interface Config {
 }
 
 export function readConfig(settings: Settings): Config {
-  return positiveSettings(['timelineLength', 'celebrityFollowers', 'copyMicros', 'leaseMicros'], settings);
+  return numericSettings(['timelineLength', 'celebrityFollowers', 'copyMicros', 'leaseMicros'], settings);
 }
 
 /**
- * The default worker id lease. It outlasts every partition; otherwise a server that is cut off could not accept tweets.
+ * The default worker id lease. A server that is cut off accepts tweets only until it expires.
  */
 export const LEASE_MICROS = 30_000_000;
 
