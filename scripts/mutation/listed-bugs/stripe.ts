@@ -107,10 +107,10 @@ export const STRIPE: readonly Bug[] = [
     wrong: 'return undefined;',
   },
   {
-    bug: 'the completer always polls at its idle interval',
+    bug: 'the completer sweeps only every half hour',
     file: 'stripe/servers/api-server.ts',
-    right: 'idleMicros > LONG_IDLE_MICROS',
-    wrong: 'true',
+    right: 'this.#sweepDue.wait(Infinity)',
+    wrong: 'this.host.sleep(1_800_000_000)',
   },
   {
     bug: 'the rate limit admits every request',

@@ -24,6 +24,9 @@ import { StockServer } from './servers/stock-server.ts';
 import { drawTopology, itemsOf, PHASES, requirePromisedLimits, smallWorkloads, SPARE, WORKLOAD } from './workload.ts';
 import { VARIANTS } from './variants.ts';
 
+/** An order may have to visit each counter of its item in turn, which takes three commits for each. */
+const MAX_SPREAD_SHARDS = 3;
+
 /** Reservations that never oversell: counters under fenced locks, in a replicated store. */
 export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
   name: 'inventory',
@@ -54,7 +57,12 @@ export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
     // The lock of a failed shop must expire in time for overdue reservations to be returned.
     lockLeaseMicros: [10_000, 1_000_000],
   },
-  supports: ({ topology }) => hasRoles(topology, [prefixRole('stock-'), prefixRole('shop-'), prefixRole(SPARE, 0)]),
+  supports({ topology, settings }) {
+    const isSpread = new Set(topology.servers.map(({ region }) => region)).size > 1;
+    if (isSpread && Number(settings['shards']) > MAX_SPREAD_SHARDS)
+      return `across regions, an order cannot gather units from more than ${MAX_SPREAD_SHARDS} shards before its timeout`;
+    return hasRoles(topology, [prefixRole('stock-'), prefixRole('shop-'), prefixRole(SPARE, 0)]);
+  },
   workload: WORKLOAD,
   smallWorkloads,
   build: buildInventory,

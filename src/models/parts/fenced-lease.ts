@@ -284,8 +284,7 @@ const FILE = 'lease';
 
 /** A record on a voter's disk. */
 type VoterRecord =
-  | { readonly type: 'lease-promise'; readonly token: number }
-  | ({ readonly type: 'lease-kept' } & StoredValue);
+  { readonly type: 'lease-promise'; readonly token: number } | ({ readonly type: 'lease-kept' } & StoredValue);
 
 /**
  * A voter of the group whose majority grants the lease. Like a Paxos acceptor, it promises tokens in ascending order

@@ -276,8 +276,7 @@ class Primary {
       if (!isOk) misses++;
       if (!isOk || this.#replicated < this.#log.wal.length) continue;
       this.#log.host.always(standby !== this.#log.host.name, 'a pair consists of two servers', () => ({ standby }));
-      const pair: Pair = { leader: this.#log.host.name, standby };
-      if (!(yield* this.#log.lease.store(this.token, pair)) || !this.#isCurrent) return false;
+      if (!(yield* this.#storePair(standby)) || !this.#isCurrent) return false;
       this.#isPaired = true;
       this.#countCommitted();
       if (!this.isOpen) {
@@ -287,6 +286,10 @@ class Primary {
       return true;
     }
     return false;
+  }
+
+  #storePair(standby: string): Task<boolean> {
+    return this.#log.lease.store(this.token, { leader: this.#log.host.name, standby } satisfies Pair);
   }
 
   /** Replicates new records to the standby until it stops answering. */
@@ -326,6 +329,8 @@ class Primary {
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);
       return false;
     }
+    // In a larger group the pair is a minority, which must not commit by itself for the rest of its lease.
+    if (this.#isPaired && options.members.length > 3 && !(yield* this.#storePair(standby))) return false;
     this.#replicated = Math.max(this.#replicated, reply.length);
     this.#sendFrom = this.#replicated;
     this.#countCommitted();

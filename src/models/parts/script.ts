@@ -16,6 +16,9 @@ export class Script {
   /** The operations of one of `clients` clients, counted from 0. */
   operationsOf(client: number, clients: number): readonly GeneratedOperation[] {
     const own = this.#steps.filter(({ actor }) => actor % clients === client).sort((a, b) => a.atMicros - b.atMicros);
-    return own.map(({ atMicros, operation }, i) => [...operation, { thinkMicros: atMicros - (own[i - 1]?.atMicros ?? 0) }]);
+    return own.map(({ atMicros, operation }, i) => [
+      ...operation,
+      { thinkMicros: atMicros - (own[i - 1]?.atMicros ?? 0) },
+    ]);
   }
 }

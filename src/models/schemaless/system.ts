@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import { drawAllButSpares, hasRoles, prefixRole, type Role, singleRole } from 'capcheck/unstable/parts';
 import {
   type DefinedSystem,
@@ -14,7 +13,7 @@ import { StorageServer } from './servers/storage-server.ts';
 import { TriggerRunner } from './servers/triggers.ts';
 import { Worker } from './servers/worker.ts';
 import { VARIANTS } from './variants.ts';
-import { drawTopology, PHASES, TRIGGERS, WORKLOAD } from './workload.ts';
+import { clustersOf, drawTopology, PHASES, TRIGGERS, WORKLOAD } from './workload.ts';
 
 /** Immutable cells over sharded databases, with buffered writes, triggers and indexes. */
 export const SCHEMALESS: DefinedSystem = defineSystem({
@@ -50,12 +49,6 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
     return new TripService({ host, workers });
   },
 });
-
-/** Names of the storage servers by cluster, leaders first. */
-function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
-  const storage = servers.filter(({ votes }) => votes).map(({ name }) => name);
-  return [...groupBy(storage, (name) => name.slice(0, -1)).values()];
-}
 
 /** A commit needs two servers of a cluster. */
 function rolesOf(topology: Topology): readonly Role[] {

@@ -1,3 +1,4 @@
+import { groupBy } from 'capcheck/unstable/checkers';
 import {
   buildTopology,
   type DrawnOperation,
@@ -41,6 +42,12 @@ export function drawTopology(random: Random): Topology {
   return buildTopology([...storage, ...workers, triggers], { homes: workers, clients: CLIENTS });
 }
 
+/** Names of the storage servers by cluster, leaders first. */
+export function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
+  const storage = servers.filter(({ votes }) => votes).map(({ name }) => name);
+  return [...groupBy(storage, (name) => name.slice(0, -1)).values()];
+}
+
 const SECOND_MICROS = 1_000_000;
 
 export const PHASES: Phases = phasesOf({
@@ -72,8 +79,10 @@ export const WORKLOAD: SystemWorkload = { name: 'cells', ...VOCABULARY, guarante
  * Draws operations on few trips by several clients, so that some write the same cell. Some return to old trips. Shards
  * move meanwhile, in some runs often enough to come back.
  */
-function generator(random: Random, { topology: { clients }, settings, paceMicros }: RunOutline): SystemGenerator {
+function generator(random: Random, { topology, settings, paceMicros }: RunOutline): SystemGenerator {
   const { shards } = numericSettings(['shards'], settings);
+  const { clients } = topology;
+  const clusters = clustersOf(topology).length;
   const written = new Set<string>();
   /** The highest ref key of each column. */
   const refs = new Map<string, number>();
@@ -99,7 +108,7 @@ function generator(random: Random, { topology: { clients }, settings, paceMicros
       [25, () => ['read-row', { row }]],
       [15, () => ['read-latest', { row, column }]],
       [8, () => ['find-cells', { driver: random.pick(DRIVERS) }]],
-      [moves * writing, () => ['move-shard', { shard: random.below(shards), to: random.below(CLUSTERS) }]],
+      [moves * writing, () => ['move-shard', { shard: random.below(shards), to: random.below(clusters) }]],
     ]);
     return [f, value, { thinkMicros: random.below(2 * paceMicros) }];
   };

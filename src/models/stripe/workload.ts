@@ -128,7 +128,9 @@ function drawFinal(
   for (const client of [4, 5]) script.add(client, 10_000, ['journal', null]);
   const each = Math.ceil(LATE_RETRIES / 3);
   const late = random.shuffle(certain).slice(0, LATE_RETRIES);
-  late.forEach((order, i) => script.add(i % 3, random.below(Math.floor(RETRY_WINDOW_MICROS / each)), ['charge', order]));
+  late.forEach((order, i) =>
+    script.add(i % 3, random.below(Math.floor(RETRY_WINDOW_MICROS / each)), ['charge', order]),
+  );
   const booked = { ...last, key: `order-${count + 1}` };
   const capture = { key: 'capture-late', order: booked.key, merchant: booked.merchant, amount: 1_000 };
   script.add(6, 0, ['authorize', booked]);

@@ -1,12 +1,5 @@
 import { Component, LeaderSession } from 'capcheck/unstable/parts';
-import {
-  type Future,
-  hashText,
-  type Host,
-  type Program,
-  type Request,
-  type Task,
-} from 'capcheck/unstable/simulation';
+import { type Future, hashText, type Host, type Program, type Request, type Task } from 'capcheck/unstable/simulation';
 import {
   FAILED_DECISION_MICROS,
   PING_MICROS,

@@ -103,8 +103,22 @@ export class Shard {
   }
 
   /** Appends events under the range id, and closes the shard unless that certainly succeeded. */
-  *#append(workflow: string, from: number, events: readonly WorkflowEvent[], nextWorkAt: AppendEvents['nextWorkAt']): Task<StoreReply['status'] | undefined> {
-    const message: AppendEvents = { kind: 'append-events', shard: this.number, range: this.#range, workflow, from, events, serial: ++this.#serial, nextWorkAt };
+  *#append(
+    workflow: string,
+    from: number,
+    events: readonly WorkflowEvent[],
+    nextWorkAt: AppendEvents['nextWorkAt'],
+  ): Task<StoreReply['status'] | undefined> {
+    const message: AppendEvents = {
+      kind: 'append-events',
+      shard: this.number,
+      range: this.#range,
+      workflow,
+      from,
+      events,
+      serial: ++this.#serial,
+      nextWorkAt,
+    };
     const reply = yield* this.owner.store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     // The next acquisition of the shard shows whether the events were written, because the new range id fences late
     // copies of the request.

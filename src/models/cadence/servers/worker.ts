@@ -57,8 +57,7 @@ export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: reado
     if (decisions.length > 0) this.host.observe('replayed', { workflow, run, decisions });
     // Without commands, the workflow is stuck and retried until its code is fixed.
     if (commands === undefined) this.host.send(assigner, { kind: 'fail-decision', workflow });
-    else
-      yield* this.#sendResult({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
+    else yield* this.#sendResult({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
   }
 
   protected codeOf([started]: readonly WorkflowEvent[]): WorkflowCode {

@@ -111,11 +111,7 @@ export const STREAM_TRY_MICROS = 800_000;
 export const STREAM_BATCH = 64;
 
 /** Options of a partition's log. */
-export function logOptions(
-  group: string,
-  members: readonly string[],
-  { leaseMicros }: StorageOptions,
-): LogOptions {
+export function logOptions(group: string, members: readonly string[], { leaseMicros }: StorageOptions): LogOptions {
   return {
     group,
     members,

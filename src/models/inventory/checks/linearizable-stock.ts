@@ -4,6 +4,7 @@ import {
   fieldsOf,
   type Guarantee,
   History,
+  type Invocation,
   type Operation,
   type Part,
   type Sentence,
@@ -39,12 +40,24 @@ interface Placed {
 export function checkLinearizableStock(history: History): Verdict {
   const read = history.view(readStockHistory);
   const names = ['reserve', 'confirm', 'cancel', 'stock'];
+  const listed = new Set(
+    read.readings.flatMap(({ reading }) => [...reading.reserved, ...reading.sold].map(([name]) => name)),
+  );
+  const bookings = [...read.bookings.values()];
+  const needless = new Set(
+    bookings
+      .flatMap((booking) => needlessRequests(booking, listed))
+      .flatMap(({ invoke, completion }) => [invoke, completion]),
+  );
   const clients = history.operations
+    .filter((operation) => !needless.has(operation))
     .filter(({ f, process }) => names.includes(f) && typeof process === 'number')
     .map((operation): Placed => ({ at: operation.index, operation: keyed(operation, read) }));
   const lastClient = clients.reduce((max, { operation }) => Math.max(max, Number(operation.process)), 0);
   let process = lastClient;
-  const ends = [...read.bookings.values()].flatMap((booking) => placeExpiry(history, booking, ++process));
+  const ends = bookings
+    .filter((booking) => isObserved(booking, listed))
+    .flatMap((booking) => placeExpiry(history, booking, ++process));
   const placed = [...clients, ...ends].toSorted((a, b) => a.at - b.at).map(({ operation }) => operation);
   const verdict = checkLinearizability(new History(placed, { approximateTime: true }), {
     spec: stockedItem,
@@ -59,6 +72,33 @@ export function checkLinearizableStock(history: History): Verdict {
     ...(anomaly.steps && { steps: anomaly.steps.map((step) => withoutClient(step, lastClient)) }),
   });
   return { ...verdict, anomalies: [reword(first), ...others.map(reword)] };
+}
+
+/** Whether any reply or report shows that a reservation existed. `listed` has those in stock reads. */
+function isObserved(
+  { reservation, attempts, confirms, cancels, expiries }: Booking,
+  listed: ReadonlySet<string>,
+): boolean {
+  return (
+    listed.has(reservation) ||
+    expiries.length > 0 ||
+    [...attempts, ...confirms, ...cancels].some(({ outcome }) => outcome === 'ok')
+  );
+}
+
+/**
+ * The requests of unknown outcome that no valid order needs. Each would double the search. A reservation that was never
+ * observed can only take units from others, and one that has certainly ended cannot also have ended in another way.
+ */
+function needlessRequests(booking: Booking, listed: ReadonlySet<string>): readonly Invocation[] {
+  const ends = [...booking.confirms, ...booking.cancels];
+  const isUnknown = ({ outcome }: Invocation): boolean => outcome === 'info';
+  if (!isObserved(booking, listed)) return [...booking.attempts, ...ends].filter(isUnknown);
+  if (booking.expiries.length > 0) return ends.filter(isUnknown);
+  const nameOf = ({ invoke }: Invocation): string =>
+    `${invoke.f} ${String(fieldsOf(invoke, '{ request, … }')['request'])}`;
+  const succeeded = ends.filter(({ outcome }) => outcome === 'ok').map(nameOf);
+  return ends.filter((end) => isUnknown(end) && succeeded.length > 0 && !succeeded.includes(nameOf(end)));
 }
 
 /** Expiries have process numbers above those of clients, which would otherwise be shown as a client's name. */

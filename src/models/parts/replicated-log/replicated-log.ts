@@ -282,7 +282,11 @@ export class ReplicatedLog {
     this.#learn(message.ballot, message.chosenUpTo, leader);
     if (message.ballot < promised) return { isOk: false, promised };
     // A replica that lacks a command, or has a later one, still needs a leader.
-    if (message.quiesces && this.chosenUpTo === message.chosenUpTo && !this.acceptor.hasAcceptedFrom(this.chosenUpTo, message.ballot))
+    if (
+      message.quiesces &&
+      this.chosenUpTo === message.chosenUpTo &&
+      !this.acceptor.hasAcceptedFrom(this.chosenUpTo, message.ballot)
+    )
       this.quiescence.enter(this.options.nextWorkAt?.() ?? 0);
     return { isOk: true };
   }

@@ -126,8 +126,7 @@ export class Election extends Component<ElectionContext> {
     if (!this.#isComplete(end)) return;
     const term = ++this.#highest;
     const contacts = this.#contacts;
-    // A commit needs two servers, so all but one include one of them. Two servers need both, or each could lead.
-    const need = Math.max(this.others.length - 1, Math.min(this.others.length, 1));
+    const need = (this.others.length + 1) >> 1;
     const isGranted = (reply: VoteReply): boolean => reply.isGranted;
     const vote: Vote = { kind: 'vote', term, end };
     const votes = yield* this.host.quorum(this.others, vote, need, REPLICATION_TRY_MICROS, isGranted);

@@ -13,8 +13,8 @@ interface Follower {
 
 /**
  * Semi-synchronous replication during one term of a leader: a record is committed once it is on the disks of the leader
- * and one follower; the others receive it later. Only durable records are sent, so a leader can continue its term after
- * a restart.
+ * and enough followers for a majority; the others receive it later. Only durable records are sent, so a leader can
+ * continue its term after a restart.
  */
 export class Replication {
   readonly log: ClusterLog;
@@ -86,8 +86,7 @@ export class Replication {
    * term (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, figure 8).
    */
   get committed(): number {
-    let length = this.#followers.size === 0 ? this.log.durable : 0;
-    for (const follower of this.#followers.values()) length = Math.max(length, follower.length);
+    const length = this.#followers.size === 0 ? this.log.durable : this.#reachedByMajority('length');
     return length < this.#opening ? 0 : length;
   }
 
@@ -103,17 +102,23 @@ export class Replication {
     yield* this.until(() => this.committed >= length);
   }
 
-  /** Returns once a follower has accepted this term again, which shows that no other server has been promoted. */
+  /** Returns once a majority has accepted this term again, which shows that no other server has been promoted. */
   *confirm(): Task<void> {
     if (this.#followers.size === 0) return;
     const round = ++this.#round;
     this.log.progress.notify();
-    yield* this.until(() => [...this.#followers.values()].some((follower) => follower.round >= round));
+    yield* this.until(() => this.#reachedByMajority('round') >= round);
   }
 
   /** Waits for a condition on the progress of replication, for the timeout, or for the end of the term. */
   *until(isMet: () => boolean, timeoutMicros: number = Infinity): Task<void> {
     if (!isMet()) yield* this.log.progress.waitFor(() => this.#isOver || isMet(), timeoutMicros);
+  }
+
+  /** The highest value that enough followers have reached to form a majority with this server. */
+  #reachedByMajority(field: keyof Follower): number {
+    const values = Array.from(this.#followers.values(), (follower) => follower[field]);
+    return values.sort((a, b) => a - b)[values.length >> 1]!;
   }
 
   *#feed(name: string, follower: Follower, onLaterTerm: (term: number) => void): Task<void> {

@@ -14,6 +14,8 @@ export const OPERATION_TIMEOUT_MICROS = 2_500_000;
 /** Time for a merge across regions, until every server knows of it. */
 const MERGE_MICROS = 1_500_000;
 const RETRY_MICROS = 20_000;
+/** Time in which a read gets past any minority of silent replicas. */
+const READ_FAILOVER_MICROS = 1_800_000;
 /**
  * Applications compute between their reads and the commit. Some take long, so that tablets move and leaders change
  * meanwhile.
@@ -151,8 +153,10 @@ export class SpannerClient implements Client {
     const keys = steps.map(([, key]) => key);
     const request: SnapshotRequest = { kind: 'snapshot', keys, at, stalenessMicros };
     const deadline = this.#deadline(operation);
-    for (const replica of this.#session.nearestFirst(this.#host.randomBelow(3))) {
-      const timeout = Math.min(900_000, deadline - this.#host.now());
+    const replicas = this.#session.nearestFirst(this.#host.randomBelow(3));
+    const tryMicros = Math.floor(READ_FAILOVER_MICROS / Math.max(2, (replicas.length - 1) >> 1));
+    for (const replica of replicas) {
+      const timeout = Math.min(tryMicros, deadline - this.#host.now());
       if (timeout <= 0) break;
       const reply = yield* this.#host.call(replica, request, timeout);
       if (reply?.status !== 'ok') continue;

@@ -2,7 +2,15 @@ import { Component, TokenBucket } from 'capcheck/unstable/parts';
 import { Condition, type Host, type Program, type Request, type Task } from 'capcheck/unstable/simulation';
 import { SWEEP_DELAY_MICROS } from './config.ts';
 import { DatabaseSession } from './database-session.ts';
-import type { ApiReply, ApiRequest, Cancel, PostPayment, PostTransaction, StripeMessage, SweepDue } from './messages.ts';
+import type {
+  ApiReply,
+  ApiRequest,
+  Cancel,
+  PostPayment,
+  PostTransaction,
+  StripeMessage,
+  SweepDue,
+} from './messages.ts';
 import { PaymentFlow } from './payment-flow.ts';
 import type { Transact } from './procedures.ts';
 

@@ -15,8 +15,18 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
   #transactions: TransactionManager | undefined = undefined;
   #relay: OutboxRelay<ChargeEvent> | undefined = undefined;
 
-  constructor(host: Host<Deliver | SweepDue | PrimaryBackupMessage>, members: readonly string[], completers: readonly string[], config: Config) {
-    super(host, { group: 'database', members, isStandbySynchronous: config.isStandbySynchronous, clockMarginMicros: CLOCK_MARGIN_MICROS });
+  constructor(
+    host: Host<Deliver | SweepDue | PrimaryBackupMessage>,
+    members: readonly string[],
+    completers: readonly string[],
+    config: Config,
+  ) {
+    super(host, {
+      group: 'database',
+      members,
+      isStandbySynchronous: config.isStandbySynchronous,
+      clockMarginMicros: CLOCK_MARGIN_MICROS,
+    });
     this.#host = host;
     this.#completers = completers;
     this.config = config;

@@ -1,7 +1,6 @@
 import { RelayLog } from 'capcheck/unstable/parts';
 import type { Task } from 'capcheck/unstable/simulation';
 
-
 /**
  * A queue on disk with ordered at-least-once delivery. An item is removed only after the receiver acknowledged it. The
  * cursor is not synced, so some items are delivered again after a power loss.

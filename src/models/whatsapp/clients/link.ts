@@ -18,7 +18,6 @@ interface OpenLink {
   readonly connection: number;
 }
 
-
 export interface LinkContext {
   readonly host: Host<WhatsappMessage>;
   /** In the order of connection attempts. */

@@ -1,11 +1,6 @@
 import { Component } from 'capcheck/unstable/parts';
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
-import {
-  DELIVER_TRY_MICROS,
-  DELIVERY_WINDOW,
-  NOTIFY_EVERY_MICROS,
-  PUSH_GATEWAY,
-} from './config.ts';
+import { DELIVER_TRY_MICROS, DELIVERY_WINDOW, NOTIFY_EVERY_MICROS, PUSH_GATEWAY } from './config.ts';
 import { FlowControl } from './flow-control.ts';
 import { type DeliverReply, type Item, type Notify, rowIdOf, type WhatsappMessage } from './messages.ts';
 

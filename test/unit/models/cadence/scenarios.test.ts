@@ -2,12 +2,7 @@ import { expect, test } from 'vitest';
 import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
 import type { Run } from '../../../../src/definition/run.ts';
 import type { History } from '../../../../src/history/history.ts';
-import {
-  DAY_MICROS,
-  HOUR_MICROS,
-  MINUTE_MICROS,
-  PROVIDER,
-} from '../../../../src/models/cadence/servers/config.ts';
+import { DAY_MICROS, HOUR_MICROS, MINUTE_MICROS, PROVIDER } from '../../../../src/models/cadence/servers/config.ts';
 import type { WorkflowEvent } from '../../../../src/models/cadence/servers/messages.ts';
 import { CADENCE } from '../../../../src/models/cadence/system.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';

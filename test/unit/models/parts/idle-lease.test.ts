@@ -24,7 +24,14 @@ function idleGroup(faults: readonly Fault[] = []) {
       deposed: () => undefined,
       nextWorkAt: () => CLOCK_START_MICROS + TIMER_MICROS,
     };
-    const lease = new FencedLease({ host, group: 'g', members: NAMES, lengthMicros: SECOND, marginMicros: 10_000, owner });
+    const lease = new FencedLease({
+      host,
+      group: 'g',
+      members: NAMES,
+      lengthMicros: SECOND,
+      marginMicros: 10_000,
+      owner,
+    });
     leases.set(host.name, lease);
     lease.start();
   };

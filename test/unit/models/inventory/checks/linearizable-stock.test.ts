@@ -80,3 +80,25 @@ test('an expiry is not attributed to a client', () => {
     'after the expiry of r1 the state can only be (r1: 2 expired)',
   );
 });
+
+test('many requests of unknown outcome that left no trace neither exhaust the search nor hide a stale read', () => {
+  const recording = made();
+  for (let i = 10; i < 50; i++) {
+    recording.invoke(i, 'reserve', reserve(`r${i}`)).complete(i, 'info', reserve(`r${i}`));
+    recording.invoke(100 + i, 'cancel', ending(`r${i}`)).complete(100 + i, 'info', ending(`r${i}`));
+  }
+  expect(
+    checked(
+      recording.perform(
+        1,
+        'stock',
+        ITEM,
+        level([
+          ['r1', 2],
+          ['r10', 2],
+        ]),
+      ),
+    ),
+  ).toBe('holds');
+  expect(checked(recording.perform(1, 'stock', ITEM, level([])))).toBe('violated non-linearizable');
+});

@@ -7,7 +7,10 @@ const TIMER_MICROS = 500 * SECOND;
 
 /** A cluster whose leader proposed once, and has nothing to do until a timer is due. */
 function idleCluster(): { cluster: LogCluster; leader: string } {
-  const cluster = new LogCluster({ thinkMicros: 1_000_000 * SECOND, nextWorkAt: () => CLOCK_START_MICROS + TIMER_MICROS });
+  const cluster = new LogCluster({
+    thinkMicros: 1_000_000 * SECOND,
+    nextWorkAt: () => CLOCK_START_MICROS + TIMER_MICROS,
+  });
   cluster.runUntil(10 * SECOND);
   expect(cluster.acknowledged.size).toBeGreaterThan(0);
   return { cluster, leader: cluster.leaders()[0]! };
