@@ -23,17 +23,19 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   variants: VARIANTS,
   phases: PHASES,
   upgrade: { by: 'restart', canRollBack: true },
-  faultTargets(kind, { servers }) {
-    const isOfStorage = isDiskDamage(kind) || kind === 'rolling-upgrade';
-    return servers.filter(({ votes }) => votes || !isOfStorage).map(({ name }) => name);
+  faultTargets(kind, topology) {
+    // A cluster of one server has no other copy of its disk.
+    if (isDiskDamage(kind)) return clustersOf(topology).flatMap((members) => (members.length > 1 ? members : []));
+    return topology.servers.filter(({ votes }) => votes || kind !== 'rolling-upgrade').map(({ name }) => name);
   },
-  drawCore: (random, topology) => drawAllButSpares(random, topology, rolesOf(topology)),
+  // A cluster of two has no majority without both.
+  drawCore: (random, topology) => drawAllButSpares(random, topology, rolesOf(topology, 2)),
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),
   settingRanges: { shards: [1, 4_096] },
   supports({ topology }) {
     if (clustersOf(topology).length < 2) return 'it needs two clusters, since each write is buffered in another one';
-    return hasRoles(topology, rolesOf(topology));
+    return hasRoles(topology, [...rolesOf(topology, 1), { ...singleRole(TRIGGERS), min: 0 }]);
   },
   workload: WORKLOAD,
   server(host, { topology, settings }) {
@@ -50,8 +52,7 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   },
 });
 
-/** A commit needs two servers of a cluster. */
-function rolesOf(topology: Topology): readonly Role[] {
-  const clusters = clustersOf(topology).map(([first = '']) => prefixRole(first.slice(0, -1), 2));
-  return [prefixRole('worker'), ...clusters, singleRole(TRIGGERS)];
+function rolesOf(topology: Topology, minReplicas: number): readonly Role[] {
+  const clusters = clustersOf(topology).map(([first = '']) => prefixRole(first.slice(0, -1), minReplicas));
+  return [prefixRole('worker'), ...clusters];
 }

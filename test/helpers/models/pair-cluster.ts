@@ -11,13 +11,14 @@ import type { LogRecord } from '../../../src/models/parts/write-ahead-log.ts';
 
 interface PairClusterOptions {
   readonly seed?: number;
+  readonly servers?: number;
   readonly faults?: readonly Fault[];
   readonly isStandbySynchronous?: boolean;
 }
 
 const LEASE_MICROS = 600_000;
 
-/** Servers s1, s2 and s3 with a primary-backup log. The primary writes unique records sequentially. */
+/** Servers s1, s2 and so on with a primary-backup log. The primary writes unique records sequentially. */
 export class PairCluster {
   readonly simulation: Simulation;
   readonly nemesis: Nemesis;
@@ -32,10 +33,10 @@ export class PairCluster {
   readonly #isStandbySynchronous: boolean;
   #lines = 0;
 
-  constructor({ seed = 1, faults = [], isStandbySynchronous = true }: PairClusterOptions = {}) {
+  constructor({ seed = 1, servers: count = 3, faults = [], isStandbySynchronous = true }: PairClusterOptions = {}) {
     this.#isStandbySynchronous = isStandbySynchronous;
     this.simulation = new Simulation(seed);
-    const { servers } = topologyOf(3);
+    const { servers } = topologyOf(count);
     this.names = servers.map(({ name }) => name);
     for (const { name, votes: _, ...place } of servers)
       this.simulation.addNode(name, place, 'server', (host) => this.#programOn(host));

@@ -21,14 +21,13 @@ const PLAN = drawPlan({
 
 type Step = readonly [thinkMicros: number, f: string, value: object];
 
-/** Runs the steps of one workflow in sequence, while servers may crash for this many days. */
+/** Runs the steps of one workflow in sequence, within a fault phase of this many days. */
 function run(workflow: string, days: number, steps: readonly Step[], faults: readonly Fault[] = []): Run {
-  const healMicros = days * DAY_MICROS;
-  const phases = { healMicros, quietMicros: healMicros, finalMicros: healMicros, endMicros: healMicros + DAY_MICROS };
   const operations = steps.map(([thinkMicros, f, value], id): PlannedOperation => {
-    return { id, client: 'c1', phase: 'final', thinkMicros, f, value: { workflow, ...value } };
+    // Operations with these ids have the usual timeout.
+    return { id: 4 * id, client: 'c1', phase: 'chaos', thinkMicros, f, value: { workflow, ...value } };
   });
-  return simulate({ ...CADENCE, phases }, { ...PLAN, operations, faults });
+  return simulate(CADENCE, { ...PLAN, durationMicros: days * DAY_MICROS, operations, faults });
 }
 
 /** The events in the last read. */
@@ -46,7 +45,7 @@ test('a month of rides with a crash every six hours is one bill, and costs few e
   });
   const { history, events } = run(
     'month',
-    32,
+    33,
     [
       [0, 'start-workflow', { workflowType: 'pass', input: { rider: 'ann' } }],
       ...Array.from({ length: 29 }, (_, day): Step => [
@@ -71,7 +70,7 @@ test('a month of rides with a crash every six hours is one bill, and costs few e
 test('a rider who cancels before the driver arrives does not pay; one who cancels a pass does', () => {
   const cancelled = (workflowType: string): readonly WorkflowEvent[] =>
     eventsOf(
-      run(workflowType, 0, [
+      run(workflowType, 1, [
         [0, 'start-workflow', { workflowType, input: { rider: 'ann' } }],
         [MINUTE_MICROS, 'cancel-workflow', { request: 'enough' }],
         [MINUTE_MICROS, 'read-history', {}],

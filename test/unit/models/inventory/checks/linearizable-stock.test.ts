@@ -81,7 +81,7 @@ test('an expiry is not attributed to a client', () => {
   );
 });
 
-test('many requests of unknown outcome that left no trace neither exhaust the search nor hide a stale read', () => {
+test('many requests of unknown outcome that left no trace neither exhaust the search nor hide a sale without a confirmation', () => {
   const recording = made();
   for (let i = 10; i < 50; i++) {
     recording.invoke(i, 'reserve', reserve(`r${i}`)).complete(i, 'info', reserve(`r${i}`));
@@ -100,5 +100,5 @@ test('many requests of unknown outcome that left no trace neither exhaust the se
       ),
     ),
   ).toBe('holds');
-  expect(checked(recording.perform(1, 'stock', ITEM, level([])))).toBe('violated non-linearizable');
+  expect(checked(recording.perform(1, 'stock', ITEM, level([], [['r11', 2]])))).toBe('violated non-linearizable');
 });
