@@ -93,6 +93,20 @@ describe('total-availability', () => {
     expect(summaryOf(TOTAL_AVAILABILITY.check(recording.history()))).toBe(row.expected);
   });
 
+  test.each([
+    { f: 'put', targets: ['s1', 's2', 's3'], millis: 5600, expected: 'vacuous' },
+    { f: 'put', targets: ['s1', 's2', 's3'], millis: 2900, expected: 'violated unanswered' },
+    { f: 'put', targets: ['s1', 's2'], millis: 5600, expected: 'violated unanswered' },
+    { f: 'get', targets: ['s1', 's2', 's3'], millis: 5600, expected: 'violated unanswered' },
+  ])('a $f of 6 s, with stalled disks on $targets for $millis ms: $expected', ({ f, targets, millis, expected }) => {
+    const recording = new Recording().start('stalled-disk', 1, { targets }).invoke(0, f, ['x', 1]).wait(millis);
+    recording
+      .stop('stalled-disk', 1)
+      .wait(6000 - millis)
+      .complete(0, 'info');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(recording.history()))).toBe(expected);
+  });
+
   test('an operation that never ends is excused only by a clog that never ends', () => {
     const recording = new Recording().invoke(0, 'put', ['x', 1]).start('clog', 1, { targets: ['s1', 's2', 's3'] });
     expect(summaryOf(TOTAL_AVAILABILITY.check(recording.wait(5000).history()))).toBe('vacuous');
