@@ -29,7 +29,9 @@ interface LeadershipInterval {
 /**
  * Checks that a group has at most one leader at a time: the lease intervals of different holders (a server under a
  * ballot) never overlap (Corbett et al., Spanner, OSDI 2012, section 4.1.1). A released lease ends at its release.
- * Answers that name their lease and their time (`underLease`) must name a claimed one, and precede its end. O(n log n).
+ * Answers that name their lease and their time (`underLease`) must name a claimed one, and precede its end.
+ * Servers whose clocks agree only in their rates add a reading `now` to each claim, which is then compared by the time of
+ * the history. O(n log n).
  */
 export function checkLeaseDisjointness(history: History): Verdict {
   const claims = history.view(readLeaseClaims);
@@ -58,7 +60,8 @@ export function checkLeaseDisjointness(history: History): Verdict {
 function mergeClaims(claims: readonly LeaseClaim[]): ReadonlyMap<string, readonly LeadershipInterval[]> {
   const groups = new Map<string, LeadershipInterval[]>();
   for (const claim of claims) {
-    const { group, holder, from, until, isReleased } = claim;
+    const { group, holder, clockOffset, isReleased } = claim;
+    const [from, until] = [claim.from - clockOffset, claim.until - clockOffset];
     const intervals = groups.get(group) ?? [];
     groups.set(group, intervals);
     const current = intervals.findLast((interval) => interval.holder === holder);
@@ -160,6 +163,8 @@ interface LeaseClaim {
   readonly lease: string;
   readonly from: number;
   readonly until: number;
+  /** How far the server's clock is ahead of the history's, if the claim has a reading `now`; otherwise 0. */
+  readonly clockOffset: number;
   readonly isReleased: boolean;
   /** Index in the history. */
   readonly index: number;
@@ -168,8 +173,13 @@ interface LeaseClaim {
 /** All claims, in history order. */
 function readLeaseClaims(history: History): readonly LeaseClaim[] {
   return history.observations('lease').map((claim) => {
-    const { group, ballot, from, until, released } = fieldsOf(claim, SHAPE);
-    if (typeof group !== 'string' || typeof from !== 'number' || typeof until !== 'number')
+    const { group, ballot, from, until, now, released } = fieldsOf(claim, SHAPE);
+    if (
+      typeof group !== 'string' ||
+      typeof from !== 'number' ||
+      typeof until !== 'number' ||
+      typeof (now ?? 0) !== 'number'
+    )
       throw new HistoryError(`invalid lease ${show(claim.value)}; expected ${SHAPE}`, { operation: claim.index });
     const under = ` under ballot ${stringifyJson(ballot)}`;
     const [holder, lease] = [claim.process + under, group + under];
@@ -181,6 +191,7 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
       lease,
       from,
       until,
+      clockOffset: typeof now === 'number' ? now - Math.floor(claim.time / 1000) : 0,
       isReleased: released === true,
       index: claim.index,
     };

@@ -268,7 +268,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
   }
 
   #claim(from: number): object {
-    return { group: this.group, ballot: this.#token, from, until: this.#until };
+    return { group: this.group, ballot: this.#token, from, until: this.#until, now: this.host.now() };
   }
 
   get #majority(): number {

@@ -10,7 +10,7 @@ import {
   type Units,
 } from 'capcheck/unstable/checkers';
 
-/** `{ group, ballot, from, until, released? }`, as recorded by the replicated log and the fenced lease. */
+/** `{ group, ballot, from, until, now?, released? }`, as recorded by the replicated log and the fenced lease. */
 export const LEASE: ObservationDeclaration = {
   describe({ group, ballot, from, until, released }: Fields) {
     const interval = `from ${stampText(Number(from))} to ${stampText(Number(until))}`;

@@ -90,3 +90,16 @@ describe('lease-disjointness', () => {
     );
   });
 });
+
+test.each([
+  ['holds', 1_100, -500_000],
+  ['violated overlapping-leases', 900, 500_000],
+])(
+  'claims with a clock reading are compared by true time: %s after %d ms with an offset of %d µs',
+  (summary, millis, offset) => {
+    const lease = (ballot: number, now: number) => ({ group: 'g', ballot, from: now, until: now + 1_000_000, now });
+    const recording = new Recording().observe('s1', 'lease', lease(1, 0)).wait(millis);
+    recording.observe('s2', 'lease', lease(2, millis * 1_000 + offset));
+    expect(summaryOf(checkLeaseDisjointness(recording.history()))).toBe(summary);
+  },
+);
