@@ -27,7 +27,7 @@ export const CADENCE: readonly Bug[] = [
     bug: 'a timer of an earlier run fires in the next run',
     set: 'recovery',
     file: 'cadence/servers/shard.ts',
-    right: ' || execution.run !== run',
+    right: ' && execution.run === run',
     wrong: '',
   },
   {

@@ -24,7 +24,7 @@ export const WHATSAPP: readonly Bug[] = [
   {
     bug: 'a push notification is sent only once',
     file: 'whatsapp/servers/delivery.ts',
-    right: 'while (this.isNeeded(user))',
+    right: 'while (this.isNeeded(user) && !this.absent.has(user))',
     wrong: 'while (false)',
   },
   {
@@ -55,8 +55,8 @@ export const WHATSAPP: readonly Bug[] = [
   {
     bug: 'the pair of servers is not recorded',
     file: 'parts/primary-backup-log.ts',
-    right: 'yield* this.#log.lease.store(this.token, pair)',
-    wrong: 'true',
+    right: '!(yield* this.#storePair(standby)) || ',
+    wrong: '',
   },
   {
     bug: 'a shard is not notified that a session has ended',

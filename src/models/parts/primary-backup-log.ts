@@ -1,5 +1,6 @@
 import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/unstable/simulation';
-import { FencedLease, type StoredValue, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
+import { FencedLease, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
+import type { StoredValue } from './lease-voter.ts';
 import { type LogRecord, sharedLength, type TokenEnd, WriteAheadLog } from './write-ahead-log.ts';
 
 /** Primary → standby: records to write at `from`, if the record before it has `previousToken`. */

@@ -1,7 +1,7 @@
 import { OutboxRelay } from 'capcheck/unstable/parts';
 import type { Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { isFinal, Sdk, type SdkResult } from './clients/client.ts';
-import { BROKER, type Config, HOUR_MICROS, SDK_TRY_MICROS } from './servers/config.ts';
+import { BROKER, type Config, HOUR_MICROS, SDK_TRY_MICROS, TOKEN_MICROS } from './servers/config.ts';
 import { DatabaseServer } from './servers/database-server.ts';
 import {
   type AttemptArgument,
@@ -228,6 +228,12 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
       class extends Keys {
         override *sweep(): Task<Sweep> {
           return { ...(yield* super.sweep()), unknown: [] };
+        }
+      },
+      class extends DatabaseServer {
+        protected override dueAt(row: KeyRow): number {
+          const isUnknown = row.point === 'started' && this.log.host.now() > row.issuedAt + TOKEN_MICROS;
+          return isUnknown ? Infinity : super.dueAt(row);
         }
       },
     ],

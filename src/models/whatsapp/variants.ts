@@ -2,7 +2,7 @@ import type { Request, Task, VariantDefinition } from 'capcheck/unstable/simulat
 import { Device } from './clients/device.ts';
 import { Screen } from './clients/screen.ts';
 import { ChatServer } from './servers/chat-server.ts';
-import { type Config, PUSH_GATEWAY, WAKE_TRY_MICROS } from './servers/config.ts';
+import { type Config, PUSH_GATEWAY } from './servers/config.ts';
 import { Delivery, type Inbox } from './servers/delivery.ts';
 import type {
   Accept,
@@ -17,6 +17,9 @@ import type {
 } from './servers/messages.ts';
 import { Session } from './servers/session.ts';
 import { ShardServer } from './servers/shard-server.ts';
+
+/** Short enough that a batch for several users is queued before its sender times out. */
+const NOTIFY_TRY_MICROS = 100_000;
 
 /** For each shard server, the users that it found connected before it queued an item for them. */
 const FOUND = new WeakMap<ShardServer, Set<string>>();
@@ -93,11 +96,12 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
         protected override *enqueue(message: Accept | Forward): Task<StoreReply> {
           const found = FOUND.get(this) ?? new Set();
           FOUND.set(this, found);
-          for (const { to } of message.kind === 'accept' ? [message.item] : message.items) {
+          const items = message.kind === 'accept' ? [message.item] : message.items;
+          for (const to of new Set(items.map((item) => item.to))) {
             found.delete(to);
             if (this.registry.attachmentOf(to) !== undefined) found.add(to);
             else if (this.isPrimary() && this.directory.shardOf(to) === this.shard)
-              yield* this.host.call(PUSH_GATEWAY, { kind: 'notify', user: to }, WAKE_TRY_MICROS);
+              yield* this.host.call(PUSH_GATEWAY, { kind: 'notify', user: to }, NOTIFY_TRY_MICROS);
           }
           return yield* super.enqueue(message);
         }

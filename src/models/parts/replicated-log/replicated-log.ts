@@ -1,5 +1,6 @@
 import { Condition, type Host, type Request, type Task } from 'capcheck/unstable/simulation';
 import { Acceptor, LeaseVotes } from './acceptor.ts';
+import { verifyBallot, verifyHeartbeat, verifySnapshot } from './invariants.ts';
 import { campaign, hasSupport, type Leadership } from './leadership.ts';
 import {
   type Accept,
@@ -19,7 +20,6 @@ import {
   type PreVote,
   type Reconfiguration,
   type Reconfigured,
-  replicaOf,
 } from './messages.ts';
 import { Quiescence } from '../quiescence.ts';
 import { type IntervalClock, waitUntilAfter } from '../true-time.ts';
@@ -200,16 +200,7 @@ export class ReplicatedLog {
   }
 
   protected install({ slot, state, configuration, barrier = NO_BALLOT }: LogSnapshot): void {
-    this.host.always(slot >= this.chosenUpTo, 'a snapshot never undoes applied commands', () => ({
-      slot,
-      chosenUpTo: this.chosenUpTo,
-    }));
-    this.host.always(barrier >= this.barrier, 'a snapshot includes every earlier barrier', () => ({ barrier, slot }));
-    this.host.always(
-      (configuration?.fromSlot ?? 0) >= this.#configuration.fromSlot,
-      'a snapshot includes every earlier reconfiguration',
-      () => ({ fromSlot: configuration?.fromSlot, ownFromSlot: this.#configuration.fromSlot, slot }),
-    );
+    verifySnapshot(this, { slot, configuration, barrier });
     this.barrier = barrier;
     this.#configuration = configuration ?? this.#configuration;
     this.owner.installSnapshot?.(state);
@@ -271,11 +262,7 @@ export class ReplicatedLog {
   /** Votes on a heartbeat, which may be that of this replica's own leadership. */
   answerHeartbeat(message: Heartbeat, leader: string): AcceptReply {
     const { promised } = this.acceptor;
-    this.host.always(
-      message.chosenUpTo <= message.closedBeforeSlot,
-      'a leader reports only proposed slots as chosen',
-      () => ({ chosenUpTo: message.chosenUpTo, closedBeforeSlot: message.closedBeforeSlot }),
-    );
+    verifyHeartbeat(this, message);
     this.#hear(message.ballot, leader);
     if (message.closedTimestamp !== null)
       this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
@@ -292,11 +279,7 @@ export class ReplicatedLog {
   }
 
   #hear(ballot: Ballot, leader: string): void {
-    this.host.always(this.options.members[replicaOf(ballot)] === leader, 'no two replicas share a ballot', () => ({
-      members: this.options.members,
-      ballot,
-      leader,
-    }));
+    verifyBallot(this, ballot, leader);
     if (ballot < this.acceptor.promised) return;
     if (leader !== this.host.name) {
       this.stepDown();

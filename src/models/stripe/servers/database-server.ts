@@ -2,8 +2,9 @@ import { OutboxRelay, type PrimaryBackupMessage, ReplicatedRowStore, type RowWri
 import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation';
 import { BROKER, CLOCK_MARGIN_MICROS, type Config, DELIVERY_TRY_MICROS } from './config.ts';
 import { verifyTables } from './invariants.ts';
-import { Keys, nextSweepAt, OUTBOX } from './keys.ts';
+import { type KeyRow, KEYS, Keys, OUTBOX } from './keys.ts';
 import type { ChargeEvent, Deliver, SweepDue } from './messages.ts';
+import { type AuthorizationRow, AUTHORIZATIONS } from './payments.ts';
 import { levelOf, runProcedure, type Transact, type TransactReply } from './procedures.ts';
 import { TransactionManager, type TransactionResult } from './transactions.ts';
 
@@ -55,8 +56,17 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
     this.#host.spawn('remind completers', this.remindWhileDue(remind));
   }
 
+  /** The time from which a sweep finds work. */
   override nextWorkAt(): number {
-    return nextSweepAt(this.rows, this.config);
+    let next = Infinity;
+    for (const row of this.rows.rows<KeyRow>(KEYS)) next = Math.min(next, this.dueAt(row));
+    for (const { expiresAt } of this.rows.rows<AuthorizationRow>(AUTHORIZATIONS)) next = Math.min(next, expiresAt);
+    return next;
+  }
+
+  /** The time at which a key's payment has stalled, or the finished key is deleted. */
+  protected dueAt({ answer, lockedUntil, createdAt }: KeyRow): number {
+    return answer === null ? lockedUntil : createdAt + this.config.retentionMicros;
   }
 
   protected override closed(): void {

@@ -1,9 +1,9 @@
 import { canonicalText } from 'capcheck/unstable/checkers';
-import { Component, type RowStore } from 'capcheck/unstable/parts';
+import { Component } from 'capcheck/unstable/parts';
 import type { Task } from 'capcheck/unstable/simulation';
 import { CLOCK_MARGIN_MICROS, type Config, TOKEN_MICROS } from './config.ts';
 import type { ChargeEvent, PaymentAnswer, PaymentOrder, Statement, VoidOrder } from './messages.ts';
-import { type AuthorizationRow, AUTHORIZATIONS, openingEvent, type Payment, Payments } from './payments.ts';
+import { openingEvent, type Payment, Payments } from './payments.ts';
 import type { Transaction } from './transactions.ts';
 
 /** The row of an idempotency key: its payment, the current attempt, the end of its lease, and the last recovery point. */
@@ -72,15 +72,6 @@ export interface Sweep {
   readonly expired: readonly VoidOrder[];
   /** Number of keys past their retention. */
   readonly forgotten: number;
-}
-
-/** The time from which a sweep finds work; Infinity if it never will. */
-export function nextSweepAt(rows: RowStore, { retentionMicros }: Config): number {
-  let next = Infinity;
-  for (const { answer, lockedUntil, createdAt } of rows.rows<KeyRow>(KEYS))
-    next = Math.min(next, answer === null ? lockedUntil : createdAt + retentionMicros);
-  for (const { expiresAt } of rows.rows<AuthorizationRow>(AUTHORIZATIONS)) next = Math.min(next, expiresAt);
-  return next;
 }
 
 /** The stored procedures on idempotency keys, within one transaction that began at `now`. */

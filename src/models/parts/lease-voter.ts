@@ -1,0 +1,149 @@
+import type { Host, Task } from 'capcheck/unstable/simulation';
+
+/** A value that the voters store for the holder of a token. The newest one in a majority is valid. */
+export interface StoredValue {
+  readonly token: number;
+  /** Counts the values that one holder stored. */
+  readonly version: number;
+  readonly value: unknown;
+}
+
+export interface InquiryReply {
+  readonly isFree: boolean;
+  /** Remaining time of the lease that the voter has granted. */
+  readonly boundMicros: number;
+  readonly promised: number;
+}
+
+export type GrantReply =
+  { readonly isOk: true; readonly kept: StoredValue | undefined } | { readonly isOk: false; readonly promised: number };
+
+/** `promised` is the token of a later holder, or the requested one. */
+export interface VoterReply {
+  readonly isOk: boolean;
+  readonly promised: number;
+}
+
+const FILE = 'lease';
+
+/** A record on a voter's disk. */
+type VoterRecord =
+  { readonly type: 'lease-promise'; readonly token: number } | ({ readonly type: 'lease-kept' } & StoredValue);
+
+/**
+ * A voter of the group whose majority grants the lease. Like a Paxos acceptor, it promises tokens in ascending order
+ * and stores the latest value. It grants no lease while an earlier one may still be valid (Gray and Cheriton, "Leases",
+ * SOSP 1989).
+ */
+export class LeaseVoter {
+  /** The highest promised token. Messages with a lower one are refused. */
+  promised = 0;
+  holder: string | undefined = undefined;
+  /** The highest token whose promise is known to survive a loss of power. */
+  #synced = 0;
+  #kept: StoredValue | undefined = undefined;
+  #bindsUntil: number;
+  readonly #host: Host;
+  readonly #lengthMicros: number;
+  readonly #marginMicros: number;
+
+  /**
+   * @param lengthMicros duration of a lease; a restarted voter waits this long, because it does not remember its
+   * grants
+   * @param marginMicros maximum clock difference that can arise during a lease
+   */
+  constructor(host: Host, lengthMicros: number, marginMicros: number) {
+    this.#host = host;
+    this.#lengthMicros = lengthMicros;
+    this.#marginMicros = marginMicros;
+    this.#bindsUntil = host.restarts > 0 ? host.now() + lengthMicros + marginMicros : 0;
+    for (const record of host.read<VoterRecord>(FILE)) {
+      if (record.type === 'lease-promise') this.promised = Math.max(this.promised, record.token);
+      else this.#remember(record);
+    }
+  }
+
+  /** End of the granted lease, by this server's clock. */
+  get bindsUntil(): number {
+    return this.#bindsUntil;
+  }
+
+  isFreeFor(candidate: string): boolean {
+    return this.holder === candidate || this.#host.now() >= this.#bindsUntil;
+  }
+
+  inquire(candidate: string): InquiryReply {
+    const boundMicros = Math.max(0, this.#bindsUntil - this.#host.now());
+    return { isFree: this.isFreeFor(candidate), boundMicros, promised: this.promised };
+  }
+
+  *grant(token: number, candidate: string): Task<GrantReply> {
+    if (token <= this.promised || !this.isFreeFor(candidate)) return { isOk: false, promised: this.promised };
+    this.holder = candidate;
+    this.#bind();
+    yield* this.promise(token);
+    this.#bind();
+    this.#verify(token);
+    return { isOk: true, kept: this.#kept };
+  }
+
+  /** Durably rejects all lower tokens. Also waits for the disk if another request has only just made the same promise. */
+  *promise(token: number): Task<void> {
+    if (token <= this.#synced) return;
+    this.promised = Math.max(this.promised, token);
+    this.#append({ type: 'lease-promise', token });
+    yield* this.#host.sync(FILE);
+    this.#synced = Math.max(this.#synced, token);
+  }
+
+  /** Renews the lease. A voter that missed the grant joins the majority now. */
+  *renew(token: number, candidate: string): Task<VoterReply> {
+    const isLate = token > this.promised && this.isFreeFor(candidate);
+    if (token !== this.promised && !isLate) return { isOk: false, promised: this.promised };
+    this.holder = candidate;
+    this.#bind();
+    yield* this.promise(token);
+    this.#verify(token);
+    return { isOk: true, promised: token };
+  }
+
+  *store(kept: StoredValue): Task<VoterReply> {
+    if (kept.token < this.promised) return { isOk: false, promised: this.promised };
+    this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder', () => kept);
+    this.promised = kept.token;
+    this.#append({ type: 'lease-kept', ...kept });
+    this.#remember(kept);
+    yield* this.#host.sync(FILE);
+    return { isOk: true, promised: kept.token };
+  }
+
+  #append(record: VoterRecord): void {
+    this.#host.assertNextWriteDurable();
+    this.#host.append(FILE, record);
+  }
+
+  #verify(token: number): void {
+    this.#host.always(
+      token <= this.#synced && this.#synced <= this.promised,
+      'a vote is durable before it is sent',
+      () => ({ token, synced: this.#synced, promised: this.promised }),
+    );
+  }
+
+  #bind(): void {
+    this.#bindsUntil = Math.max(this.#bindsUntil, this.#host.now() + this.#lengthMicros + this.#marginMicros);
+  }
+
+  #remember({ token, version, value }: StoredValue): void {
+    this.promised = Math.max(this.promised, token);
+    if (isNewer({ token, version }, this.#kept)) this.#kept = { token, version, value };
+  }
+}
+
+/** Whether a value was stored later: under a higher token, or later under the same one. */
+export function isNewer(
+  { token, version }: Pick<StoredValue, 'token' | 'version'>,
+  than: StoredValue | undefined,
+): boolean {
+  return than === undefined || token > than.token || (token === than.token && version > than.version);
+}
