@@ -97,8 +97,8 @@ export const UNPLANNED: readonly (Bug & { readonly system: string })[] = [
     system: 'whatsapp',
     bug: 'a finished series of push notifications is never removed, so no new one starts',
     file: 'whatsapp/servers/delivery.ts',
-    right: 'this.#series.delete(user);',
-    wrong: 'series.frequent = 0;',
+    right: 'this.#hasNews.delete(user);',
+    wrong: 'this.#hasNews.set(user, false);',
   },
   {
     system: 'whatsapp',
@@ -231,8 +231,8 @@ export const UNPLANNED: readonly (Bug & { readonly system: string })[] = [
     system: 'cadence',
     bug: 'a shard stays open after an append with an unknown outcome',
     file: 'cadence/servers/shard.ts',
-    right: "if (reply?.status !== 'appended') {",
-    wrong: "if (reply?.status === 'fenced') {",
+    right: "if (reply?.status !== 'appended') this.close",
+    wrong: "if (reply?.status === 'fenced') this.close",
   },
   {
     system: 'twitter',

@@ -38,6 +38,8 @@ export class Mailboxes extends Component<{ host: Host; shard: string; directory:
       const taken = rows.get<number>(TAKEN, row) ?? 0;
       if (item.sequence <= taken) return false;
       this.host.always(item.sequence === taken + 1, 'forwarded messages arrive without gaps', () => ({ item, taken }));
+      // After a loss of data, the device would hold this message back, and have it redelivered forever.
+      if (item.sequence > taken + 1) return false;
       rows.put(TAKEN, row, item.sequence);
     }
     rows.put(inboxOf(item.to), rowIdOf(item), item);
