@@ -16,8 +16,8 @@ export const EVCACHE: readonly Bug[] = [
   {
     bug: 'the lifetime of entries is read in the wrong unit',
     file: 'evcache/servers/config.ts',
-    right: '    missingAnswers: Number(',
-    wrong: "    lifeMicros: 1_000 * Number(settings['lifeMicros']),\n    missingAnswers: Number(",
+    right: '    waitsForQuorum: settings',
+    wrong: "    lifeMicros: 1_000 * Number(settings['lifeMicros']),\n    waitsForQuorum: settings",
   },
   {
     bug: 'of two writes at the same time, each zone keeps the first to arrive',

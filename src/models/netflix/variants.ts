@@ -116,7 +116,8 @@ export const VARIANTS: readonly VariantDefinition[] = [
   {
     name: 'queues-everything',
     bug: 'A gateway has an unbounded queue instead of load shedding.',
-    anomaly: 'slow recovery: long after an overload, the gateway still serves requests whose devices have timed out',
+    anomaly:
+      'slow recovery or metastable failure: long after an overload, the gateway still serves requests whose devices have timed out',
     guarantee: 'goodput-recovery',
     preset: 'new-years-eve-2016',
     overrides: [

@@ -1,4 +1,4 @@
-import { Component, Mutex } from 'capcheck/unstable/parts';
+import { Component, Processor } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type Config, GATEWAY_TRY_MICROS, QUEUE_MICROS } from './config.ts';
 import type { GatewayRequest } from './messages.ts';
@@ -25,7 +25,7 @@ export function sheds(kind: GatewayRequest['kind'], queuedMicros: number): boole
  * Prioritized Load Shedding", 2020).
  */
 export class LoadShedder extends Component<{ host: Host; config: Config }> {
-  readonly #processor = new Mutex(this.host, 'the processor');
+  readonly #processor = new Processor(this.host);
   /** Number of admitted requests that have not been served yet. */
   #requests = 0;
 
@@ -47,9 +47,7 @@ export class LoadShedder extends Component<{ host: Host; config: Config }> {
       kind,
     }));
     this.#requests++;
-    yield* this.#processor.lock();
-    yield* this.host.sleep(this.config.workMicros);
-    this.#processor.unlock();
+    yield* this.#processor.work(this.config.workMicros);
     this.#requests--;
     return true;
   }

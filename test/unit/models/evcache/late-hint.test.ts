@@ -11,7 +11,7 @@ test('a hint for an older entry does not keep the newer one out of the copy for 
     ...{ system: 'evcache', variant: null, seed: 1, preset: 'none', outsideFaultModel: null },
     settings: { lifeMicros: 600_000_000, capacity: 1_000, missingAnswers: 0, waitsForQuorum: true },
     topology: {
-      servers: ['east-1', 'west-1', 'west-2'].map((name) => ({ name, votes: true, ...placeOf(name) })),
+      servers: ['east-1', 'east-2', 'west-1', 'west-2'].map((name) => ({ name, votes: true, ...placeOf(name) })),
       clients: [
         { name: 'c1', home: 'east-1', ...placeOf('east-1') },
         { name: 'c3', home: 'west-1', ...placeOf('west-1') },
@@ -23,6 +23,7 @@ test('a hint for an older entry does not keep the newer one out of the copy for 
       { ...put, id: 1, client: 'c3', value: ['launch', 2] },
     ],
     faults: [
+      { ...crash, id: 3, atMicros: 0, durationMicros: 5_000_000, targets: ['east-2'] },
       { ...crash, id: 1, atMicros: 800_000, targets: ['west-1'] },
       { ...crash, id: 2, atMicros: 805_000, targets: ['west-2'] },
     ],

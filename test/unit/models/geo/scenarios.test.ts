@@ -103,7 +103,7 @@ test('a driver is removed from the last acknowledged quarter, although a report 
   const simulation = start(locate('d1', 1, 37.78), lost, locate('d1', 3, 37.5), ['c1', SECOND, 'nearby', HERE]);
   simulation.kernel.runUntil(SECOND / 2);
   for (const server of [...WEST, ...OTHERS]) simulation.kernel.network.beginCut('c1', server);
-  simulation.kernel.runUntil(9.2 * SECOND);
+  simulation.kernel.runUntil(9.35 * SECOND);
   for (const server of [...WEST, ...OTHERS]) simulation.kernel.network.endCut('c1', server);
   simulation.kernel.runUntil(12 * SECOND);
   expect(completions(simulation).map(({ type }) => type)).toEqual(['ok', 'info', 'ok', 'ok']);

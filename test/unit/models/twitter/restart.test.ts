@@ -32,7 +32,7 @@ test('a timeline is complete after a restart, even if its user followed an autho
 });
 
 test('the read that rebuilds a timeline takes the time of a copy for each followed author, and the next one does not', () => {
-  const copyMicros = 100_000;
+  const copyMicros = 50_000;
   const authors = ['c3', 'c4', 'c5'];
   const operations = [...authors, null, null].map((author, id): PlannedOperation => {
     const [phase, f] = author === null ? (['final', 'timeline'] as const) : (['chaos', 'follow'] as const);

@@ -4,7 +4,7 @@ import { summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
 /** A server's name stands for a search there; `app` for a booking. */
-type Use = readonly [user: string, version: number];
+type Use = readonly [user: string, version: number | null];
 
 function check(before: readonly Use[], final: readonly Use[]): string {
   const recording = new Recording();
@@ -54,6 +54,8 @@ test.each<[readonly Use[], readonly Use[], string]>([
     [],
     'violated older-map',
   ],
+  [[['s1', null]], [['s2', 3]], 'holds'],
+  [[], [['s2', null]], 'violated outdated-map'],
   [[['app', 2]], [], 'violated malformed-map'],
   [[], [['s2', 2]], 'violated outdated-map'],
   [
