@@ -9,9 +9,9 @@ import { isAnswered } from './answers.ts';
 
 /**
  * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if at some
- * moment every server was down, paused or partitioned from its client, or if clogs delayed the messages of all other
- * servers for most of its duration. If only a core healed, a request of another client that the end of the run
- * interrupted is excused too, unless it had waited longer than all successful ones of its kind.
+ * moment every server was down, paused or partitioned from its client, or if for most of its duration all other servers
+ * were clogged or, for a write, had stalled disks. If only a core healed, a request of another client that the end of the
+ * run interrupted is excused too, unless it had waited longer than all successful ones of its kind.
  */
 export const TOTAL_AVAILABILITY: Guarantee = {
   name: 'total-availability',
@@ -36,26 +36,39 @@ export const AVAILABLE_READS: Guarantee = {
   ...availabilityOf(['read']),
 };
 
-function availabilityOf(accesses: readonly string[]): Required<Pick<Guarantee, 'check' | 'choice'>> {
+/** For a history, whether a request is outside the claim. */
+type Exemption = (history: History) => (request: Invocation) => boolean;
+
+/** Like `TOTAL_AVAILABILITY`, for a claim with a stated limit. Exempt requests count as excused. */
+export function totalAvailabilityExcept(promise: string, exemption: Exemption): Guarantee {
+  return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], exemption) };
+}
+
+function availabilityOf(
+  accesses: readonly string[],
+  exemption?: Exemption,
+): Required<Pick<Guarantee, 'check' | 'choice'>> {
   const covers: Covers = ({ access, requires }) => requires === 'any-server' && accesses.includes(access);
   return {
-    check: (history) => checkAvailability(history, covers),
+    check: (history) => checkAvailability(history, covers, exemption?.(history)),
     choice: { cap: 'AP', counter: 'duringPartitions', situation: 'during partitions', outcome: 'all answered', covers },
   };
 }
 
 type Covers = (declared: OperationClass) => boolean;
 
-function checkAvailability(history: History, covers: Covers): Verdict {
+function checkAvailability(history: History, covers: Covers, isExempt?: ReturnType<Exemption>): Verdict {
   const requests = history.invocations.filter((invocation) => {
     const isRejected = invocation.outcome === 'fail' && isAnswered(history, invocation);
     return covers(classOf(history, invocation)) && !isRejected;
   });
   const cluster = Cluster.of(history);
   if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
+  // No server may acknowledge a write that its stalled disk has not stored.
+  const isWrite = (request: Invocation): boolean => classOf(history, request).access === 'write';
   const reachable = withoutInterrupted(
     history,
-    requests.filter((request) => cluster.canReachAnyone(request)),
+    requests.filter((request) => cluster.canReachAnyone(request, isWrite(request)) && isExempt?.(request) !== true),
   );
   const states = reachable.map((request) => cluster.statesDuring(request));
   const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;

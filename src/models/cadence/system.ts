@@ -1,5 +1,5 @@
-import { storeFaultTargets } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem, isDiskDamage, positiveSettings } from 'capcheck/unstable/simulation';
+import { drawAllButSpares, hasRoles, prefixRole, singleRole, storeFaultTargets } from 'capcheck/unstable/parts';
+import { type DefinedSystem, defineSystem, isDiskDamage, numericSettings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { TripClient } from './clients/client.ts';
 import { FREE_MEALS_2019 } from './incidents/free-meals-2019.ts';
@@ -7,10 +7,13 @@ import { ORIGINAL } from './original.ts';
 import { PROVIDER } from './servers/config.ts';
 import { HistoryServer } from './servers/history-server.ts';
 import { PaymentProvider } from './servers/provider.ts';
-import { storeServer } from './servers/store-server.ts';
+import { StoreServer } from './servers/store-server.ts';
 import { Worker } from './servers/worker.ts';
 import { VARIANTS } from './variants.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
+
+/** A commit needs two servers of the store: a primary and a standby. */
+const ROLES = [prefixRole('store', 2), prefixRole('host'), prefixRole('worker'), singleRole(PROVIDER)];
 
 /** Durable workflows: event histories in shards under range ids, deterministic replay, activities, timers and signals. */
 export const CADENCE: DefinedSystem = defineSystem({
@@ -23,21 +26,24 @@ export const CADENCE: DefinedSystem = defineSystem({
   incidents: [FREE_MEALS_2019],
   phases: PHASES,
   faultTargets: (kind, topology) => storeFaultTargets(kind, topology, isDiskDamage(kind)),
-  /** All servers except one of each tier. */
-  drawCore(random, { servers }) {
-    const names = servers.map(({ name }) => name);
-    const lost = ['store', 'host', 'worker'].map((tier) => random.pick(named(tier, names)));
-    return names.filter((name) => !lost.includes(name));
-  },
+  drawCore: (random, topology) => drawAllButSpares(random, topology, ROLES),
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([2, 6]) }),
+  settingRanges: { shards: [1, 16_384] },
+  supports: ({ topology }) => hasRoles(topology, ROLES),
   workload: WORKLOAD,
   server(host, { servers, settings }) {
     const [hosts, stores] = [named('host', servers), named('store', servers)];
-    if (stores.includes(host.name)) return storeServer(host, stores);
+    if (stores.includes(host.name)) return new StoreServer(host, stores, hosts);
     if (host.name === PROVIDER) return new PaymentProvider(host);
     if (!hosts.includes(host.name)) return new Worker({ host, hosts });
-    return new HistoryServer({ host, hosts, stores, shardCount: positiveSettings(['shards'], settings).shards });
+    return new HistoryServer({
+      host,
+      hosts,
+      stores,
+      workers: named('worker', servers),
+      shardCount: numericSettings(['shards'], settings).shards,
+    });
   },
   client: (host, { servers }) => new TripClient({ host, hosts: named('host', servers) }),
 });

@@ -1,10 +1,10 @@
-import { storeFaultTargets } from 'capcheck/unstable/parts';
+import { hasRoles, prefixRole, storeFaultTargets } from 'capcheck/unstable/parts';
 import {
   addClients,
   type DefinedSystem,
   defineSystem,
   isDiskDamage,
-  positiveSettings,
+  numericSettings,
   type Simulation,
   type SystemPlan,
 } from 'capcheck/unstable/simulation';
@@ -15,6 +15,7 @@ import { Customer } from './clients/client.ts';
 import {
   CLIENT_TIMEOUT_MICROS,
   CLOCK_ERROR_MICROS,
+  LIFE_MICROS,
   LOCK_LEASE_MICROS,
   SHORT_LOCK_LEASE_MICROS,
 } from './servers/config.ts';
@@ -23,6 +24,9 @@ import { ShopServer } from './servers/shop-server.ts';
 import { StockServer } from './servers/stock-server.ts';
 import { drawTopology, itemsOf, PHASES, requirePromisedLimits, smallWorkloads, SPARE, WORKLOAD } from './workload.ts';
 import { VARIANTS } from './variants.ts';
+
+/** An order may have to visit each counter of its item in turn, which takes three commits for each. */
+const MAX_SPREAD_SHARDS = 3;
 
 /** Reservations that never oversell: counters under fenced locks, in a replicated store. */
 export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
@@ -46,6 +50,21 @@ export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
     shortTimeoutMicros: random.pick([250_000, 250_000, CLIENT_TIMEOUT_MICROS]),
     lockLeaseMicros: random.percent(25) ? SHORT_LOCK_LEASE_MICROS : LOCK_LEASE_MICROS,
   }),
+  settingRanges: {
+    stripes: [1, 1_024],
+    shards: [1, 20],
+    // The final reads wait only for the lifetime of an ordinary reservation.
+    flashLifeMicros: [100_000, LIFE_MICROS],
+    shortTimeoutMicros: [1_000, 4_000_000],
+    // The lock of a failed shop must expire in time for overdue reservations to be returned.
+    lockLeaseMicros: [10_000, 1_000_000],
+  },
+  supports({ topology, settings }) {
+    const isSpread = new Set(topology.servers.map(({ region }) => region)).size > 1;
+    if (isSpread && Number(settings['shards']) > MAX_SPREAD_SHARDS)
+      return `across regions, an order cannot gather units from more than ${MAX_SPREAD_SHARDS} shards before its timeout`;
+    return hasRoles(topology, [prefixRole('stock-'), prefixRole('shop-'), prefixRole(SPARE, 0)]);
+  },
   workload: WORKLOAD,
   smallWorkloads,
   build: buildInventory,
@@ -56,7 +75,7 @@ function buildInventory(simulation: Simulation, plan: SystemPlan, expiry: Expiry
   requirePromisedLimits(plan);
   const catalog = Catalog.of(itemsOf(operations), settings);
   const defaults = { shortTimeoutMicros: CLIENT_TIMEOUT_MICROS, lockLeaseMicros: LOCK_LEASE_MICROS };
-  const { shortTimeoutMicros, lockLeaseMicros } = positiveSettings(['shortTimeoutMicros', 'lockLeaseMicros'], {
+  const { shortTimeoutMicros, lockLeaseMicros } = numericSettings(['shortTimeoutMicros', 'lockLeaseMicros'], {
     ...defaults,
     ...settings,
   });

@@ -13,7 +13,7 @@ export { resurrectedEntries } from './checks/resurrected-entries.ts';
 export { childContext, Component } from './component.ts';
 export { type Connection, Connections, Connector, type Reconnect } from './connections.ts';
 export { DurableLog } from './durable-log.ts';
-export { Failover, serversToTry } from './failover.ts';
+export { askAll, Failover, serversToTry } from './failover.ts';
 export { storeFaultTargets } from './fault-targets.ts';
 export { FailureDetector, hasLaterStatus, type Member, MemberTable } from './gossip.ts';
 export { HashRing, type RingMember } from './hash-ring.ts';
@@ -43,6 +43,7 @@ export {
   type AcceptReply,
   type Ballot,
   ballotAbove,
+  MAX_REPLICAS,
   highestAccepted,
   type LogMessage,
   type PrepareReply,
@@ -51,6 +52,8 @@ export { ReplicatedLog } from './replicated-log/replicated-log.ts';
 export { type LogOptions, type LogOwner } from './replicated-log/options.ts';
 export { ReplicatedRowStore, RowStore, type RowWrite } from './row-store.ts';
 export { drawRingTopology } from './ring-topology.ts';
+export { drawAllButSpares, hasRoles, prefixRole, type Role, singleRole } from './roles.ts';
+export { Script } from './script.ts';
 export { everySmallWorld, smallTopology } from './small-scope.ts';
 export { TokenBucket } from './token-bucket.ts';
 export { boundedClock, type IntervalClock, TimeMaster, type TimeRequest, TrueTime } from './true-time.ts';

@@ -1,5 +1,6 @@
 import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/unstable/simulation';
-import { FencedLease, type StoredValue, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
+import { FencedLease, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
+import type { StoredValue } from './lease-voter.ts';
 import { type LogRecord, sharedLength, type TokenEnd, WriteAheadLog } from './write-ahead-log.ts';
 
 /** Primary → standby: records to write at `from`, if the record before it has `previousToken`. */
@@ -34,7 +35,6 @@ export interface PrimaryBackupLogOptions {
   readonly group: string;
   readonly members: readonly string[];
   readonly leaseMicros: number;
-  readonly idleLeaseMicros: number;
   readonly clockMarginMicros: number;
   readonly replyMicros: number;
   /** Whether a record is committed only once the standby has it on disk. */
@@ -46,7 +46,8 @@ export interface PrimaryBackupLogOwner {
   /** Called when this server is primary; `records` are all committed ones. */
   elected(records: readonly LogRecord[]): void;
   deposed(): void;
-  idleMicros(): number;
+  /** As in `LeaseOwner`. Called only on a primary whose records are all committed. */
+  nextWorkAt(): number;
 }
 
 /**
@@ -72,9 +73,8 @@ export class PrimaryBackupLog implements LeaseOwner {
     this.#owner = owner;
     this.wal = new WriteAheadLog(host);
     this.progress = new Condition(host, 'the log to be committed');
-    const { group, members, leaseMicros, idleLeaseMicros, clockMarginMicros } = options;
-    const lease = { group, members, lengthMicros: leaseMicros, idleLengthMicros: idleLeaseMicros };
-    this.lease = new FencedLease({ host, ...lease, marginMicros: clockMarginMicros, owner: this });
+    const { group, members, leaseMicros: lengthMicros, clockMarginMicros: marginMicros } = options;
+    this.lease = new FencedLease({ host, group, members, lengthMicros, marginMicros, owner: this });
   }
 
   start(): void {
@@ -89,6 +89,11 @@ export class PrimaryBackupLog implements LeaseOwner {
 
   isCurrent(term: Primary): boolean {
     return this.#term === term;
+  }
+
+  /** Whether this server is the primary as far as it knows, and has the complete log. Its lease may have expired. */
+  get isOpen(): boolean {
+    return this.#term?.isOpen === true;
   }
 
   get isLeading(): boolean {
@@ -119,8 +124,8 @@ export class PrimaryBackupLog implements LeaseOwner {
     this.progress.notify();
   }
 
-  idleMicros(): number {
-    return this.#owner.idleMicros();
+  nextWorkAt(): number {
+    return this.#term?.isSettled === true ? this.#owner.nextWorkAt() : 0;
   }
 
   /** Passes the complete log to the owner. */
@@ -209,6 +214,11 @@ class Primary {
     this.#standbys = others.toSorted((a, b) => Number(isIn(pair, b)) - Number(isIn(pair, a)));
   }
 
+  /** Whether it is open, and its whole log is committed. */
+  get isSettled(): boolean {
+    return this.isOpen && this.#committed >= this.#log.wal.length;
+  }
+
   /** Appends a record, and returns the position after it. It takes effect once committed. */
   append(type: string, change: unknown): number {
     this.#log.host.always(this.isOpen && this.#isCurrent, 'only the open primary appends', () => ({ type }));
@@ -267,8 +277,7 @@ class Primary {
       if (!isOk) misses++;
       if (!isOk || this.#replicated < this.#log.wal.length) continue;
       this.#log.host.always(standby !== this.#log.host.name, 'a pair consists of two servers', () => ({ standby }));
-      const pair: Pair = { leader: this.#log.host.name, standby };
-      if (!(yield* this.#log.lease.store(this.token, pair)) || !this.#isCurrent) return false;
+      if (!(yield* this.#storePair(standby)) || !this.#isCurrent) return false;
       this.#isPaired = true;
       this.#countCommitted();
       if (!this.isOpen) {
@@ -278,6 +287,10 @@ class Primary {
       return true;
     }
     return false;
+  }
+
+  #storePair(standby: string): Task<boolean> {
+    return this.#log.lease.store(this.token, { leader: this.#log.host.name, standby } satisfies Pair);
   }
 
   /** Replicates new records to the standby until it stops answering. */
@@ -317,6 +330,8 @@ class Primary {
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);
       return false;
     }
+    // In a larger group the pair is a minority, which must not commit by itself for the rest of its lease.
+    if (this.#isPaired && options.members.length > 3 && !(yield* this.#storePair(standby))) return false;
     this.#replicated = Math.max(this.#replicated, reply.length);
     this.#sendFrom = this.#replicated;
     this.#countCommitted();

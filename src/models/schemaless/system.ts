@@ -1,9 +1,9 @@
-import { groupBy } from 'capcheck/unstable/checkers';
+import { drawAllButSpares, hasRoles, prefixRole, type Role, singleRole } from 'capcheck/unstable/parts';
 import {
   type DefinedSystem,
   defineSystem,
   isDiskDamage,
-  positiveSettings,
+  numericSettings,
   type Topology,
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
@@ -14,7 +14,7 @@ import { StorageServer } from './servers/storage-server.ts';
 import { TriggerRunner } from './servers/triggers.ts';
 import { Worker } from './servers/worker.ts';
 import { VARIANTS } from './variants.ts';
-import { drawTopology, PHASES, TRIGGERS, WORKLOAD } from './workload.ts';
+import { clustersOf, drawTopology, PHASES, TRIGGERS, WORKLOAD } from './workload.ts';
 
 /** Immutable cells over sharded databases, with buffered writes, triggers and indexes. */
 export const SCHEMALESS: DefinedSystem = defineSystem({
@@ -26,23 +26,24 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   tourVariants: ['index-without-repair'],
   phases: PHASES,
   upgrade: { by: 'restart', canRollBack: true },
-  faultTargets(kind, { servers }) {
-    const isOfStorage = isDiskDamage(kind) || kind === 'rolling-upgrade';
-    return servers.filter(({ votes }) => votes || !isOfStorage).map(({ name }) => name);
+  faultTargets(kind, topology) {
+    // A cluster of one server has no other copy of its disk.
+    if (isDiskDamage(kind)) return clustersOf(topology).flatMap((members) => (members.length > 1 ? members : []));
+    return topology.servers.filter(({ votes }) => votes || kind !== 'rolling-upgrade').map(({ name }) => name);
   },
-  /** All servers except one worker, and one server of each cluster. */
-  drawCore: (random, topology) => {
-    const names = topology.servers.map(({ name }) => name);
-    const workers = names.filter((name) => name.startsWith('worker'));
-    const spares = [workers, ...clustersOf(topology)].map((group) => random.pick(group));
-    return names.filter((name) => !spares.includes(name));
-  },
+  // A cluster of two has no majority without both.
+  drawCore: (random, topology) => drawAllButSpares(random, topology, rolesOf(topology, 2)),
   drawTopology,
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),
+  settingRanges: { shards: [1, 4_096] },
+  supports({ topology }) {
+    if (clustersOf(topology).length < 2) return 'it needs two clusters, since each write is buffered in another one';
+    return hasRoles(topology, [...rolesOf(topology, 1), { ...singleRole(TRIGGERS), min: 0 }]);
+  },
   workload: WORKLOAD,
   server(host, { topology, settings }) {
     const clusters = clustersOf(topology);
-    const { shards } = positiveSettings(['shards'], settings);
+    const { shards } = numericSettings(['shards'], settings);
     const map = new ShardMap({ host, layout: new Layout({ clusters, shards }) });
     const cluster = clusters.findIndex((members) => members.includes(host.name));
     if (cluster >= 0) return new StorageServer({ host, map, cluster });
@@ -54,8 +55,7 @@ export const SCHEMALESS: DefinedSystem = defineSystem({
   },
 });
 
-/** Names of the storage servers by cluster, leaders first. */
-function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
-  const storage = servers.filter(({ votes }) => votes).map(({ name }) => name);
-  return [...groupBy(storage, (name) => name.slice(0, -1)).values()];
+function rolesOf(topology: Topology, minReplicas: number): readonly Role[] {
+  const clusters = clustersOf(topology).map(([first = '']) => prefixRole(first.slice(0, -1), minReplicas));
+  return [prefixRole('worker'), ...clusters];
 }

@@ -1,4 +1,4 @@
-import { PARTITION_2016, TimeMaster } from 'capcheck/unstable/parts';
+import { hasRoles, PARTITION_2016, type Role, TimeMaster } from 'capcheck/unstable/parts';
 import {
   addClients,
   buildTopology,
@@ -10,7 +10,7 @@ import {
   type Phases,
   phasesOf,
   type PlannedServer,
-  positiveSettings,
+  numericSettings,
   type Random,
   type Simulation,
   type SystemPlan,
@@ -51,6 +51,11 @@ const GROUPS = [
   { group: 'g2', origin: openTablet({ low: 'm', high: '' }) },
 ];
 
+const ROLES: readonly Role[] = [
+  { name: 'spanservers (which vote)', has: ({ votes }) => votes, min: 1 },
+  { name: 'time masters (which do not vote)', has: ({ votes }) => !votes, min: 1 },
+];
+
 /** Spanner: globally consistent transactions over Paxos groups and TrueTime. */
 export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
   name: 'spanner',
@@ -83,6 +88,16 @@ export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
     clockMarginMicros: random.pick(CLOCK_MARGINS_MICROS),
     ...(random.percent(50) && { splitsBySize: true }),
   }),
+  settingRanges: {
+    skewedKeys: 'boolean',
+    wideReads: 'boolean',
+    splitsBySize: 'boolean',
+    exactTime: 'boolean',
+    shortTimeoutMicros: [1_000, 5_000_000],
+    // The uncertainty shortens a leader's lease at both ends, and must leave time to renew it.
+    clockMarginMicros: [0, 150_000],
+  },
+  supports: ({ topology }) => hasRoles(topology, ROLES),
   workload: WORKLOAD,
   build: buildSpanner,
 });
@@ -135,8 +150,7 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, { leapSecond }: 
   const exactTime = settings['exactTime'] === true ? () => CLOCK_START_MICROS + simulation.kernel.nowMicros : undefined;
   const splitsBySize = settings['splitsBySize'] === true;
   const maxVersions = splitsBySize ? MAX_VERSIONS : undefined;
-  const { clockMarginMicros = 0 } = settings;
-  const margin = clockMarginMicros === 0 ? 0 : positiveSettings(['clockMarginMicros'], settings).clockMarginMicros;
+  const margin = Number(settings['clockMarginMicros'] ?? 0);
   for (const server of topology.servers) {
     const isUncertain = voters !== undefined && UNCERTAIN_SERVERS.includes(server.name);
     const marginMicros = isUncertain ? margin : 0;
@@ -149,7 +163,7 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, { leapSecond }: 
     else node.clock.shift(1_000_000 * (members.indexOf(server.name) + 1));
   }
   const defaults = { shortTimeoutMicros: OPERATION_TIMEOUT_MICROS };
-  const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
+  const { shortTimeoutMicros } = numericSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
   addClients(
     simulation,
     plan,

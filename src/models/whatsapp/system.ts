@@ -1,5 +1,5 @@
-import { storeFaultTargets } from 'capcheck/unstable/parts';
-import { type DefinedSystem, defineSystem, positiveSettings, type Settings } from 'capcheck/unstable/simulation';
+import { drawAllButSpares, storeFaultTargets } from 'capcheck/unstable/parts';
+import { type DefinedSystem, defineSystem, numericSettings, type Settings } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
 import { ORIGINAL } from './original.ts';
@@ -8,6 +8,7 @@ import { CONFIG, type Config, IMPATIENT_TIMEOUTS_MICROS, PUSH_GATEWAY, SEND_TIME
 import { Directory } from './servers/directory.ts';
 import { PushGateway } from './servers/push-gateway.ts';
 import { ShardServer } from './servers/shard-server.ts';
+import { SETTING_RANGES, shardRoles, supports } from './supported-clusters.ts';
 import { VARIANTS } from './variants.ts';
 import { makeTopology, PHASES, WORKLOAD } from './workload.ts';
 
@@ -35,20 +36,23 @@ export const WHATSAPP: DefinedSystem<Config> = defineSystem({
     connectionsPerSecond: random.pick([2, 1_000]),
     impatientTimeoutMicros: random.pick(IMPATIENT_TIMEOUTS_MICROS),
   }),
+  settingRanges: SETTING_RANGES,
+  supports,
+  drawCore: (random, topology) => drawAllButSpares(random, topology, shardRoles(topology)),
   workload: WORKLOAD,
   server(host, { topology, settings, mechanisms: config }) {
     if (host.name === PUSH_GATEWAY) return new PushGateway(host);
     const directory = new Directory(topology);
     const shard = topology.servers.find(({ name }) => name === host.name)?.quorum;
     if (shard !== undefined) return new ShardServer(host, shard, directory, config);
-    const limits = positiveSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
+    const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
     return new ChatServer({ host, ...config, ...limits, directory });
   },
   client(host, { topology, servers, settings }) {
     const { region } = topology.clients.find(({ name }) => name === host.name)!;
     const local = topology.servers.filter((server) => server.region === region && server.quorum === undefined);
     const chatServers = servers.filter((server) => local.some(({ name }) => name === server));
-    const timeouts = positiveSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
+    const timeouts = numericSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
     return new Device({ host, servers: chatServers, ...timeouts });
   },
 });

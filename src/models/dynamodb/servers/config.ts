@@ -16,7 +16,6 @@ export interface StorageOptions {
   readonly leaseMicros: number;
   /** Resolution of the stamps of puts. A coarse one produces ties between regions. */
   readonly stampTickMicros: number;
-  idleMicros(): number;
 }
 
 /**
@@ -38,7 +37,6 @@ export const CLOCK_ERROR_MICROS = 25_000;
  * section 6.2); a short one brings more failovers into a run.
  */
 export const LEADER_LEASES_MICROS: readonly number[] = [720_000, 1_560_000, 1_560_000, 1_560_000];
-const IDLE_HEARTBEAT_MICROS = 30_000_000;
 /** Number of commands after which a snapshot replaces a partition's log. */
 export const SNAPSHOT_EVERY = 24;
 
@@ -113,11 +111,7 @@ export const STREAM_TRY_MICROS = 800_000;
 export const STREAM_BATCH = 64;
 
 /** Options of a partition's log. */
-export function logOptions(
-  group: string,
-  members: readonly string[],
-  { leaseMicros, idleMicros }: StorageOptions,
-): LogOptions {
+export function logOptions(group: string, members: readonly string[], { leaseMicros }: StorageOptions): LogOptions {
   return {
     group,
     members,
@@ -127,6 +121,5 @@ export function logOptions(
     electionMicros: Math.ceil(0.5 * leaseMicros),
     resignMicros: 1.5 * leaseMicros,
     snapshotEvery: SNAPSHOT_EVERY,
-    idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros },
   };
 }

@@ -1,4 +1,4 @@
-import { Component } from 'capcheck/unstable/parts';
+import { askAll, Component } from 'capcheck/unstable/parts';
 import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import {
   type Config,
@@ -66,13 +66,16 @@ export class CacheClient extends Component<CacheClientContext> implements Client
   protected *find(key: string, servers: readonly string[]): Task<Found> {
     const owners = this.region.ownersOf(key).length;
     let isMissing = false;
-    for (let i = 0; i * SERVER_MICROS < READ_TIMEOUT_MICROS && !(isMissing && i >= owners); i++) {
+    for (let i = 0; i * SERVER_MICROS < READ_TIMEOUT_MICROS / 2 && !(isMissing && i >= owners); i++) {
       const node = servers[i % servers.length]!;
       const entry = yield* this.host.call(node, { kind: 'get', key }, SERVER_MICROS);
       if (entry === null) isMissing = true;
       else if (entry !== undefined) return { entry, node };
     }
-    return isMissing ? 'miss' : 'no-answer';
+    if (isMissing) return 'miss';
+    const answer = yield* askAll(this.host, servers, { kind: 'get', key }, READ_TIMEOUT_MICROS / 2);
+    if (answer === undefined) return 'no-answer';
+    return answer.reply === null ? 'miss' : { entry: answer.reply, node: answer.from };
   }
 
   /**

@@ -1,4 +1,4 @@
-import { Component, Mutex } from 'capcheck/unstable/parts';
+import { Component, Processor } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
 import { type Config, GATEWAY_TRY_MICROS, QUEUE_MICROS } from './config.ts';
 import type { GatewayRequest } from './messages.ts';
@@ -11,6 +11,13 @@ const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = {
   browse: 60,
   activity: 70,
 };
+const KINDS = Object.keys(PRIORITIES) as readonly GatewayRequest['kind'][];
+
+/** Whether a gateway with this much unfinished work refuses a request. */
+export function sheds(kind: GatewayRequest['kind'], queuedMicros: number): boolean {
+  const load = queuedMicros / QUEUE_MICROS;
+  return PRIORITIES[kind] > 100 * (1 - load * load * load);
+}
 
 /**
  * Load shedding by priority: a gateway admits at most as many requests as it can serve before their devices time out. The
@@ -18,17 +25,16 @@ const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = {
  * Prioritized Load Shedding", 2020).
  */
 export class LoadShedder extends Component<{ host: Host; config: Config }> {
-  readonly #processor = new Mutex(this.host, 'the processor');
+  readonly #processor = new Processor(this.host);
   /** Number of admitted requests that have not been served yet. */
   #requests = 0;
 
   /** Admits and processes a request. Returns false if the request is shed. */
   *admit(kind: GatewayRequest['kind']): Task<boolean> {
-    const load = (this.#requests * this.config.workMicros) / QUEUE_MICROS;
-    const threshold = 100 * (1 - load * load * load);
-    const isShed = PRIORITIES[kind] > threshold;
-    const isLast = !isShed || kind !== 'play' || Object.values(PRIORITIES).every((priority) => priority > threshold);
-    this.host.always(isLast, 'playback is shed only if everything else is', () => ({ load }));
+    const queuedMicros = this.#requests * this.config.workMicros;
+    const isShed = sheds(kind, queuedMicros);
+    const isLast = !isShed || kind !== 'play' || KINDS.every((other) => sheds(other, queuedMicros));
+    this.host.always(isLast, 'playback is shed only if everything else is', () => ({ queuedMicros }));
     this.host.always(!isShed || this.#requests > 0, 'an idle gateway sheds nothing', () => ({ kind }));
     this.host.sometimes('netflix: a gateway sheds load', isShed);
     return !isShed && (yield* this.process(kind));
@@ -41,9 +47,7 @@ export class LoadShedder extends Component<{ host: Host; config: Config }> {
       kind,
     }));
     this.#requests++;
-    yield* this.#processor.lock();
-    yield* this.host.sleep(this.config.workMicros);
-    this.#processor.unlock();
+    yield* this.#processor.work(this.config.workMicros);
     this.#requests--;
     return true;
   }

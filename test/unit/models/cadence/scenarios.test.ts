@@ -2,14 +2,7 @@ import { expect, test } from 'vitest';
 import { checkClaim } from '../../../../src/checkers/core/claims/check-claim.ts';
 import type { Run } from '../../../../src/definition/run.ts';
 import type { History } from '../../../../src/history/history.ts';
-import {
-  DAY_MICROS,
-  HOUR_MICROS,
-  IDLE_PING_MICROS,
-  MINUTE_MICROS,
-  PROVIDER,
-  TIMEOUT_ROUNDS,
-} from '../../../../src/models/cadence/servers/config.ts';
+import { DAY_MICROS, HOUR_MICROS, MINUTE_MICROS, PROVIDER } from '../../../../src/models/cadence/servers/config.ts';
 import type { WorkflowEvent } from '../../../../src/models/cadence/servers/messages.ts';
 import { CADENCE } from '../../../../src/models/cadence/system.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
@@ -28,14 +21,13 @@ const PLAN = drawPlan({
 
 type Step = readonly [thinkMicros: number, f: string, value: object];
 
-/** Runs the steps of one workflow in sequence, while servers may crash for this many days. */
+/** Runs the steps of one workflow in sequence, within a fault phase of this many days. */
 function run(workflow: string, days: number, steps: readonly Step[], faults: readonly Fault[] = []): Run {
-  const healMicros = days * DAY_MICROS;
-  const phases = { healMicros, quietMicros: healMicros, finalMicros: healMicros, endMicros: healMicros + DAY_MICROS };
   const operations = steps.map(([thinkMicros, f, value], id): PlannedOperation => {
-    return { id, client: 'c1', phase: 'final', thinkMicros, f, value: { workflow, ...value } };
+    // Operations with these ids have the usual timeout.
+    return { id: 4 * id, client: 'c1', phase: 'chaos', thinkMicros, f, value: { workflow, ...value } };
   });
-  return simulate({ ...CADENCE, phases }, { ...PLAN, operations, faults });
+  return simulate(CADENCE, { ...PLAN, durationMicros: days * DAY_MICROS, operations, faults });
 }
 
 /** The events in the last read. */
@@ -53,7 +45,7 @@ test('a month of rides with a crash every six hours is one bill, and costs few e
   });
   const { history, events } = run(
     'month',
-    32,
+    33,
     [
       [0, 'start-workflow', { workflowType: 'pass', input: { rider: 'ann' } }],
       ...Array.from({ length: 29 }, (_, day): Step => [
@@ -78,7 +70,7 @@ test('a month of rides with a crash every six hours is one bill, and costs few e
 test('a rider who cancels before the driver arrives does not pay; one who cancels a pass does', () => {
   const cancelled = (workflowType: string): readonly WorkflowEvent[] =>
     eventsOf(
-      run(workflowType, 0, [
+      run(workflowType, 1, [
         [0, 'start-workflow', { workflowType, input: { rider: 'ann' } }],
         [MINUTE_MICROS, 'cancel-workflow', { request: 'enough' }],
         [MINUTE_MICROS, 'read-history', {}],
@@ -88,21 +80,28 @@ test('a rider who cancels before the driver arrives does not pay; one who cancel
   expect(cancelled('pass').at(-2)).toMatchObject({ type: 'activity-completed', result: 'paid' });
 });
 
-test.each([1, 25, 31, 55])('idle hosts replace an owner that dies after %d minutes within 90 minutes', (minutes) => {
-  const bound = (TIMEOUT_ROUNDS + 1) * IDLE_PING_MICROS;
-  expect(CADENCE.claim.statement).toContain(`${bound / MINUTE_MICROS} minutes`);
-  const timeoutMicros = (minutes + 1) * MINUTE_MICROS;
-  const steps: readonly Step[] = [
-    [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', timeoutMicros } }],
-    [4 * HOUR_MICROS, 'read-history', {}],
-  ];
-  const delays = ['host-1', 'host-2', 'host-3'].map((host) => {
-    const atMicros = minutes * MINUTE_MICROS;
-    const crash: Fault = { kind: 'crash', id: 1, atMicros, durationMicros: 5 * HOUR_MICROS, targets: [host] };
+test.each([1, 2, 3].flatMap((host) => [1, 2, 3].map((store) => [`host-${host}`, `store-${store}`])))(
+  'a timer fires within the recovery time if %s and %s have died while idle',
+  (...targets) => {
+    const timeoutMicros = 30 * MINUTE_MICROS;
+    const steps: readonly Step[] = [
+      [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', timeoutMicros } }],
+      [HOUR_MICROS, 'read-history', {}],
+    ];
+    const crash: Fault = { kind: 'crash', id: 1, atMicros: MINUTE_MICROS, durationMicros: 5 * HOUR_MICROS, targets };
     const events = eventsOf(run('trip', 1, steps, [crash]).history);
-    return (events.find(({ type }) => type === 'timer-fired')?.at ?? Infinity) - events[0]!.at - timeoutMicros;
-  });
-  // One of the three was the owner.
-  expect(delays.filter((delay) => delay > MINUTE_MICROS)).toHaveLength(1);
-  expect(Math.max(...delays)).toBeLessThan(bound);
+    const dueAt = events[0]!.at + timeoutMicros;
+    expect(events.at(-1)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'nobody came' }] });
+    expect(events.at(-1)!.at - dueAt).toBeLessThan(CADENCE.claim.recoveryMicros);
+  },
+);
+
+test('a payment follows soon after the provider has been down for ten minutes', () => {
+  const durationMicros = 10 * MINUTE_MICROS;
+  const steps: readonly Step[] = [
+    [0, 'start-workflow', { workflowType: 'pass', input: { rider: 'ann', validMicros: 1 } }],
+    [durationMicros + MINUTE_MICROS, 'read-history', {}],
+  ];
+  const crash: Fault = { kind: 'crash', id: 1, atMicros: 1, durationMicros, targets: [PROVIDER] };
+  expect(eventsOf(run('pass', 1, steps, [crash]).history).at(-2)).toMatchObject({ type: 'activity-completed' });
 });
