@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { finalInvocations } from '../../../src/checkers/core/cluster/final-phase.ts';
-import { serverRow } from '../../../src/simulation/topology.ts';
+import { stepsOf } from '../../../src/checkers/log/steps.ts';
 import { simulate } from '../../helpers/bundled.ts';
-import { customPlan, during, SECOND, violationsOf } from '../../helpers/models/custom-plan.ts';
+import { customPlan, during, SECOND } from '../../helpers/models/custom-plan.ts';
 
 test('final operations that succeed are all performed, even if they take a minute together', () => {
   const read = { f: 'read', value: ['d', null], phase: 'final', thinkMicros: SECOND } as const;
@@ -32,14 +32,15 @@ test("Dynamo's operator waits for the earliest time of an order, and gives none 
   expect(orders.map(({ time, value }) => [value, time / 1_000])).toEqual([['n1', 5 * SECOND]]);
 });
 
-test('Kafka workers whose first round is in the final phase do not fence each other', () => {
-  const sends = [0, 1, 2].map((i) => ({ f: 'send', value: [['send', `orders-${i}`, i]], thinkMicros: 2 * SECOND }));
-  const rounds = ['c7', 'c8', 'c9'].flatMap((client) =>
-    sends.map(() => ({ f: 'process', value: [['poll']], client, phase: 'final' as const })),
-  );
-  const plan = customPlan('kafka', {
-    servers: () => serverRow('n', 3, { isSpread: true }),
-    operations: [...sends, ...rounds],
-  });
-  expect([1, 2, 3].flatMap((seed) => violationsOf({ ...plan, seed }))).toEqual([]);
+test('Kafka workers whose first round is in the final phase have already shared the partitions', () => {
+  const round = { f: 'process', value: [['poll']], phase: 'final' } as const;
+  const operations = ['c7', 'c7', 'c7', 'c8', 'c9'].map((client) => ({
+    ...round,
+    client,
+    thinkMicros: client === 'c7' ? 0 : 5 * SECOND,
+  }));
+  const rounds = simulate(customPlan('kafka', { operations })).history.of('process');
+  const polled = rounds.map((each) => stepsOf(each).polls[0]!.partition);
+  expect(new Set(polled.slice(0, 3)).size).toBe(1);
+  expect(polled.slice(2).sort()).toEqual(['orders-0', 'orders-1', 'orders-2']);
 });

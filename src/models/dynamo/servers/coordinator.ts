@@ -129,7 +129,9 @@ export class WriteCoordinator extends Component<Context> {
       // The coordinator may stand in for other owners, but not for itself: that hint would come back and leave one copy
       // instead of two.
       const standIn = (hint.hintFor === host.name ? undefined : standIns.shift()) ?? host.name;
-      if (!(yield* standIn === host.name ? this.replica.keep(hint) : this.#isKept(standIn, hint))) continue;
+      // A message to itself is never lost, and repeating it would only pile up writes behind a stalled disk.
+      if (standIn === host.name) yield* host.call(standIn, hint, Infinity);
+      else if (!(yield* this.#isKept(standIn, hint))) continue;
       host.reachable(standIn === host.name ? 'a hint stayed with its coordinator' : 'a fallback server took a hint');
       return standIn;
     }

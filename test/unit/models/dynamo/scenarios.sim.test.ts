@@ -285,8 +285,8 @@ describe('a deletion that an owner misses', () => {
 
 describe('settings', () => {
   test('say how many replicas a key has', () => {
-    for (const replicas of [1, 5]) {
-      const settings = { replicas, readQuorum: 1, writeQuorum: 1 };
+    for (const replicas of [2, 5]) {
+      const settings = { replicas, readQuorum: replicas - 1, writeQuorum: 2 };
       const run = play({ settings, operations: [chaos(SECOND, 'put', ['x', 7]), final('get', ['x', null])] });
       expect(reportedBy(run, 'x').size).toBe(replicas);
       expect(completionsOf(run, 'get')).toMatchObject([{ value: ['x', [7]] }]);
@@ -294,8 +294,8 @@ describe('settings', () => {
   });
 
   test('that are missing or senseless are refused by name', () => {
-    expect(() => play({ settings: { replicas: 0 }, operations: [] })).toThrow(/setting "replicas"/);
-    expect(() => play({ settings: { gossipMicros: true }, operations: [] })).toThrow(/setting "gossipMicros"/);
+    expect(() => play({ settings: { replicas: 0 }, operations: [] })).toThrow(/setting replicas of/);
+    expect(() => play({ settings: { gossipMicros: true }, operations: [] })).toThrow(/setting gossipMicros of/);
   });
 });
 
