@@ -156,7 +156,7 @@ describe('a scenario that cannot be used is rejected with file, line and field',
     [
       '"writeQuorum": 3',
       '"writeQuorum": true',
-      'field "workload.settings": setting writeQuorum of dynamo must be a number',
+      'field "workload.settings": setting writeQuorum of dynamo must be an integer from 2 to 9',
     ],
     ['"dynamo"', '"dinamo"', 'line 5, field "system": unknown system "dinamo". Did you mean "dynamo"?'],
     ['strict-quorum', 'strict', 'line 6, field "variant": unknown dynamo variant "strict".'],
