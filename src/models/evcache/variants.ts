@@ -103,7 +103,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
     bug: 'A reader copies a value from another zone into its local zone as a new write, overwriting a newer value.',
     anomaly: 'stale set: an old value replaces a newer one',
     guarantee: 'coherent-zones',
-    preset: 'gameday',
+    preset: 'swizzle',
     overrides: [
       class extends CacheClient {
         protected override *find(key: string, servers: readonly string[]): Task<Found> {

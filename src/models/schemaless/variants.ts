@@ -90,7 +90,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
     bug: 'A failover promotes the first follower that notices the silence, however far it lags behind.',
     anomaly: 'lost write: the new leader lacks a committed cell or its buffered copy',
     guarantee: 'no-lost-cell',
-    preset: 'gameday',
+    preset: 'everything',
     overrides: [
       class extends Election {
         override vote(vote: Vote): Task<VoteReply> {
