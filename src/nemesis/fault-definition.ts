@@ -44,6 +44,8 @@ export interface FaultLimits {
   readonly clockOffsetMicros: number;
   /** Maximum clock drift, in parts per million. */
   readonly clockDriftPpm: number;
+  /** Maximum error that drift adds to a clock in a run, in microseconds, on top of its offset. Default: unlimited. */
+  readonly accumulatedDriftMicros?: number;
   /**
    * Maximum number of disks that are lost or damaged in a run, one at a time. Other faults keep a distance of
    * `settleMicros`; if that is 0, they may overlap with disk faults.

@@ -6,10 +6,11 @@ import { definitionOf, type Fault, isDiskDamage } from './faults/catalogue.ts';
  * by their start, and stay so.
  */
 export function keepWithinFaultModel(faults: readonly Fault[], faultModel: FaultModel): readonly Fault[] {
-  const { clockOffsetMicros, clockDriftPpm } = faultModel;
+  const { clockOffsetMicros, clockDriftPpm, accumulatedDriftMicros = Infinity } = faultModel;
   const kept = withFewPowerLosses(awayFromDiskDamage(faults, faultModel), faultModel);
-  const bounded = withBounded(kept, clockOffsetMicros, 'offset');
-  return withBounded(bounded, clockDriftPpm, 'rate');
+  const withinOffset = withBounded(kept, clockOffsetMicros, (fault) => clockErrorOf(fault, 'offset'));
+  const withinRate = withBounded(withinOffset, clockDriftPpm, (fault) => clockErrorOf(fault, 'rate'));
+  return withBounded(withinRate, accumulatedDriftMicros, accumulatedDriftOf);
 }
 
 /**
@@ -75,11 +76,23 @@ function clockErrorOf(fault: Fault, of: 'offset' | 'rate'): ClockError | undefin
   };
 }
 
+/** A rate of one ppm adds a microsecond per second, which stays when the usual rate returns. */
+function accumulatedDriftOf(fault: Fault): ClockError | undefined {
+  const rate = clockErrorOf(fault, 'rate');
+  if (rate === undefined) return undefined;
+  const seconds = fault.durationMicros / 1_000_000;
+  return { targets: rate.targets, ahead: rate.ahead * seconds, behind: rate.behind * seconds, isLasting: true };
+}
+
 /** Removes faults that would make the total error of a clock exceed the fault model, in either direction. */
-function withBounded(faults: readonly Fault[], max: number, of: 'offset' | 'rate'): readonly Fault[] {
+function withBounded(
+  faults: readonly Fault[],
+  max: number,
+  errorOf: (fault: Fault) => ClockError | undefined,
+): readonly Fault[] {
   const kept: { readonly error: ClockError; readonly endMicros: number }[] = [];
   return faults.filter((fault) => {
-    const error = clockErrorOf(fault, of);
+    const error = errorOf(fault);
     if (error === undefined) return true;
     const isWithin = error.targets.every((name) => {
       const others = kept.filter((other) => {

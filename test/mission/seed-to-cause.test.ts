@@ -15,7 +15,7 @@ test('from a seed to its cause, each command printed by the one before', async (
     'replay',
     'dynamo',
     '--seed',
-    '1',
+    '5',
     '--faults',
     'split-brain',
     '--variant',

@@ -80,7 +80,10 @@ function historyOf(all: readonly Call[]) {
   return historyFrom(records.sort((a, b) => a.time! - b.time!));
 }
 
-function compare(maxChoices: number, check: (automaton: Automaton, all: readonly Call[]) => readonly string[]): void {
+function expectAgreement(
+  maxChoices: number,
+  check: (automaton: Automaton, all: readonly Call[]) => readonly string[],
+): void {
   const seen = new Set<string>();
   fc.assert(
     fc.property(automata(maxChoices), calls, (automaton, all) => {
@@ -98,7 +101,7 @@ function compare(maxChoices: number, check: (automaton: Automaton, all: readonly
 test.each(Object.entries(ENCODINGS))(
   'all engines agree with brute force on states that differ in %s',
   (_, encoding) => {
-    compare(2, (automaton, all) => {
+    expectAgreement(2, (automaton, all) => {
       const spec: Spec<{ value: unknown }> = {
         name: 'automaton',
         operations: ['apply'],
@@ -123,7 +126,7 @@ test.each(Object.entries(ENCODINGS))(
 test.each(Object.entries(ENCODINGS))(
   'linearizableModel agrees with brute force on states that differ in %s',
   (_, encoding) => {
-    compare(1, (automaton, all) => {
+    expectAgreement(1, (automaton, all) => {
       const apply = (state: { value: unknown }, input: number): number => {
         const { next, output } = automaton[encoding.decode(state.value as never)]![input]![0]!;
         state.value = encoding.encode(next);

@@ -39,7 +39,7 @@ const CLAIM = keysOf<ClaimDefinition>()([
   ...(['recoveryMicros', 'operations', 'observations', 'units'] as const),
 ]);
 const FAULT_MODEL = keysOf<NonNullable<ClaimDefinition['faultModel']>>()([
-  ...(['faults', 'hasPermanentFaults', 'clockOffsetMicros', 'clockDriftPpm'] as const),
+  ...(['faults', 'hasPermanentFaults', 'clockOffsetMicros', 'clockDriftPpm', 'accumulatedDriftMicros'] as const),
   ...(['disksLost', 'powerLossesAtOnce', 'settleMicros'] as const),
 ]);
 

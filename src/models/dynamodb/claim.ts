@@ -62,6 +62,7 @@ export const CLAIM: Claim = {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
+    accumulatedDriftMicros: 20_000,
     disksLost: 0,
     settleMicros: 0,
     hasPermanentFaults: true,

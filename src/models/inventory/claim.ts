@@ -49,6 +49,7 @@ export const CLAIM: Claim = {
     faults: EVERYDAY_FAULTS,
     clockOffsetMicros: 12_000,
     clockDriftPpm: 80,
+    accumulatedDriftMicros: 10_000,
     disksLost: 0,
     settleMicros: 0,
     hasPermanentFaults: true,

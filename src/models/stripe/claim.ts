@@ -66,6 +66,7 @@ export const CLAIM: Claim = {
     faults: [...EVERYDAY_FAULTS, 'slow-dependency'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
+    accumulatedDriftMicros: 7_000,
     disksLost: 0,
     settleMicros: 0,
     hasPermanentFaults: true,

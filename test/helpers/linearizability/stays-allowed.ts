@@ -31,8 +31,7 @@ export function staysAllowed(
     name: spec.name,
     operations: spec.operations,
     initial: { whole: spec.initial, left: [spec.initial] },
-    key: ({ whole, left }) =>
-      JSON.stringify([keyOf(spec, whole), ...left.map((state) => String(keyOf(spec, state))).sort()]),
+    key: ({ whole, left }) => JSON.stringify([keyOf(spec, whole), ...left.map((state) => keyOf(spec, state)).sort()]),
     step({ whole, left }, call) {
       const after = statesAfter(left, restOf(call as TimedCall));
       return spec.step(whole, call).map((next) => ({ whole: next, left: after }));

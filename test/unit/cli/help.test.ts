@@ -2,9 +2,7 @@ import { expect, test } from 'vitest';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 
 const { out } = await runCliHere('--help');
-const NAMES = [...out.matchAll(/^ {2}([a-z]+) (?:\[options\]|\[command\])/gm)].flatMap(([, name = '']) =>
-  name === 'help' ? [] : [name],
-);
+const NAMES = [...out.matchAll(/^ {2}([a-z]+) {2}/gm)].flatMap(([, name = '']) => (name === 'help' ? [] : [name]));
 
 test('every command has help', () => {
   expect(NAMES.length).toBeGreaterThan(10);

@@ -87,3 +87,13 @@ describe('clocks', () => {
     expect(keptIds(clock(1, 'clock-jump', 0, 60), clock(2, 'clock-jump', 10, 60, 's2'))).toEqual([1, 2]);
   });
 });
+
+test('drift accumulates over all faults of a clock, in each direction', () => {
+  const drift = (id: number, amount: number, seconds: number, target = 's1'): Fault => {
+    return { kind: 'clock-drift', id, atMicros: id * 100e6, durationMicros: seconds * 1e6, targets: [target], amount };
+  };
+  const faults = [drift(1, 100, 6), drift(2, 100, 5), drift(3, 200, 2), drift(4, -100, 10), drift(5, 100, 10, 's2')];
+  const kept = keepWithinFaultModel(faults, { ...FAULT_MODEL, accumulatedDriftMicros: 1_000 });
+  expect(kept.map(({ id }) => id)).toEqual([1, 3, 4, 5]);
+  expect(keptIds(...faults)).toEqual([1, 2, 3, 4, 5]);
+});

@@ -28,6 +28,7 @@ function showEnds(value: unknown): string {
 
 function asData(state: unknown): unknown {
   if (typeof state === 'symbol') return state.toString();
+  // oxlint-disable-next-line no-restricted-globals -- This reads no clock.
   if (state instanceof Date) return state.toJSON();
   if (state instanceof Map || state instanceof Set || Array.isArray(state)) return [...state].map(asData);
   return isPlainObject(state)

@@ -4,8 +4,8 @@ export const SECOND_MICROS = 1_000_000;
 export const LIFE_MICROS: number = 15 * 60 * SECOND_MICROS;
 
 /**
- * Bound on clock errors. Clocks of stock servers may be off by 12 ms, and after a leap second run slow by 12 parts per
- * million for the rest of a run.
+ * Bound on clock errors. Clocks of stock servers may be off by 12 ms, drift by another 10 ms, and after a leap second
+ * run slow by 12 parts per million for the rest of a run.
  */
 export const CLOCK_ERROR_MICROS = 25_000;
 

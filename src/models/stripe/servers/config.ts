@@ -5,7 +5,7 @@ export const HOUR_MICROS: number = 3600 * SECOND_MICROS;
 
 /** Duration of the lease for processing a key. */
 export const KEY_LEASE_MICROS = 1_500_000;
-/** Bound on clock differences. Clocks may be off by 4 ms in either direction. */
+/** Bound on clock differences. Clocks may be off by 10 ms in either direction, including drift. */
 export const CLOCK_MARGIN_MICROS = 20_000;
 
 /** Timeouts for each attempt and each request. */

@@ -93,6 +93,9 @@ function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
           <li>Clock offset is at most {durationText(faultModel.clockOffsetMicros)}.</li>
         )}
         {faultModel.clockDriftPpm > 0 && <li>Clock drift is at most {faultModel.clockDriftPpm} ppm.</li>}
+        {faultModel.accumulatedDriftMicros !== undefined && (
+          <li>Drift adds at most {durationText(faultModel.accumulatedDriftMicros)} to the error of a clock.</li>
+        )}
         {faultModel.disksLost > 0 && (
           <li>
             At most {countOf(faultModel.disksLost, 'disk')} {faultModel.disksLost === 1 ? 'is' : 'are'} lost in a run

@@ -4,6 +4,7 @@ import { outputOf } from '../../../../src/history/text/output-lines.ts';
 import { PARTITION_SHAPES } from '../../../../src/nemesis/partition-shapes.ts';
 import { NEMESIS_KINDS } from '../../../../src/runners/maelstrom/faults.ts';
 import { caseOf, validateCase } from '../../../../src/search/cases/case-file.ts';
+import { withSkippedFaults } from '../../../../src/search/plans/skipped-faults.ts';
 import { shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
 import { signaturesOf } from '../../../../src/search/shrink/signature.ts';
 import type { TracedMessage } from '../../../../src/simulation/trace.ts';
@@ -119,19 +120,24 @@ describe('the network', () => {
   });
 });
 
-const NEMESIS_NAMES = [...NEMESIS_KINDS, ...PARTITION_SHAPES, 'kill', 'clock', 'network'];
+const SHAPES = PARTITION_SHAPES.filter((shape) => shape !== 'region');
+const NEEDS_THREE_NODES = ['bridge', 'majorities-ring', 'majorities-ring-stochastic'];
+const NEMESIS_NAMES = [...NEMESIS_KINDS, ...SHAPES, 'kill', 'clock', 'network'];
+
+const echoUnder = (nemesis: string, nodes: string) =>
+  fakeProgram((node, message) => node.reply(message), { nemesis, nodes, availability: 0, rate: 3 });
 
 test.each(NEMESIS_NAMES)('--nemesis %s injects faults, which a correct program survives', (nemesis) => {
-  for (const nodes of ['n0,n1', 'n0,n1,n2,n3,n4']) {
-    const { run, result } = fakeProgram((node, message) => node.reply(message), {
-      nemesis,
-      nodes,
-      availability: 0,
-      rate: 3,
-    }).run();
+  for (const nodes of [NEEDS_THREE_NODES.includes(nemesis) ? 'n0,n1,n2' : 'n0,n1', 'n0,n1,n2,n3,n4']) {
+    const { run, result } = echoUnder(nemesis, nodes).run();
     expect(run.plan.faults.length).toBeGreaterThan(0);
     expect(result.claimResult.verdict).toBe('holds');
   }
+});
+
+test.each([...NEEDS_THREE_NODES, 'region'])('--nemesis %s is vacuous for two nodes in one region', (nemesis) => {
+  const { system, run } = echoUnder(nemesis, 'n0,n1');
+  expect(withSkippedFaults(system, run()).result.claimResult.verdict).toBe('vacuous');
 });
 
 test('requests reach a node together more often with bursts', () => {
