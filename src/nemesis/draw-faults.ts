@@ -12,8 +12,8 @@ import { keepWithinFaultModel } from './within-fault-model.ts';
 
 /** Probability of each rare kind to be enabled in a run. */
 const RARE_PERCENT = 8;
-/** The same for a rolling upgrade of a system that has a second version. */
-const UPGRADE_PERCENT = 60;
+/** The same for a rolling upgrade of a system that has a second version. Storms have no upgrades. */
+const UPGRADE_PERCENT = 80;
 
 export interface DrawnFaults extends Timeline {
   /** The name of the schedule. A script has none, and neither has a run without faults. */

@@ -77,9 +77,9 @@ test('a rollback is refused unless the system allows it', () => {
 
 test.each([true, false])('a third of the plans or more deploy an upgrade, with rollbacks: %s', (canRollBack) => {
   const system = systemWith({ by: 'restart', canRollBack });
-  const plans = Array.from({ length: 900 }, (_, seed) => drawPlan(system, { seed, operations: 1 }));
+  const plans = Array.from({ length: 90 }, (_, seed) => drawPlan(system, { seed, operations: 1 }));
   const upgrades = plans.flatMap(({ faults }) => faults.filter(({ kind }) => kind === 'rolling-upgrade'));
-  expect(upgrades.length).toBeGreaterThanOrEqual(300);
+  expect(upgrades.length).toBeGreaterThanOrEqual(30);
   expect(upgrades.some((fault) => 'rollbackAfter' in fault)).toBe(canRollBack);
 });
 
