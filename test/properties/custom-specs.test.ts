@@ -34,6 +34,17 @@ const ENCODINGS: Record<string, Encoding> = {
     encode: (n) => [new Map(), new Set(), []][n],
     decode: (value: object) => [Map, Set, Array].findIndex((type) => value instanceof type),
   },
+  'which objects are shared': {
+    encode(n) {
+      const rows = [{}, {}, {}];
+      return { rows, current: rows[n] };
+    },
+    decode: ({ rows, current }: { rows: object[]; current: object }) => rows.indexOf(current),
+  },
+  'the holes of an array': {
+    encode: (n) => new Array(3).fill(undefined, n, n + 1),
+    decode: (array: unknown[]) => Number(Object.keys(array)[0]),
+  },
   'the type of a number': oneOf(1, 1n, '1'),
   'missing values': oneOf(null, undefined, NaN),
   zeros: oneOf(0, -0, false),

@@ -18,7 +18,7 @@ export interface Call {
 /**
  * A sequential specification: what one copy of the object would do, one call at a time. (Porcupine calls this a model.)
  * States consist of primitives, arrays, plain objects, `Map`, `Set` and `Date`, and the order of their entries counts. `step`
- * never changes one in place. A check throws an error for a spec that breaks these rules.
+ * never changes a state or a call in place. A check throws an error for a spec that breaks these rules.
  *
  * Only `name`, `operations`, `initial` and `step` are needed. The other fields declare properties of `step` that make
  * the check faster or its counterexamples smaller.

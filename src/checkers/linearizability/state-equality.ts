@@ -1,5 +1,6 @@
 // Two states are equal if no `step` could tell them apart. So the order of the entries of a Map, a Set or an object counts,
-// and so does the difference between `null` and `undefined`, or `1` and `1n`.
+// and so does the difference between `null` and `undefined`, or `1` and `1n`. One object in two places differs from two
+// equal objects, since `structuredClone` preserves that, and a change of the copy shows it.
 import { NESTING_LIMIT } from '../../history/canonical.ts';
 
 /** A state contains something whose content cannot be read, such as private fields. The message names it. */
@@ -49,17 +50,41 @@ function partsOf(value: object, kind: Kind): ArrayLike<unknown> {
   }
 }
 
+/** The names and values of own properties, if `partsOf` may miss one, or a hole in an array. */
+function otherPartsOf(value: object, kind: Kind): readonly unknown[] {
+  if (kind === 'Object' || kind === 'bytes') return [];
+  const isDense = Array.isArray(value) && !value.includes(undefined) && Object.values(value).length === value.length;
+  return isDense ? [] : Object.entries(value).flat();
+}
+
 /** @throws IncomparableError */
 export function areEqual(a: unknown, b: unknown): boolean {
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Object.is(a, b);
-  if (a === b) return true;
-  const kind = kindOf(a);
-  if (kind !== kindOf(b)) return false;
-  const partsOfA = partsOf(a, kind);
-  const partsOfB = partsOf(b, kind);
-  if (partsOfA.length !== partsOfB.length) return false;
-  for (let i = 0; i < partsOfA.length; i++) if (!areEqual(partsOfA[i], partsOfB[i])) return false;
-  return true;
+  return Object.is(a, b) || new Comparison().match(a, b);
+}
+
+/** Pairs the objects of two values one to one. */
+class Comparison {
+  readonly #partners = new Map<object, object>();
+  readonly #taken = new Set<object>();
+
+  match(a: unknown, b: unknown): boolean {
+    if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return Object.is(a, b);
+    if (this.#partners.has(a) || this.#taken.has(b)) return this.#partners.get(a) === b;
+    this.#partners.set(a, b);
+    this.#taken.add(b);
+    const kind = kindOf(a);
+    return (
+      kind === kindOf(b) &&
+      this.#matchAll(partsOf(a, kind), partsOf(b, kind)) &&
+      this.#matchAll(otherPartsOf(a, kind), otherPartsOf(b, kind))
+    );
+  }
+
+  #matchAll(a: ArrayLike<unknown>, b: ArrayLike<unknown>): boolean {
+    if (a.length !== b.length) return false;
+    for (let i = 0; i < a.length; i++) if (!this.match(a[i], b[i])) return false;
+    return true;
+  }
 }
 
 /** About the characters of a small number or of quotes in JSON, with a comma. */

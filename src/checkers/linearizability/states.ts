@@ -62,12 +62,17 @@ export function isReadOnly(spec: Spec, call: Call): boolean {
 /**
  * The possible states after a call.
  *
- * @throws SpecError if `step` returns no list, changes the state in place, or contradicts `readOnly`
+ * @throws SpecError if `step` returns no list, changes the state or the call in place, or contradicts `readOnly`
  */
 export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly KeyedState[] {
+  const recorded = hashOfValues(call);
   const states = spec.step(from.state, call);
-  // Porcupine's models return a boolean, which must not be taken for a verdict.
-  if (!Array.isArray(states))
+  if (hashOfValues(call) !== recorded)
+    throw new SpecError(
+      spec,
+      `step changed the argument or the result of ${call.f} in place. Change a copy instead, such as [...result].sort().`,
+    );
+  if (!Array.isArray(states) || isPorcupinePair(states, from.state, call))
     throw new SpecError(
       spec,
       `step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
@@ -86,6 +91,23 @@ export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly 
       `step returned another state for ${call.f}, although \`readOnly\` or \`changesNothing\` rules that out.`,
     );
   });
+}
+
+/** Undefined for values that cannot change, or whose content cannot be read. */
+function hashOfValues({ argument, result }: Call): number | undefined {
+  if (isPrimitive(argument) && isPrimitive(result)) return undefined;
+  try {
+    return new Fingerprint([argument, result]).hash;
+  } catch (error) {
+    if (error instanceof IncomparableError) return undefined;
+    throw error;
+  }
+}
+
+/** Porcupine's models return `[isPossible, state]`. Taken for two states, that would accept every call. */
+function isPorcupinePair(states: readonly unknown[], before: unknown, { argument }: Call): boolean {
+  if (states.length !== 2 || typeof states[0] !== 'boolean') return false;
+  return [states[1], before, argument].flat().every((value) => typeof value !== 'boolean');
 }
 
 /** Numbers states from 0 in the order of their first appearance. Equal states have equal numbers. */

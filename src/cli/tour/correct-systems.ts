@@ -121,11 +121,14 @@ function costOfAnswers({ claim }: System, split: Score, undisturbed: Score): rea
 
 function describeProperties(scored: readonly Scored[]): readonly string[] {
   const effects: string[] = [];
+  const scopes: string[] = [];
   const rows = scored.map(({ system: { name, claim, original }, score }) => {
     const cells = PROPERTIES.map((property) => {
       const result = checkProperty(property, claim, score);
       if (result === undefined) return '-';
       if (property.name === 'exactly-once') effects.push(`${name} (${result.of})`);
+      if (property.name === 'linearizability' && claim.cap === 'AP')
+        scopes.push(`${name} is AP, and linearizable only for ${result.of}.`);
       return result.verdict === undefined ? 'not run' : paintVerdict(result.verdict);
     });
     return [name, original?.company ?? '', ...cells];
@@ -138,6 +141,7 @@ function describeProperties(scored: readonly Scored[]): readonly string[] {
     '',
     ...formatTable([...head, ...rows], ' '),
     ...(effects.length === 0 ? [] : ['', `Exactly-once covers the effects of each system: ${listText(effects)}.`]),
+    ...scopes,
   ];
 }
 

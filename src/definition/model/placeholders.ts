@@ -2,6 +2,7 @@
 // and gets placeholders instead. The first output that shows the real value in the place of one replaces it.
 import { canonicalText, isPlainObject, narrow, sameValue } from '../../history/canonical.ts';
 import { hashText } from '../../simulation/hash.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
 
 /** The real value of each placeholder. */
 export type Bindings = ReadonlyMap<string, unknown>;
@@ -24,6 +25,8 @@ function isPlaceholder(value: unknown): value is string {
 /**
  * Each way in which an output is what the model expects. Objects may have further fields, and a `Set` stands for a list in
  * any order.
+ *
+ * @throws InvalidTestError if the model expects something that no history can contain
  */
 export function* matches(expected: unknown, actual: unknown, bindings: Bindings): Iterable<Bindings> {
   if (isPlaceholder(expected)) {
@@ -45,6 +48,12 @@ export function* matches(expected: unknown, actual: unknown, bindings: Bindings)
         Object.entries(expected).map(([field, value]) => [value, actual[field]]),
         bindings,
       );
+  } else if (typeof expected === 'object' && expected !== null && !(expected instanceof Date)) {
+    const type = String(Reflect.get(expected, Symbol.toStringTag) ?? expected.constructor.name);
+    throw new InvalidTestError(
+      `linearizableModel(): cannot compare an expected output of type ${type}. Return plain objects, arrays or a Set, ` +
+        'such as Object.fromEntries(map) or new Set(map.values()).',
+    );
   } else if (asRecorded(expected) === asRecorded(actual)) yield bindings;
 }
 
@@ -101,7 +110,8 @@ function canPair(partners: readonly (readonly number[])[], taken: readonly numbe
 type Arrange = <T>(entries: T[]) => T[];
 
 /**
- * A copy of a state with real values in the place of its placeholders, also in keys.
+ * A copy of a state with real values in the place of its placeholders, also in keys. An object that is in several places
+ * is copied once.
  *
  * @throws Error for an instance of a class, which a copy would lose
  */
@@ -110,15 +120,22 @@ export function resolve(
   bindings: Bindings = new Map(),
   arrange: Arrange = (entries) => entries,
 ): unknown {
-  const inner = (value: unknown): unknown => resolve(value, bindings, arrange);
+  const copies = new Map<object, unknown>();
+  const inner = (value: unknown): unknown => {
+    if (isPlaceholder(value)) return bindings.has(value) ? bindings.get(value) : value;
+    if (typeof value !== 'object' || value === null || value instanceof Date) return value;
+    if (!copies.has(value)) copies.set(value, copyOf(value));
+    return copies.get(value);
+  };
   const pairsOf = (entries: Iterable<readonly [unknown, unknown]>) =>
     arrange([...entries].map(([key, value]) => [inner(key), inner(value)] as const));
-  if (isPlaceholder(state)) return bindings.has(state) ? bindings.get(state) : state;
-  if (Array.isArray(state)) return state.map(inner);
-  if (state instanceof Set) return new Set(arrange([...state].map(inner)));
-  if (state instanceof Map) return new Map(pairsOf(state));
-  if (typeof state !== 'object' || state === null || state instanceof Date) return state;
-  if (!isPlainObject(state))
-    throw new Error(`the state has a ${state.constructor.name}; use plain data, maps, sets and dates`);
-  return (Reflect.get(state, WHOLE) as unknown) ?? Object.fromEntries(pairsOf(Object.entries(state)));
+  const copyOf = (value: object): unknown => {
+    if (Array.isArray(value)) return value.map(inner);
+    if (value instanceof Set) return new Set(arrange([...value].map(inner)));
+    if (value instanceof Map) return new Map(pairsOf(value));
+    if (!isPlainObject(value))
+      throw new Error(`the state has a ${value.constructor.name}; use plain data, maps, sets and dates`);
+    return (Reflect.get(value, WHOLE) as unknown) ?? Object.fromEntries(pairsOf(Object.entries(value)));
+  };
+  return inner(state);
 }

@@ -1,9 +1,11 @@
 import type { Random } from '../../workloads/random.ts';
 import { drawLastingFaults, drawMajority } from '../core.ts';
 import type { FaultField } from '../draw-fault.ts';
+import { FAULT_SEPARATOR } from '../fault-separator.ts';
 import { type Fault, type FaultKind, isDiskDamage } from '../faults/catalogue.ts';
 import { separate } from '../faults/partition.ts';
 import { partitionOff } from '../follow-script.ts';
+import { PARTITION_SHAPES } from '../partition-shapes.ts';
 import { drawTargets } from '../targets.ts';
 import type { Modifier } from './schedule.ts';
 
@@ -33,6 +35,9 @@ const SWARM: Modifier = {
 const SAME_TARGETS: Modifier = {
   name: 'same-targets',
   description: 'all faults hit the same servers, and partitions cut those off',
+  supports: ({ name }) =>
+    PARTITION_SHAPES.every((shape) => !name.split(FAULT_SEPARATOR).includes(shape)) ||
+    '"partition" in place of a shape',
   wrap: (inner) => (random, preset, field) => {
     const eligible = [...new Set(preset.kinds.flatMap((kind) => field.targetsOf(kind)))];
     if (eligible.length === 0) return inner(random, preset, field);

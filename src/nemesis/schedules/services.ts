@@ -27,7 +27,7 @@ function servicesWith(
   };
 }
 
-const supportsEpisodes = servicesWith('a kind that does not act on calls', isTimed);
+const supportsEpisodes = servicesWith('a fault of servers or links, such as crash,', isTimed);
 
 export const SERVICE_GENERATORS: readonly FaultGenerator[] = [
   {

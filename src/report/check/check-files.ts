@@ -206,7 +206,7 @@ export async function checkFiles(
         const { writeHistoryPage } = await import('../html/write-report.ts');
         const { file: name, spec } = job;
         const content = { name, history, guarantees: findings, claim: fullClaim(job), progress: job.progress() };
-        pages.push(await writeHistoryPage(options.out, { ...content, ...(spec && { spec }) }));
+        pages.push(await writeHistoryPage(options.out, { ...content, assumed: job.assumed(), ...(spec && { spec }) }));
       }
     } catch (error) {
       // Print the verdicts first.

@@ -73,6 +73,8 @@ export interface CheckedHistory {
   readonly claim?: Pick<Claim, 'guarantees' | 'operations' | 'observations'>;
   /** Default: measured with the declarations of the history and the claim. */
   readonly progress?: Progress;
+  /** Assumptions about the file, such as that a gap in its indices hides no operation. */
+  readonly assumed?: readonly string[];
   /** The command that reproduces the verdicts. */
   readonly command?: string;
 }

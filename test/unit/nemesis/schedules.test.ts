@@ -81,6 +81,7 @@ test.each([
   ['spanner', 'crash+write-storm', 'requires the preset "everything"'],
   ['kafka', 'write-storm', 'without a limit on simultaneous power losses'],
   ['spanner', 'write-storm+once-each', 'cannot be combined'],
+  ['spanner', 'bridge+same-targets', 'requires "partition" in place of a shape'],
   ['spanner', 'write-strom', 'Did you mean "write-storm"?'],
 ])('%s refuses --faults %s', (system, preset, message) => {
   expect(() => drawPlan(systemNamed(system), { seed: 1, preset })).toThrow(message);

@@ -62,6 +62,11 @@ export function historyContent(checked: CheckedHistory): PageContent {
     checked,
     <>
       <HistoryHeader checked={checked} view={view} />
+      {checked.assumed?.map((assumption) => (
+        <p key={assumption} class="quiet">
+          Assumed: {assumption}.
+        </p>
+      ))}
       {view.witness === undefined && <Verdicts view={view} />}
     </>,
     checked.progress ?? measureProgress(checked.history, { operations: checked.claim?.operations ?? {} }),

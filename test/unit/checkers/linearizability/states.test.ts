@@ -205,3 +205,30 @@ describe('an unknown verdict suggests the declaration that decides the history',
     expect(checkLinearizability(history, { spec: { ...spec, key }, stepBudget }).verdict).toBe('violated');
   });
 });
+
+describe.each(Object.entries(ENGINES))('%s', (_, check) => {
+  test.each([Array, Map, Set])('separates states that differ in a property of %o', (type) => {
+    const spec = registerOf(
+      (value) => Object.assign(Reflect.construct(type, []) as object, { value }),
+      ({ value }) => value,
+    );
+    expect(check(writeThenRead(1, 1), spec).verdict).toBe('holds');
+    expect(check(writeThenRead(1, 0), spec).verdict).toBe('violated');
+  });
+
+  test('refuses a step that changes its call', () => {
+    const spec = registerOf(
+      (value) => (Array.isArray(value) ? (value.pop() as unknown) : value),
+      (state) => state,
+    );
+    expect(() => check(writeThenRead([1, 2], 2), spec)).toThrow('changed the argument or the result of write in place');
+  });
+
+  test("refuses a step in Porcupine's form", () => {
+    const spec: Spec = {
+      ...registerOf(Number, Number),
+      step: (state, { f, argument, result }) => (f === 'write' ? [true, argument] : [state === result, state]),
+    };
+    expect(() => check(writeThenRead(1, 2), spec)).toThrow('expected a list of next states');
+  });
+});

@@ -91,3 +91,9 @@ test('the initial state can follow from the result of the setup', () => {
   expect(check(withFixture, ...steps)).toBe('unknown');
   expect(() => check(() => 0 as never, observed('nemesis', 'setup', 7))).toThrow('"initial" must be an object');
 });
+
+test('an expected output that no history can contain is an error', () => {
+  const steps = [create(1, 'a'), list([1, 'a'])];
+  expect(() => decide(steps, { list: (notes) => notes })).toThrow('an expected output of type Map.');
+  expect(() => decide(steps, { list: (notes) => notes.values() })).toThrow('of type Map Iterator.');
+});
