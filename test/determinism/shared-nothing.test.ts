@@ -26,8 +26,8 @@ function separately(system: System): System {
           return name === wanted ? simulation.addNode(...args) : elsewhere.addNode(...args);
         };
         const nodeNamed = (name: string): Node => (name === wanted ? simulation : elsewhere).nodeNamed(name);
-        const { kernel, recorder } = simulation;
-        return Object.assign(Object.create(null), { addNode, nodeNamed, kernel, recorder }) as Simulation;
+        const { kernel, recorder, phases } = simulation;
+        return Object.assign(Object.create(null), { addNode, nodeNamed, kernel, recorder, phases }) as Simulation;
       };
       system.build(keepOnly(undefined), plan);
       for (const name of names) system.build(keepOnly(name), plan);

@@ -46,7 +46,12 @@ export const SPEC_SAMPLES: Readonly<Record<SpecName, Sample>> = {
     ...["write [0,'a'] → ['e1','a']", "read → ['e1','a']", "write ['e1','b'] → ['e2','b']", "read → ['e2','b']"],
     ...["delete 'e2'", 'read → [0,null]'],
   ),
-  'versioned-key-value': sample("put-if-version [0,'a'] → 1", "put-if-version [1,'b'] → [2,'b']", "get → [2,'b']"),
+  'versioned-key-value': sample(
+    "put-if-version [0,'a'] → 1",
+    "get → [1,'a']",
+    "put-if-version [1,'b'] → [2,'b']",
+    "get → [2,'b']",
+  ),
   'multi-register': sample(
     "txn [['w','x',1],['w','y',2]]",
     "txn [['r','x',null],['r','y',null]] → [['r','x',1],['r','y',2]]",

@@ -13,7 +13,8 @@ import {
   withFields,
 } from '../helpers/mutations.ts';
 
-const HISTORY = cleanHistory('stripe', 'everything', 4);
+// In this run, no restart makes a server report an entry again, which would undo its removal.
+const HISTORY = cleanHistory('stripe', 'everything', 1);
 const ANOMALY = { isAnomaly: true };
 const HARMLESS = { isAnomaly: false };
 

@@ -4,9 +4,11 @@ import { withRunner } from '../../scripts/mutation/runner.ts';
 import { ALL_SYSTEMS, drawPlan, simulate } from '../helpers/bundled.ts';
 import { inFullRun } from '../helpers/scale.ts';
 
+const OPTIONAL = ['checks', 'incidents', 'original.ts', 'supported-clusters.ts'];
+
 test.each(ALL_SYSTEMS)('the folder of $name has the common names, and only its variants know of bugs', ({ name }) => {
   const folder = `src/models/${name}`;
-  const names = readdirSync(folder).filter((entry) => !['checks', 'incidents'].includes(entry));
+  const names = readdirSync(folder).filter((entry) => !OPTIONAL.includes(entry));
   expect(names).toEqual(['claim.ts', 'clients', 'operations.ts', 'servers', 'system.ts', 'variants.ts', 'workload.ts']);
   expect(readFileSync(`${folder}/variants.ts`, 'utf8').match(/^export \w+ \w+/gm)).toEqual(['export const VARIANTS']);
   const code = ['servers', 'clients'].flatMap((part) =>

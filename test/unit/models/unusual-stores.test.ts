@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { Plan } from '../../../src/definition/plan.ts';
 import { whyUnsupportedCluster } from '../../../src/definition/systems/supported-cluster.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
+import { partitionOff } from '../../../src/nemesis/follow-script.ts';
 import { buildPlan } from '../../helpers/any-plan/build-plan.ts';
 import type { Change, Outline } from '../../helpers/any-plan/outline.ts';
 import { simulatePlan, systemNamed } from '../../helpers/bundled.ts';
@@ -77,6 +78,12 @@ test.each([
 test('two of five servers of Schemaless commit nothing', () => {
   const plan = planOf('schemaless', { changes: [{ server: 2, copies: 3 }], operations: 100 });
   expectHolds({ ...plan, faults: [crashOf(['cells-1c', 'cells-1d', 'cells-1e'], 1, 4 * SECOND)] }, 'minority-buffers');
+});
+
+test('a follower of Schemaless that is cut off with its leader, from three others, shows nothing uncommitted', () => {
+  const plan = planOf('schemaless', { changes: [{ server: 2, copies: 3 }], operations: 200 });
+  const interval = { id: 1, atMicros: SECOND, durationMicros: 4 * SECOND };
+  expectHolds({ ...plan, faults: [partitionOff(interval, ['cells-1c', 'cells-1d', 'cells-1e'], plan.topology)] });
 });
 
 test('a read of Spanner gets past three dead replicas of seven', () => {

@@ -37,6 +37,8 @@ export class Session extends Component<SessionContext> {
   readonly #homeFirst = [this.home, ...this.servers.filter((server) => server !== this.home)];
   readonly #leaders = new Map<string, string>();
   readonly #connector = new Connector();
+  /** The server for requests without a known leader. */
+  #bootstrap = this.home;
 
   /** Deadline of an operation. Some clients use a shorter one during faults. */
   deadlineOf(operation: PlannedOperation): number {
@@ -50,7 +52,7 @@ export class Session extends Component<SessionContext> {
     deadline: number,
     message: (connection: Connection) => MessageOf<ClientMessage, K>,
   ): Task<Answer<ReplyTo<ClientMessage, K>>> {
-    let server = this.#leaders.get(about) ?? this.#homeFirst[0] ?? '';
+    let server = this.#leaders.get(about) ?? this.#bootstrap;
     let failure: Refused | Unsure = { status: 'refused', why: 'no leader was found', mayRetry: true };
     for (let i = 1; this.host.now() < deadline; i++) {
       this.host.sometimes('kafka: a client retries', i > 1);
@@ -81,6 +83,7 @@ export class Session extends Component<SessionContext> {
   #turnTo(next: string, about: string, server: string, reply: AnyReply | undefined): string {
     this.#leaders.set(about, next);
     if (reply !== undefined) return next;
+    if (this.#bootstrap === server) this.#bootstrap = next;
     for (const [other, leader] of this.#leaders) if (leader === server) this.#leaders.set(other, next);
     return next;
   }

@@ -16,6 +16,9 @@ export const HEARTBEAT_MICROS = 350_000;
 /** A follower checks for messages from its leader at random intervals between this and twice this. */
 export const SILENCE_MICROS = 450_000;
 
+/** Number of index entries that a leader writes at once. */
+export const INDEX_BATCH_CELLS = 32;
+
 /** Interval at which buffered cells are sent to their clusters. */
 export const REPLAY_MICROS = 250_000;
 

@@ -1,7 +1,7 @@
 import { backOffMicros, Component } from 'capcheck/unstable/parts';
 import type { Task } from 'capcheck/unstable/simulation';
 import type { CellFormatV1 } from './cell-format.ts';
-import { FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
+import { FIRST_BACK_OFF_MICROS, INDEX_BATCH_CELLS, MAX_BACK_OFF_MICROS } from './config.ts';
 import { entryOf } from './index-entry.ts';
 import type { Cell, LogRecord } from './messages.ts';
 import type { Term } from './term.ts';
@@ -25,12 +25,19 @@ export class IndexRelay extends Component<Term> {
     }));
     for (;;) {
       yield* this.replication.until(() => log.indexed < this.replication.committed);
-      const record = log.entries[log.indexed];
-      if (record === undefined)
-        return this.host.always(false, 'a leader has every committed record', () => ({ indexed: log.indexed }));
-      for (const cell of cellsOf(record, log.format)) yield* this.#enter(cell);
-      log.markIndexed(log.indexed + 1);
+      const { committed } = this.replication;
+      if (committed > log.entries.length)
+        return this.host.always(false, 'a leader has every committed record', () => ({ committed }));
+      const cells = log.entries.slice(log.indexed, committed).flatMap((record) => cellsOf(record, log.format));
+      while (cells.length > 0) yield* this.#enterAll(cells.splice(0, INDEX_BATCH_CELLS));
+      log.markIndexed(committed);
     }
+  }
+
+  /** With one write at a time, the index would fall behind a few dozen clients. */
+  *#enterAll(cells: readonly Cell[]): Task<void> {
+    const writes = cells.map((cell) => this.host.spawn('index', this.replication.whileLeading(this.#enter(cell))));
+    for (const write of writes) yield* this.host.wait(write, Infinity, 'an index entry to be stored');
   }
 
   *#enter(cell: Cell): Task<void> {

@@ -104,6 +104,7 @@ export interface Replicate extends Message<'replicate', LogEnd> {
   readonly terms: readonly TermStart[];
   readonly from: number;
   readonly records: readonly LogRecord[];
+  readonly committed: number;
   /** Number of records whose cells are in the index, so that a successor need not start over. */
   readonly indexed: number;
 }

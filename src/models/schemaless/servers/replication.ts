@@ -128,7 +128,8 @@ export class Replication {
     for (;;) {
       const round = this.#round;
       const records = log.entries.slice(from, log.durable);
-      const message: Replicate = { kind: 'replicate', terms: log.terms, from, records, indexed: log.indexed };
+      const { terms, indexed } = log;
+      const message: Replicate = { kind: 'replicate', terms, from, records, committed: this.committed, indexed };
       const reply = yield* this.#host.call(name, message, REPLICATION_TRY_MICROS);
       if (reply === undefined) {
         yield* this.#host.sleep(REPLICATION_RETRY_MICROS);

@@ -23,7 +23,7 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
     },
   });
   #leader: Leader | undefined;
-  /** Whether a leader has checked this log. Otherwise it may end with records that the next leader discards. */
+  /** Whether this log is committed once it is durable. Otherwise the next leader may discard its last records. */
   #isVerified = false;
 
   start(): void {
@@ -103,7 +103,7 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
     return (task && (yield* task)) ?? { status: 'not-leading', leader: this.#election.leader };
   }
 
-  *#follow({ terms, from, records, indexed }: Replicate, leader: string): Task<LogEnd> {
+  *#follow({ terms, from, records, committed, indexed }: Replicate, leader: string): Task<LogEnd> {
     const log = this.#log;
     const term = terms.at(-1)?.term ?? 0;
     if (yield* this.#election.accept(leader, term)) {
@@ -112,8 +112,9 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
       const { length } = log.entries;
       if (from <= length) for (const record of records.slice(length - from)) log.append(record);
       log.markIndexed(indexed);
-      // The leader has these records on disk, so they are committed as soon as this server has, too.
-      if (log.terms.length === terms.length) this.#isVerified = true;
+      // The leader has these records on disk. Among three servers, they are committed as soon as this one has, too.
+      const isCommitted = this.#members.length <= 3 || log.entries.length <= committed;
+      if (log.terms.length === terms.length) this.#isVerified = isCommitted;
       yield* log.settle();
       if (this.#isVerified) log.committed = log.durable;
     }

@@ -45,6 +45,10 @@ test('other requests to a silent server are redirected too', () => {
   expect(asked).toEqual(['n2', 'n2', 'n2', 'n3']);
 });
 
+test('the first request about another partition skips the servers that were silent', () => {
+  expect(askedInTurn(['p', 'p', 'q'], (server) => server !== 'n4')).toEqual(['n2', 'n3', 'n4']);
+});
+
 test('a refusal is sure only if no broker went down since a copy of the request may have come to it', () => {
   const refusal = (...incarnations: readonly number[]): unknown => {
     const replies: object[] = incarnations.map((incarnation) => ({ status: 'reconnect', incarnation }));

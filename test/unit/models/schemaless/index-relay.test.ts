@@ -52,3 +52,24 @@ test.each([
   simulation.kernel.runUntil(2_000_000);
   expect(indexed).toEqual([indexRowOf('ann')]);
 });
+
+test('an unanswered index entry does not delay those of other committed cells', () => {
+  const indexed = new Set<string>();
+  const start = (host: Host<Message>): void => {
+    if (host.name !== 'n1') return;
+    const log = new ClusterLog(host, LAYOUT);
+    log.append({ type: 'lead', term: 0, leader: 'n1' });
+    for (const name of ['ann', 'bo'])
+      log.append({ type: 'cell', shard: 0, cell: { ...CELL, row: name, body: [name], request: name } });
+    host.spawn('sync', log.settle());
+    const map = new ShardMap({ host, layout: LAYOUT });
+    host.spawn(
+      'relay',
+      new IndexRelay({ host, map, cluster: 0, log, replication: new Replication(host, log, []) }).run(),
+    );
+  };
+  const simulation = clusterOf({ start, receive: ({ message }) => void indexed.add((message as PutCell).cell.row) });
+  simulation.start();
+  simulation.kernel.runUntil(1_000_000);
+  expect(indexed).toEqual(new Set([indexRowOf('ann'), indexRowOf('bo')]));
+});

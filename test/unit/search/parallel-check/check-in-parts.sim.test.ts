@@ -34,7 +34,7 @@ test('all parts together keep to the step budget', async () => {
 });
 
 test('a hard part gets the steps that the others leave', async () => {
-  const verdict = await checkInParts(counters(1, 10), { spec: 'counter', stepBudget: STEPS }, 1);
+  const verdict = await checkInParts(counters(1, 11), { spec: 'counter', stepBudget: STEPS }, 1);
   expect(verdict.verdict).toBe('violated');
   expect(verdict.exercised['searchSteps']).toBeGreaterThan((2 * STEPS) / KEYS);
 });

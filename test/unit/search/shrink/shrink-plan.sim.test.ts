@@ -24,7 +24,7 @@ beforeAll(async () => {
     preset: 'split-brain',
     outsideFaultModel: null,
   } as const;
-  original = drawPlan({ ...request, seed: 29, operations: 200 });
+  original = drawPlan({ ...request, seed: 2, operations: 200 });
   minimal = await search(original);
 });
 
