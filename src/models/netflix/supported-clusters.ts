@@ -6,7 +6,8 @@ import { hasOnlyUsers } from './workload.ts';
 /** The limits of the times follow from the claim's objective for latency and recovery. */
 export const SETTING_RANGES: SettingRanges = {
   workMicros: [1, 200_000],
-  callsAtOnce: [1, 1_000],
+  // With one, any two concurrent calls to a healthy service would count as a failure, and could open its breaker.
+  callsAtOnce: [2, 1_000],
   minCalls: [1, 1_000],
   sleepMicros: [1, MAX_SLEEP_MICROS],
   maxAttempts: [1, 10],
