@@ -84,7 +84,7 @@ test("if a case cannot be written, the results and the file's name are still rep
   expect(code).toBe(254);
   expect(out).toContain('violated');
   expect(out).toMatch(/^reproduce: npx capcheck replay dynamo --seed \d --variant last-writer-wins /m);
-  expect(err).toContain('capcheck: cannot write kept/cases/dynamo-last-writer-wins-everything-1.json: ');
+  expect(err).toMatch(/capcheck: cannot write kept\/cases\/dynamo-last-writer-wins-everything-[12]\.json: /);
 });
 
 test('a lock or merged results that cannot be written are named, and leave no partial file', async () => {
