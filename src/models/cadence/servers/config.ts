@@ -14,7 +14,7 @@ export const SHORT_TIMEOUT_MICROS = 700_000;
 export const PING_MICROS = 400_000;
 export const PING_TRY_MICROS = 150_000;
 /** Time after which the store reminds the hosts of a shard that has work, if its owner has not written. */
-export const OVERDUE_MICROS: number = SECOND_MICROS;
+export const OVERDUE_MICROS = 1_000_000;
 
 /** Duration of a worker's poll. */
 export const POLL_MICROS = 500_000;
