@@ -18,9 +18,9 @@ const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     ...fieldsOf(['cart', 'get'], 'readFrom[]', 'checks count these servers'),
   },
   dynamodb: fieldsOf(
-    ['append', 'delete'],
+    ['append', 'delete', 'put-session', 'write'],
     'attempts',
-    'only excuses throttling, which rarely follows these operations',
+    'only excuses throttling, which few runs depend on',
   ),
 };
 
