@@ -15,8 +15,9 @@ layer('stores', 'hosts');
 layer('runners', 'hosts');
 layer('search', 'runners');
 layer('report', 'search', 'stores');
-layer('cli', 'report');
-layer('api', 'report');
+layer('actions', 'report');
+layer('cli', 'actions');
+layer('api', 'actions');
 LAYERS.models = ['api'];
 
 const folders = (names) => `^src/(${names.join('|')})/`;
@@ -47,9 +48,9 @@ module.exports = {
     },
     {
       name: 'search-knows-no-runner',
-      comment: 'The search and the reports work with any runner, through the interface Runner.',
+      comment: 'The search, the reports and the actions work with any runner, through the interface Runner.',
       severity: 'error',
-      from: { path: folders(['search', 'report']) },
+      from: { path: folders(['search', 'report', 'actions']) },
       to: { path: ['^src/runners/[^/]+/', '^src/hosts/'] },
     },
     {
@@ -108,7 +109,7 @@ module.exports = {
       name: 'vitest-only-in-its-folder',
       comment: 'The matchers are an entry of their own: nobody else needs vitest to be there.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(api|report)/vitest' },
+      from: { path: '^src/', pathNot: '^src/(api|actions)/vitest' },
       to: { path: 'node_modules/vitest/' },
     },
     {

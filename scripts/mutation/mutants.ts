@@ -19,7 +19,7 @@ const RESULTS = `${CACHE}/results.jsonl`;
 const OPERATIONS = 200;
 
 /** The result for one mutant, as a line of the results file. */
-interface Trial extends Mutant {
+interface Attempt extends Mutant {
   /** Identifies the code and the seeds that produced the result. */
   readonly version: string;
   readonly outcome: Result['outcome'];
@@ -56,8 +56,8 @@ if (mutants.length === 0)
 const sample = sampleOf(mutants, sampleSize, countOf('draw'));
 
 mkdirSync(CACHE, { recursive: true });
-const earlier = new Map(readTrials().map((trial) => [keyOf(trial), trial]));
-const trials = sample.flatMap((mutant) => earlier.get(keyOf(mutant)) ?? []);
+const earlier = new Map(readAttempts().map((attempt) => [keyOf(attempt), attempt]));
+const attempts = sample.flatMap((mutant) => earlier.get(keyOf(mutant)) ?? []);
 const waiting = sample.filter((mutant) => !earlier.has(keyOf(mutant)));
 await Promise.all(Array.from({ length: workers }, () => withRunner(undefined, work)));
 printSummary();
@@ -73,14 +73,14 @@ async function work(correct: Runner): Promise<void> {
   while (performance.now() < until) {
     const mutant = waiting.shift();
     if (mutant === undefined) return;
-    const trial = await withRunner(inject(mutant), (mutated) => tryOut(mutant, mutated, correct));
-    trials.push(trial);
-    appendFileSync(RESULTS, `\n${JSON.stringify(trial)}`);
+    const attempt = await withRunner(inject(mutant), (mutated) => tryOut(mutant, mutated, correct));
+    attempts.push(attempt);
+    appendFileSync(RESULTS, `\n${JSON.stringify(attempt)}`);
   }
 }
 
 /** Runs each system that uses the file, until one fails. A white-box violation may be followed by a black-box one. */
-async function tryOut(mutant: Mutant, mutated: Runner, correct: Runner): Promise<Trial> {
+async function tryOut(mutant: Mutant, mutated: Runner, correct: Runner): Promise<Attempt> {
   let failure: Result | undefined;
   let runs = 0;
   let changed = 0;
@@ -109,13 +109,13 @@ function requestsOf({ name: system, variants }: System): readonly PlanRequest[] 
   });
 }
 
-function readTrials(): readonly Trial[] {
+function readAttempts(): readonly Attempt[] {
   if (!existsSync(RESULTS)) return [];
   const lines = readFileSync(RESULTS, 'utf8').split('\n');
   return lines
     .filter(isComplete)
-    .map((line) => JSON.parse(line) as Trial)
-    .filter((trial) => trial.version === version);
+    .map((line) => JSON.parse(line) as Attempt)
+    .filter((attempt) => attempt.version === version);
 }
 
 /** A killed process may have left a partial line. */
@@ -128,18 +128,18 @@ function keyOf({ file, start, end, text }: Mutant): string {
 }
 
 function printSummary(): void {
-  const unnoticed = trials
+  const unnoticed = attempts
     .filter(({ outcome }) => outcome === 'survived')
     .sort((a, b) => (a.file === b.file ? a.start - b.start : a.file < b.file ? -1 : 1));
   const survivors = unnoticed.filter(({ changed }) => changed > 0);
   const idle = unnoticed.length - survivors.length;
-  const noticed = trials.filter(isViolation).length;
-  const failed = trials.length - unnoticed.length - noticed;
+  const noticed = attempts.filter(isViolation).length;
+  const failed = attempts.length - unnoticed.length - noticed;
   for (const { file, line, bug, runs, changed } of values.unchanged ? unnoticed : survivors)
     console.log(`${file}:${line}  ${bug}  (${changed} of ${runs} runs differ)`);
   console.log(
-    `${trials.length} of ${mutants.length} mutants tried: ${noticed} break a guarantee ` +
-      `(${trials.filter(({ outcome }) => outcome === 'black-box').length} a black-box one), ${failed} end a run ` +
+    `${attempts.length} of ${mutants.length} mutants tried: ${noticed} break a guarantee ` +
+      `(${attempts.filter(({ outcome }) => outcome === 'black-box').length} a black-box one), ${failed} end a run ` +
       `with an error, ${idle} change no run, ${survivors.length} change runs but survive`,
   );
 }

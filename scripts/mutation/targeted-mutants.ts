@@ -33,14 +33,14 @@ function countOf(option: 'seeds' | 'unobservable-seeds'): number {
 }
 
 async function tryAll(runner: Runner): Promise<readonly (Target & Result)[]> {
-  const trials: (Target & Result)[] = [];
+  const attempts: (Target & Result)[] = [];
   for (const target of wanted) {
     const result = await tryOut(runner, target);
     const isExcused = result.outcome === 'survived' && target.reason !== undefined;
     console.log([isExcused ? 'unobservable' : result.outcome, target.key, result.cause].join('\t'));
-    trials.push({ ...target, ...result });
+    attempts.push({ ...target, ...result });
   }
-  return trials;
+  return attempts;
 }
 
 /** Tries each seed on all systems that use the file. A run is skipped if the mutant cannot change it. */
@@ -59,12 +59,12 @@ async function tryOut(runner: Runner, { key, systems, reason }: Target): Promise
   return { outcome: 'survived', cause: `reached in ${runs} runs` };
 }
 
-function printSummary(trials: readonly (Target & Result)[]): void {
-  const observable = trials.filter(({ reason, outcome }) => reason === undefined || outcome !== 'survived');
+function printSummary(attempts: readonly (Target & Result)[]): void {
+  const observable = attempts.filter(({ reason, outcome }) => reason === undefined || outcome !== 'survived');
   const table: Record<string, Record<string, number>> = {};
-  for (const trial of trials) {
-    const row = (table[trial.operator] ??= {});
-    const column = observable.includes(trial) ? trial.outcome : 'unobservable';
+  for (const attempt of attempts) {
+    const row = (table[attempt.operator] ??= {});
+    const column = observable.includes(attempt) ? attempt.outcome : 'unobservable';
     row[column] = (row[column] ?? 0) + 1;
   }
   console.table(table);

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
 import { LISTED_BUGS, type ListedBug, mutantOf, titleOf } from './listed-bugs.ts';
-import { rowOf, TABLE_HEAD, tallyOf, type Trial } from './listed-bugs/table.ts';
+import { rowOf, TABLE_HEAD, tallyOf, type Attempt } from './listed-bugs/table.ts';
 import { inject, isViolation, withRunner } from './runner.ts';
 import type { Result } from './runtime.ts';
 
@@ -28,7 +28,7 @@ if (values.write && positionals.length > 0) throw new Error(`--write applies to 
 
 const seedsPerBatch = values.write || values.rate ? BATCH : 1;
 
-function tryBug(listed: ListedBug): Promise<Trial> {
+function tryBug(listed: ListedBug): Promise<Attempt> {
   const [variant, edit] = 'variant' in listed ? [listed.variant, undefined] : [null, inject(mutantOf(listed))];
   return withRunner(edit, async (runner) => {
     const detections: Result[] = [];
@@ -43,20 +43,20 @@ function tryBug(listed: ListedBug): Promise<Trial> {
   });
 }
 
-const trials: Trial[] = [];
+const attempts: Attempt[] = [];
 console.log(TABLE_HEAD);
 const waiting = LISTED_BUGS.filter(
   (listed) => positionals.length === 0 || positionals.some((part) => titleOf(listed).includes(part)),
 ).entries();
 await Promise.all(
   Array.from({ length: Number(values.workers) }, async () => {
-    for (const [i, listed] of waiting) console.log(rowOf((trials[i] = await tryBug(listed))));
+    for (const [i, listed] of waiting) console.log(rowOf((attempts[i] = await tryBug(listed))));
   }),
 );
-const { text, isMet } = tallyOf(trials, seeds);
+const { text, isMet } = tallyOf(attempts, seeds);
 console.log(`\n${text}`);
 if (values.write) {
-  const measured = ['', '', TABLE_HEAD, ...trials.map(rowOf), '', text, '', ''].join('\n');
+  const measured = ['', '', TABLE_HEAD, ...attempts.map(rowOf), '', text, '', ''].join('\n');
   const page = readFileSync(PAGE, 'utf8').replace(MEASURED, () => measured);
   writeFileSync(PAGE, await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
 }

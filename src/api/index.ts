@@ -1,7 +1,7 @@
 // The entry `capcheck`: the stable API. docs/reference/api.md lists it. It loads no runner, no search and no system.
 
 // Tests and their nodes
-export { runTest, type TestOptions, type TestResult } from '../report/run/run-test.ts';
+export { runTest, type TestOptions, type TestResult } from '../actions/run/run-test.ts';
 export { Refused } from '../definition/clients/client-errors.ts';
 export { defineFault } from '../definition/tests/define-fault.ts';
 export { type DefinedTest, defineTest } from '../definition/tests/define-test.ts';

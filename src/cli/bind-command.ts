@@ -1,6 +1,6 @@
 // Connects the definition of a command to commander.
 import type { Command } from 'commander';
-import { DEFAULT_DIRECTORY } from '../report/folders.ts';
+import { DEFAULT_DIRECTORY } from '../actions/folders.ts';
 import type { Terminal } from '../report/terminal.ts';
 import { savingLogs } from '../search/cases/logs.ts';
 import type { CommandDefinition } from './command.ts';

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { guardExitCode } from '../report/guard-exit-code.ts';
+import { guardExitCode } from '../actions/guard-exit-code.ts';
 import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 /** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
 export const PROGRAMS = {
   command: 'cli/main',
-  testProcess: 'report/run/test-process',
+  testProcess: 'actions/run/test-process',
   batchWorker: 'search/engine/batch-worker',
   partWorker: 'search/parallel-check/part-worker',
   probeWorker: 'search/shrink/probe-worker',

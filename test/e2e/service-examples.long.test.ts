@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 
-// The command would add a trial run, traces and pages, which cost more than the search. A process ends the threads.
+// The command would add a preflight run, traces and pages, which cost more than the search. A process ends the threads.
 const PROGRAM = `
   import { drawPlan, loadCatalog, simulatePlan, signatureOf } from 'capcheck/unstable/search';
   const [buggy, fixed] = (await loadCatalog(process.argv.slice(1))).systems;

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
 
-const MODULE = new URL('../../src/report/check/still-working.ts', import.meta.url);
+const MODULE = new URL('../../src/actions/check/still-working.ts', import.meta.url);
 const SEARCH = new URL('../../src/checkers/core/long-search.ts', import.meta.url);
 
 test('does not claim to be busy while the work waits for its input', async () => {

@@ -130,7 +130,7 @@ test.skipIf(process.platform === 'win32')(
   'a failure in real time is saved as it happened, and shrink reports that it does not recur',
   async () => {
     const { folder, capcheck } = workspace();
-    // Fails only in the second process, after the trial. A repetition would pass.
+    // Fails only in the second process, after the preflight. A repetition would pass.
     const once = `[ -e ${folder}/1 ] && [ ! -e ${folder}/2 ] && : > ${folder}/2 && exit 7; : > ${folder}/1`;
     const { code, out, err } = await capcheck(`${ECHO} --engine real-time -- '${once}' 1`);
     expect(code, err).toBe(1);

@@ -13,7 +13,7 @@ import { writeCasePage } from '../../report/html/write-report.ts';
 import { runsPerLine } from '../../report/progress.ts';
 import { noteLines } from '../../report/reporters/text/scorecard.ts';
 import { count } from '../../report/reporters/text/words.ts';
-import { loadFailureCase } from '../../report/run/load-failure.ts';
+import { loadFailureCase } from '../../actions/run/load-failure.ts';
 import { exitCodeOf } from '../../report/terminal.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { canExplain, chooseFailure } from '../../search/cases/recorded-case.ts';

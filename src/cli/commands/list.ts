@@ -9,7 +9,7 @@ import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { ROTATIONS } from '../../nemesis/schedules/rotation.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
-import { isSourceFile } from '../../report/run/find-modules.ts';
+import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { SIMULATED_STORES } from '../../stores/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { parseName } from '../../support/unknown-name-error.ts';

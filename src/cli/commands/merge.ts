@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { finish } from '../../report/run/finish.ts';
+import { finish } from '../../actions/run/finish.ts';
 import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { mergeResults } from '../../search/campaign/results-file.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';

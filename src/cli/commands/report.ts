@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { FailureCase } from '../../report/html/report-view.ts';
 import { writeReport } from '../../report/html/write-report.ts';
-import { loadFailureCase } from '../../report/run/load-failure.ts';
+import { loadFailureCase } from '../../actions/run/load-failure.ts';
 import {
   CAMPAIGN_FILE,
   caseFilesIn,
@@ -9,7 +9,7 @@ import {
   readOther,
   storedResults,
   type Tolerance,
-} from '../../report/run/stored-files.ts';
+} from '../../actions/run/stored-files.ts';
 import { EXIT_USAGE } from '../../report/terminal.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { RESULTS_FILE } from '../../search/campaign/stored-results.ts';

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import { DEFAULT_DIRECTORY } from '../../report/folders.ts';
+import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import {
   describeDeviation,
   describeExploration,

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
-import { DEFAULT_DIRECTORY } from '../../report/folders.ts';
-import { finish } from '../../report/run/finish.ts';
-import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../report/run/perform-runs.ts';
+import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
+import { finish } from '../../actions/run/finish.ts';
+import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { settingsThatClaim } from '../../search/campaign/choose-guarantees.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';

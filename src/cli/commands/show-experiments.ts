@@ -5,7 +5,7 @@ import { printable } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { FATES, letterOf, shortText, stepsOf } from '../../report/html/experiments/steps.ts';
 import { writeCasePage } from '../../report/html/write-report.ts';
-import { loadFailureCase } from '../../report/run/load-failure.ts';
+import { loadFailureCase } from '../../actions/run/load-failure.ts';
 import { exitCodeOf } from '../../report/terminal.ts';
 import { causeFile } from '../../search/cases/cause-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';

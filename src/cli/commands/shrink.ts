@@ -3,7 +3,7 @@ import { shownKind } from '../../checkers/core/invariants.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import { ATTEMPTS_FOLDER, DEFAULT_DIRECTORY } from '../../report/folders.ts';
+import { ATTEMPTS_FOLDER, DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
 import { failureHeadline } from '../../report/html/case/headline.ts';
 import { scenarioText } from '../../report/html/case/scenario-text.ts';

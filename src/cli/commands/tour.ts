@@ -1,9 +1,9 @@
 import { PROPERTIES } from '../../checkers/core/claims/properties.ts';
 import { countOf, listText } from '../../history/text/plain-text.ts';
-import { DEFAULT_DIRECTORY } from '../../report/folders.ts';
+import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import { wrapLine } from '../../report/reporters/text/table.ts';
-import { reportProblems, summarize } from '../../report/run/finish.ts';
-import { runWithProgress } from '../../report/run/run-with-progress.ts';
+import { reportProblems, summarize } from '../../actions/run/finish.ts';
+import { runWithProgress } from '../../actions/run/run-with-progress.ts';
 import { EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';

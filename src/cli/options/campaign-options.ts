@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { DEFAULT_DIRECTORY } from '../../report/folders.ts';
+import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { ofThisCode, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';

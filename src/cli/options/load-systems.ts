@@ -6,7 +6,7 @@ import type { Plan, RecordedOptions } from '../../definition/plan.ts';
 import type { TestOverrides } from '../../definition/tests/test.ts';
 import type { TestDefinition } from '../../definition/tests/test-definition.ts';
 import { variantName } from '../../definition/tests/test-names.ts';
-import { findModules, isSourceFile, type WantedCode } from '../../report/run/find-modules.ts';
+import { findModules, isSourceFile, type WantedCode } from '../../actions/run/find-modules.ts';
 import type { Catalog, Module } from '../../runners/catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES } from '../../stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';

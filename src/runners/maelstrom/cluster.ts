@@ -48,8 +48,8 @@ export class Cluster {
   readonly #simulation: Simulation;
   readonly #plan: Plan;
   readonly #definition: ClusterDefinition;
-  /** A trial ends as soon as all nodes are ready and a client has an answer. */
-  readonly #isTrial: boolean;
+  /** A preflight ends as soon as all nodes are ready and a client has an answer. */
+  readonly #isPreflight: boolean;
   readonly #wire: Wire;
   readonly #ids: Set<string>;
   /** The latest process of each node. */
@@ -61,11 +61,11 @@ export class Cluster {
   #isLoadOver = false;
   #folder: string | undefined;
 
-  constructor(simulation: Simulation, plan: Plan, definition: ClusterDefinition, isTrial: boolean) {
+  constructor(simulation: Simulation, plan: Plan, definition: ClusterDefinition, isPreflight: boolean) {
     this.#simulation = simulation;
     this.#plan = plan;
     this.#definition = definition;
-    this.#isTrial = isTrial;
+    this.#isPreflight = isPreflight;
     this.#wire = new Wire(simulation);
     simulation.kernel.network.model = maelstromNetwork(simulation.kernel, definition.options);
     for (const server of plan.topology.servers) this.#addNode(server);
@@ -84,7 +84,7 @@ export class Cluster {
     this.#ids = new Set([INIT_CLIENT, ...simulation.nodes.map(({ name }) => name)]);
   }
 
-  /** @throws ModuleError if an engine cannot continue, or if a trial shows that the program does not work */
+  /** @throws ModuleError if an engine cannot continue, or if a preflight shows that the program does not work */
   run(phases: () => void): void {
     const { faults } = this.#plan;
     const { options, phases: times } = this.#definition;
@@ -95,7 +95,7 @@ export class Cluster {
     this.#probes.finish();
     const notes = [...this.#limits].sort().map((limit) => describeLimit(limit, ['The program']));
     if (notes.length > 0) this.#simulation.recorder.observe('nemesis', 'caveats', notes);
-    if (this.#isTrial && !this.#hasAnswered) this.#refuseSilence();
+    if (this.#isPreflight && !this.#hasAnswered) this.#refuseSilence();
   }
 
   close(): void {
@@ -129,12 +129,12 @@ export class Cluster {
       send: (host, envelope) => {
         this.#wire.send(host, envelope);
         this.#hasAnswered ||= isClientId(envelope.dest);
-        if (this.#isTrial) this.#endTrialIfPassed();
+        if (this.#isPreflight) this.#endPreflightIfPassed();
       },
       onReady: () => ready.resolve(true),
       onLimit: (limit) => this.#limits.add(limit),
       onMisbehavior: (misbehavior) => {
-        if (this.#isTrial)
+        if (this.#isPreflight)
           throw new ModuleError(`${name} ${misbehavior.problem}${stderrText(name, misbehavior.stderr)}`);
         recorder.observe(name, MISBEHAVIOR, misbehavior);
         this.#end();
@@ -177,7 +177,7 @@ export class Cluster {
     return [...this.#ready.values()].every(({ isDone }) => isDone);
   }
 
-  #endTrialIfPassed(): void {
+  #endPreflightIfPassed(): void {
     if (this.#hasAnswered && this.#areAllReady) this.#end();
   }
 

@@ -115,13 +115,13 @@ function maelstromRunner(
   const engineOf = (node: string) => programs.find(({ role }) => hostsOf(test, role).includes(node))!.engine;
   const engines = Object.fromEntries(programs.map(({ role, engine, hash }) => [role, `${engine.name} ${hash}`]));
   const caveats = [...new Set(programs.map(describeEngine))];
-  const run = (plan: Plan, context: RunContext, isTrial: boolean): RunOutput => {
+  const run = (plan: Plan, context: RunContext, isPreflight: boolean): RunOutput => {
     const { system } = context;
     try {
       const finished = runPhases(plan, context, (simulation, phases) => {
         system.build(simulation, plan);
         simulation.recorder.observe('nemesis', 'caveats', caveats);
-        const cluster = new Cluster(simulation, plan, { ...definition, phases: system.phases, engineOf }, isTrial);
+        const cluster = new Cluster(simulation, plan, { ...definition, phases: system.phases, engineOf }, isPreflight);
         try {
           cluster.run(phases);
         } finally {

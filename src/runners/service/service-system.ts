@@ -11,7 +11,7 @@ import { finalShareOf } from '../final-share.ts';
 import { RunThread } from './run-thread.ts';
 import { describeFaults, maxDamagedDisks, supportsFault } from './service-faults.ts';
 import { fitOperations, fitTiming, servicePhases } from './timing.ts';
-import { Trial } from './trial-run.ts';
+import { Preflight } from './preflight.ts';
 
 /** The largest number fills the usual pools of ten connections on two hosts. */
 const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
@@ -25,7 +25,7 @@ export function serviceSystem(test: ServiceTest): System {
   const thread = (): RunThread =>
     current?.isAlive === true ? current : (current = new RunThread({ file, exportName, overrides }));
   const survey = memoized(() => thread().survey());
-  const trial = new Trial(test, (plan, options) => thread().simulate(plan, options));
+  const preflight = new Preflight(test, (plan, options) => thread().simulate(plan, options));
   const drawClients = (random: Random): number => {
     const max = Math.max(test.clients, Math.floor(basics.defaults.operations / MIN_OPERATIONS_PER_CLIENT));
     return test.hasFixedClients ? test.clients : Math.min(max, random.pick(CLIENT_COUNTS));
@@ -72,8 +72,8 @@ export function serviceSystem(test: ServiceTest): System {
       ...runner,
       capabilities: { ...runner.capabilities, triesFirstPlan: true },
       supports: (kind) => supportsFault(test, kind),
-      run: (plan, options) => trial.run(plan, options),
-      tryOut: (plan, { deadline, trace }, drawFirst) => trial.check(plan, drawFirst?.(), deadline, trace),
+      run: (plan, options) => preflight.run(plan, options),
+      tryOut: (plan, { deadline, trace }, drawFirst) => preflight.check(plan, drawFirst?.(), deadline, trace),
     },
   });
 }

@@ -57,8 +57,8 @@ export function chooseSettings(
     const runner = runnerOf(system);
     const { operations } = system.defaults ?? setting!;
     const drawFirst = firstSeed === undefined ? undefined : () => drawPlan(system, { ...setting!, seed: firstSeed });
-    const trial = drawPlan(system, { seed: 0, preset: 'none', operations });
-    const returned: unknown = runner.tryOut?.(trial, { system, deadline, trace: flags.save === true }, drawFirst);
+    const preflight = drawPlan(system, { seed: 0, preset: 'none', operations });
+    const returned: unknown = runner.tryOut?.(preflight, { system, deadline, trace: flags.save === true }, drawFirst);
     if (returned instanceof Promise) {
       returned.catch(() => undefined);
       throw new ModuleError(`the runner of ${name} has an asynchronous tryOut(); it must be synchronous.`);

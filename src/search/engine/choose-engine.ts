@@ -37,15 +37,15 @@ export function localEngine(
   deadline?: number,
 ): LocalEngine {
   const threads = Math.min(workers, runs);
-  // After the deadline, only the first run is left, which this thread may have performed as a trial.
+  // After the deadline, only the first run is left, which this thread may have performed as a preflight.
   return threads > 1 && !hasPassed(deadline) ? threadEngine(modules, threads, deadline) : inPlaceEngine(systems);
 }
 
 /**
- * Like `localEngine`, for a test whose trial has performed the first run in this thread. Threads start only after its
+ * Like `localEngine`, for a test whose preflight has performed the first run in this thread. Threads start only after its
  * result, which may end the search.
  */
-export function engineAfterTrial(catalog: Catalog, workers: number, runs: number, deadline?: number): Engine {
+export function engineAfterPreflight(catalog: Catalog, workers: number, runs: number, deadline?: number): Engine {
   const here = inPlaceEngine(catalog.systems);
   const threads = Math.min(workers, runs - 1);
   if (threads <= 1) return here;

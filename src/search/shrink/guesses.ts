@@ -5,7 +5,7 @@ import { MICROS_PER_SECOND } from '../../support/units.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { withNamedMessages } from './calls.ts';
 import { keepOperations, startOf } from './operations.ts';
-import { type Best, type Pass, type Trial, tryEach } from './pass.ts';
+import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
 
 /** Operations and faults this close to a cited entry may have affected it. */
 const NEAR_OPERATION_MICROS = 250_000;
@@ -21,7 +21,7 @@ export const guessCause: Pass = {
   begin: (best) =>
     guessesOf(best)
       .filter((guess) => countParts(guess) < countParts(withNamedMessages(best)))
-      .reduceRight<Trial | undefined>(
+      .reduceRight<Proposal | undefined>(
         (next, candidate) => ({ candidate, onSuccess: () => undefined, onFailure: () => next }),
         undefined,
       ),

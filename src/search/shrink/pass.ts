@@ -6,17 +6,17 @@ export interface Best extends Evidence {
   readonly plan: Plan;
 }
 
-/** A plan to try, and the next trial for either result. */
-export interface Trial {
+/** A plan to try, and the next proposal for either result. */
+export interface Proposal {
   readonly candidate: Plan;
-  readonly onSuccess: (best: Best) => Trial | undefined;
-  readonly onFailure: () => Trial | undefined;
+  readonly onSuccess: (best: Best) => Proposal | undefined;
+  readonly onFailure: () => Proposal | undefined;
 }
 
-/** One method of making plans smaller. `begin` returns its first trial, or undefined if it doesn't apply. */
+/** One method of making plans smaller. `begin` returns its first proposal, or undefined if it doesn't apply. */
 export interface Pass {
   readonly name: string;
-  readonly begin: (best: Best) => Trial | undefined;
+  readonly begin: (best: Best) => Proposal | undefined;
 }
 
 /** Items that can be removed from a plan. */
@@ -31,7 +31,7 @@ export interface Droppable<Item> {
  * Input", IEEE TSE 28(2), 2002, without its tests of complements, which seldom succeed.)
  */
 export function dropInChunks<Item>(droppable: Droppable<Item>): Pass['begin'] {
-  const at = (best: Best, size: number, end: number): Trial | undefined => {
+  const at = (best: Best, size: number, end: number): Proposal | undefined => {
     const items = droppable.itemsOf(best);
     if (items.length === 0) return undefined;
     if (end <= 0) return size === 1 ? undefined : at(best, Math.ceil(size / 2), items.length);
@@ -50,7 +50,7 @@ export function dropInChunks<Item>(droppable: Droppable<Item>): Pass['begin'] {
 
 /** Tries simpler plans one by one. After a success, continues at the same index of the new plan's list. */
 export function tryEach(simplerThan: (best: Best) => readonly Plan[]): Pass['begin'] {
-  const at = (plans: readonly Plan[], i: number): Trial | undefined => {
+  const at = (plans: readonly Plan[], i: number): Proposal | undefined => {
     const candidate = plans[i];
     if (candidate === undefined) return undefined;
     return {

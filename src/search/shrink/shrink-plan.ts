@@ -11,7 +11,7 @@ import { CALL_PASSES } from './calls.ts';
 import { dropEachFault, withoutEachFault } from './faults.ts';
 import { guessCause } from './guesses.ts';
 import { dropAllIdleClients } from './nodes.ts';
-import type { Best, Pass, Trial } from './pass.ts';
+import type { Best, Pass, Proposal } from './pass.ts';
 import { allPasses, detourPasses, isLarge, MAX_SMALL_FAULTS, quickPasses, REMOVING_PASSES } from './pass-order.ts';
 import { examine, type Probe } from './probe.ts';
 import { inPlaceProber, type Prober } from './prober.ts';
@@ -153,10 +153,10 @@ class Search {
   /** @param rival during a detour, the best plan found before it */
   async #walk(pass: Pass, from: Best, rival?: Best): Promise<Best> {
     let best = from;
-    let trial = this.#nextOpen(pass.begin(best));
-    while (trial !== undefined && this.#mayRun(this.#reservedRuns(pass, best))) {
-      const { candidate } = trial;
-      this.#lookAhead(trial);
+    let proposal = this.#nextOpen(pass.begin(best));
+    while (proposal !== undefined && this.#mayRun(this.#reservedRuns(pass, best))) {
+      const { candidate } = proposal;
+      this.#lookAhead(proposal);
       const tried = bestOf(candidate, await this.#probe(candidate));
       const found = tried !== undefined && (await this.#lacksServers(candidate, from)) ? undefined : tried;
       this.#runs++;
@@ -165,7 +165,7 @@ class Search {
       else best = found;
       const progress = { plan: (rival ?? best).plan, runs: this.#runs, pass: pass.name };
       await this.#options.onDecision?.(progress, found !== undefined && rival === undefined);
-      trial = this.#nextOpen(found === undefined ? trial.onFailure() : trial.onSuccess(found));
+      proposal = this.#nextOpen(found === undefined ? proposal.onFailure() : proposal.onSuccess(found));
     }
     return best;
   }
@@ -184,23 +184,23 @@ class Search {
     return evidence !== undefined;
   }
 
-  /** The first trial whose plan was not tried yet and is within the fault model. */
-  #nextOpen(from: Trial | undefined): Trial | undefined {
-    let trial = from;
+  /** The first proposal whose plan was not tried yet and is within the fault model. */
+  #nextOpen(from: Proposal | undefined): Proposal | undefined {
+    let proposal = from;
     while (
-      trial !== undefined &&
-      (this.#decided.has(keyOf(trial.candidate)) || !this.#isWithinFaultModel(trial.candidate))
+      proposal !== undefined &&
+      (this.#decided.has(keyOf(proposal.candidate)) || !this.#isWithinFaultModel(proposal.candidate))
     )
-      trial = trial.onFailure();
-    return trial;
+      proposal = proposal.onFailure();
+    return proposal;
   }
 
-  #lookAhead(from: Trial): void {
-    let trial: Trial | undefined = from;
-    for (let i = 0; trial !== undefined && i < this.#options.prober.workers; i++) {
+  #lookAhead(from: Proposal): void {
+    let proposal: Proposal | undefined = from;
+    for (let i = 0; proposal !== undefined && i < this.#options.prober.workers; i++) {
       // An error is reported when this result is used.
-      void this.#probe(trial.candidate).catch(() => undefined);
-      trial = this.#nextOpen(trial.onFailure());
+      void this.#probe(proposal.candidate).catch(() => undefined);
+      proposal = this.#nextOpen(proposal.onFailure());
     }
   }
 

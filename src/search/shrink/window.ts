@@ -3,7 +3,7 @@
 import type { Plan } from '../../definition/plan.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { keepOperations, startOf } from './operations.ts';
-import type { Best, Pass, Trial } from './pass.ts';
+import type { Best, Pass, Proposal } from './pass.ts';
 
 /** Drops as many as possible of the last faults and operations. Final operations stay. */
 export const dropLatest: Pass = bisection('the end of the run', (a, b) => b - a);
@@ -13,7 +13,7 @@ export const dropEarliest: Pass = bisection('the start of the run', (a, b) => a 
 
 /** @param compare sorts times into the order in which their events are dropped */
 function bisection(name: string, compare: (aMicros: number, bMicros: number) => number): Pass {
-  const begin = (best: Best): Trial | undefined => {
+  const begin = (best: Best): Proposal | undefined => {
     const { faults, operations } = best.plan;
     const isTimed = ({ phase }: PlannedOperation): boolean => phase === 'chaos';
     const starts = [
@@ -26,7 +26,7 @@ function bisection(name: string, compare: (aMicros: number, bMicros: number) => 
       faults: faults.filter(({ atMicros }) => !dropped.has(atMicros)),
     });
     // The plan still fails without `low` of the times, and no longer without `high` of them.
-    const between = (low: number, high: number): Trial | undefined => {
+    const between = (low: number, high: number): Proposal | undefined => {
       const count = Math.floor((low + high) / 2);
       if (count === low) return undefined;
       return {

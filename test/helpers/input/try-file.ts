@@ -64,7 +64,7 @@ export const WORKLOADS: ReadonlyMap<string, readonly string[]> = new Map([
 /** Workloads that add their integers. A shift would change the sums, so they get a factor instead. */
 const ADDING: readonly string[] = ['bank', 'counter', 'pn-counter'];
 
-interface Trial extends SeedFile {
+interface Sample extends SeedFile {
   readonly random: Random;
   readonly tally: InputTally;
   /** Checks every level with more steps, and reads the large integers from a file. */
@@ -91,20 +91,22 @@ export async function tryCorpus({ short, long, runs }: Corpus, tally: InputTally
   return problems.filter((problem) => problem !== undefined);
 }
 
-async function tryFile(trial: Trial): Promise<string | undefined> {
+async function tryFile(sample: Sample): Promise<string | undefined> {
   const begun = threadCpuMicros();
   try {
-    await expectAgreement(trial);
+    await expectAgreement(sample);
   } catch (error) {
-    return `${trial.name}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`;
+    return `${sample.name}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`;
   }
   const micros = threadCpuMicros() - begun;
-  return micros > MAX_CPU_MICROS ? `${trial.name}: it took ${Math.round(micros / 1_000_000)} s of CPU time` : undefined;
+  return micros > MAX_CPU_MICROS
+    ? `${sample.name}: it took ${Math.round(micros / 1_000_000)} s of CPU time`
+    : undefined;
 }
 
 /** Reads a file with every reader, runs the applicable checks, and compares those that must agree. */
-async function expectAgreement(trial: Trial): Promise<void> {
-  const { bytes, system, random, tally } = trial;
+async function expectAgreement(sample: Sample): Promise<void> {
+  const { bytes, system, random, tally } = sample;
   // Both get the same first piece, from which the format is recognised.
   const history = await readHistory(streamBytes(bytes, HEAD_BYTES)).catch(refusalOf);
   const columns = await readColumns(Readable.from(piecesOf(bytes, random))).catch(refusalOf);
@@ -115,18 +117,18 @@ async function expectAgreement(trial: Trial): Promise<void> {
   }
   const names = [...new Set(history.invocations.map(({ invoke }) => invoke.f))];
   let large = withLargeIntegersOf(history);
-  if (large !== undefined && trial.isThorough && history.hasRealTime)
+  if (large !== undefined && sample.isThorough && history.hasRealTime)
     large = await readHistory(streamBytes(jsonLinesOf(large), HEAD_BYTES));
-  if (names.includes('txn')) compareLevels(trial, history, large);
+  if (names.includes('txn')) compareLevels(sample, history, large);
   if (!history.hasRealTime) return;
   if (typeof columns === 'string') throw new Error(`read as a history, and refused as columns: ${columns}`);
   const specs = specNames.filter((name) => names.every((f) => specOf(name).operations.includes(f)));
   // Every spec fits a history without operations.
   for (const spec of names.length === 0 ? [random.pick(specs)] : specs)
-    compareEngines(trial, spec, history, columns, large);
+    compareEngines(sample, spec, history, columns, large);
   const workloads = names.flatMap((f) => WORKLOADS.get(f) ?? []);
-  for (const workload of trial.isThorough || workloads.length === 0 ? new Set(workloads) : [random.pick(workloads)])
-    compareWorkload(trial, workload, history, large);
+  for (const workload of sample.isThorough || workloads.length === 0 ? new Set(workloads) : [random.pick(workloads)])
+    compareWorkload(sample, workload, history, large);
   if (system !== undefined)
     count(tally, `by a claim: ${sayingOf(() => overall(checkGuarantees(history, systemNamed(system).claim)))}`);
 }
@@ -136,22 +138,22 @@ function* piecesOf(bytes: Buffer, random: Random): Generator<Buffer> {
     yield bytes.subarray(start, end);
 }
 
-function compareEngines(trial: Trial, spec: SpecName, history: History, columns: Columns, large?: History): void {
-  const options = { spec, stepBudget: trial.isThorough ? STEPS_OF_CORPUS : STEPS, memoryBytes: MEMORY_BYTES };
+function compareEngines(sample: Sample, spec: SpecName, history: History, columns: Columns, large?: History): void {
+  const options = { spec, stepBudget: sample.isThorough ? STEPS_OF_CORPUS : STEPS, memoryBytes: MEMORY_BYTES };
   const brief = { ...options, stepBudget: STEPS_OF_PORCUPINE };
   const said = sayingOf(() => checkLinearizability(history, options));
-  count(trial.tally, `by a spec: ${said}`);
-  expectSame(trial, spec, said, 'columns', () => checkLinearizabilityOfColumns(columns, options));
-  expectSame(trial, spec, said, 'the search', () =>
+  count(sample.tally, `by a spec: ${said}`);
+  expectSame(sample, spec, said, 'columns', () => checkLinearizabilityOfColumns(columns, options));
+  expectSame(sample, spec, said, 'the search', () =>
     checkLinearizability(history, { ...options, stepBudget: STEPS, generic: true }),
   );
-  expectSame(trial, spec, said, 'porcupine', () => checkWithPorcupine(history, brief).verdict);
+  expectSame(sample, spec, said, 'porcupine', () => checkWithPorcupine(history, brief).verdict);
   if (large !== undefined && SHIFTABLE.includes(spec))
-    expectSame(trial, spec, said, 'a shift by 2^60', () => checkLinearizability(large, options));
+    expectSame(sample, spec, said, 'a shift by 2^60', () => checkLinearizability(large, options));
 }
 
-function compareLevels(trial: Trial, history: History, large?: History): void {
-  const { isThorough, random, tally } = trial;
+function compareLevels(sample: Sample, history: History, large?: History): void {
+  const { isThorough, random, tally } = sample;
   const stepBudget = isThorough ? STEPS_OF_CORPUS : STEPS;
   for (const level of isThorough ? isolationLevels : [random.pick(isolationLevels)])
     for (const workload of ['list-append', 'rw-register', 'key-value'] as const) {
@@ -160,18 +162,18 @@ function compareLevels(trial: Trial, history: History, large?: History): void {
       count(tally, `by a level: ${said}`);
       // Transactions on keys and values may add integers.
       if (large !== undefined && workload !== 'key-value')
-        expectSame(trial, `${level} ${workload}`, said, 'a shift by 2^60', () => checkIsolation(large, options));
+        expectSame(sample, `${level} ${workload}`, said, 'a shift by 2^60', () => checkIsolation(large, options));
     }
 }
 
-function compareWorkload(trial: Trial, workload: string, history: History, shifted?: History): void {
+function compareWorkload(sample: Sample, workload: string, history: History, shifted?: History): void {
   const claim = workloadNamed(workload, workload === 'bounded-staleness' ? { maxStaleness: { versions: 1 } } : {});
   const evaluate = (one: History) => checkGuarantees(one, claim);
   const said = sayingOf(() => overall(evaluate(history)));
-  count(trial.tally, `by a workload: ${said}`);
+  count(sample.tally, `by a workload: ${said}`);
   const large = ADDING.includes(workload) ? withLargeAmounts(history) : shifted;
   if (large !== undefined)
-    expectSame(trial, workload, said, `large integers in ${workload}`, () => overall(evaluate(large)));
+    expectSame(sample, workload, said, `large integers in ${workload}`, () => overall(evaluate(large)));
 }
 
 function overall(findings: readonly { readonly verdict: Verdict }[]): Pick<Verdict, 'verdict'> {
@@ -196,7 +198,7 @@ function sayingOf(call: () => Pick<Verdict, 'verdict'>): string {
 
 /** Out of budget, nobody says anything. */
 function expectSame(
-  { tally }: Trial,
+  { tally }: Sample,
   question: string,
   said: string,
   other: string,

@@ -4,7 +4,7 @@ import type { PlanRequest } from '../../../src/definition/plan.ts';
 import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
 import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
 import { replayCommand } from '../../../src/report/reporters/text/reproduce.ts';
-import { loadFailureCase } from '../../../src/report/run/load-failure.ts';
+import { loadFailureCase } from '../../../src/actions/run/load-failure.ts';
 import { measureBoundary } from '../../../src/search/campaign/boundary.ts';
 import type { RunResult } from '../../../src/search/plans/run-result.ts';
 import { recall } from '../../../src/search/recall/recall.ts';

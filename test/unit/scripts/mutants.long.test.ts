@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/mutation/inject-mutants.ts';
 import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/mutation/listed-bugs.ts';
-import { tallyOf, type Trial } from '../../../scripts/mutation/listed-bugs/table.ts';
+import { tallyOf, type Attempt } from '../../../scripts/mutation/listed-bugs/table.ts';
 import { filesOf } from '../../../scripts/mutation/system-files.ts';
 import { inject, type Runner, withRunner } from '../../../scripts/mutation/runner.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
@@ -111,7 +111,11 @@ test('the page has a row for each listed bug', () => {
 });
 
 describe('the tally of listed bugs', () => {
-  const trial = (detections: number, runs: number, more: { invisible?: string; blackBox?: string } = {}): Trial => ({
+  const attempt = (
+    detections: number,
+    runs: number,
+    more: { invisible?: string; blackBox?: string } = {},
+  ): Attempt => ({
     listed: { system: 's', bug: 'm', variant: 'v', ...more },
     runs,
     detections: Array.from({ length: detections }, () => ({
@@ -122,7 +126,10 @@ describe('the tally of listed bugs', () => {
   test('omits bugs that clients cannot observe, unless they were detected', () => {
     const masked = { invisible: 'masked' };
     expect(
-      tallyOf([trial(40, 100, { blackBox: 'g' }), trial(14, 200), trial(1, 100, masked), trial(0, 300, masked)], 300),
+      tallyOf(
+        [attempt(40, 100, { blackBox: 'g' }), attempt(14, 200), attempt(1, 100, masked), attempt(0, 300, masked)],
+        300,
+      ),
     ).toEqual({
       text: expect.stringMatching(
         /3 of these 4 bugs; 3 are detected .* 1 by a black-box .* in 7 of 100 runs, and 1 in fewer/s,
@@ -132,7 +139,7 @@ describe('the tally of listed bugs', () => {
   });
 
   test('misses its goal if a visible bug is undetected', () => {
-    expect(tallyOf([trial(9, 100), trial(0, 300)], 300).isMet).toBe(false);
+    expect(tallyOf([attempt(9, 100), attempt(0, 300)], 300).isMet).toBe(false);
   });
 });
 

@@ -1,6 +1,6 @@
 // Finds the module that a command of a Node project runs.
 import { posix } from 'node:path';
-import { isSourceFile } from '../../../report/run/find-modules.ts';
+import { isSourceFile } from '../../../actions/run/find-modules.ts';
 import { fact, type Fact, guess, type Words } from '../fact.ts';
 import type { Folder } from '../folder.ts';
 import { readManifest } from '../sources/package-json.ts';

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { formatFindings } from '../../../../src/report/check/findings-text.ts';
+import { formatFindings } from '../../../../src/actions/check/findings-text.ts';
 import { prose } from '../../../helpers/anomalies.ts';
 import { checkContent, linesOf, readBack, written } from '../../../helpers/check-content.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';

@@ -23,7 +23,7 @@ const PROBLEMS: readonly (readonly [kind: string, text: string, misbehave: (node
 ];
 
 describe.each(PROBLEMS)('%s: %s', (kind, text, misbehave) => {
-  test('at the start fails the trial', () => {
+  test('at the start fails the preflight', () => {
     const { tryOut, processes } = fakeProgram(failingAt(0, misbehave));
     expect(tryOut).toThrow(`n1 ${text}`);
     expect(tryOut).toThrow(/\n {2}n1 \| the last words$/);
@@ -90,7 +90,7 @@ describe('a program that answers no client', () => {
     if (message.body.type === 'init') node.reply(message);
   };
 
-  test('fails the trial', () => {
+  test('fails the preflight', () => {
     expect(fakeProgram(silent).tryOut).toThrow(/^n\d did not answer echo, and no node[^]*\| ignoring echo$/);
   });
 

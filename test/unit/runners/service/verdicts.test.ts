@@ -8,7 +8,7 @@ import { withAllGuarantees } from '../../../../src/definition/tests/describe-tes
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { formatScore } from '../../../../src/report/reporters/text/scorecard.ts';
-import { checkTrialRun, Trial } from '../../../../src/runners/service/trial-run.ts';
+import { checkPreflight, Preflight } from '../../../../src/runners/service/preflight.ts';
 import { healthCheck } from '../../../../src/workloads/catalogue/health-check.ts';
 import { counter, lock } from '../../../../src/workloads/catalogue/objects.ts';
 import type { Workload } from '../../../../src/workloads/workload.ts';
@@ -91,38 +91,38 @@ test('a kind of operation that never succeeds makes a pass vacuous, but hides no
   expect(verdictAfter(...times(12, TIMEOUT)).verdict).toBe('violated');
 });
 
-test('the trial run names a client function whose result has the wrong shape, and leaves violations to the seeds', () => {
+test('the preflight run names a client function whose result has the wrong shape, and leaves violations to the seeds', () => {
   const shop = serviceTest({ nodes: {}, workload: counter(), client: () => ({}) }, 'shop.ts');
   const tryOut = (result: unknown) => () =>
-    checkTrialRun(shop, () => ({ history: historyOf([['read', result, 'ok']]), trace: undefined }));
+    checkPreflight(shop, () => ({ history: historyOf([['read', result, 'ok']]), trace: undefined }));
   expect(tryOut({ count: 5 })).toThrow(
     /shop.ts: client function read returned an invalid result: .*read returns an integer/,
   );
   expect(tryOut(5)).not.toThrow();
 });
 
-test('the trial run rejects a test whose operations mostly fail, but not one whose operations are mostly refused', () => {
+test('the preflight run rejects a test whose operations mostly fail, but not one whose operations are mostly refused', () => {
   const shop = serviceTest({ nodes: {}, workload: healthCheck(), client: () => ({}) }, 'shop.ts');
   const tryOut = (calls: readonly Call[]) => () =>
-    checkTrialRun(shop, () => ({ history: historyOf(calls), trace: undefined }));
+    checkPreflight(shop, () => ({ history: historyOf(calls), trace: undefined }));
   expect(tryOut([OK, OK, ...times(3, TIMEOUT)])).toThrow(/3 of 5 operations failed.*\n +check: 3 of 3 .* timeout/);
   expect(tryOut([OK, OK, ...times(2, TIMEOUT)])).not.toThrow();
   expect(tryOut([OK, ...times(9, ['check', null, 'fail', 'sold out'])])).not.toThrow();
 });
 
-test('the first seed stands for the trial run only if it works, and is not run twice', () => {
+test('the first seed stands for the preflight run only if it works, and is not run twice', () => {
   const shop = serviceTest({ nodes: {}, workload: healthCheck(), client: () => ({}) }, 'shop.ts');
   const planOf = (seed: number, ...kinds: string[]) =>
     ({ seed, topology: { clients: [] }, operations: kinds.map((f) => ({ f, phase: 'final' })) }) as unknown as Plan;
   const seedsRun = (calls: readonly Call[], faultless: Plan): number[] => {
     const seeds: number[] = [];
-    const trial = new Trial(shop, ({ seed }) => {
+    const preflight = new Preflight(shop, ({ seed }) => {
       seeds.push(seed);
       return { history: historyOf(seed === 0 ? [OK] : calls), trace: undefined };
     });
-    trial.check(faultless, planOf(1));
-    trial.run(planOf(1), {});
-    trial.run(planOf(2), {});
+    preflight.check(faultless, planOf(1));
+    preflight.run(planOf(1), {});
+    preflight.run(planOf(2), {});
     return seeds;
   };
   expect(seedsRun([OK], planOf(0, 'check'))).toEqual([1, 2]);
@@ -130,14 +130,14 @@ test('the first seed stands for the trial run only if it works, and is not run t
   expect(seedsRun([OK], planOf(0, 'check', 'other'))).toEqual([1, 0, 2]);
 });
 
-test('an error of the first seed is kept, and no trial run follows it after the deadline', () => {
+test('an error of the first seed is kept, and no preflight run follows it after the deadline', () => {
   const shop = serviceTest({ nodes: {}, workload: healthCheck(), client: () => ({}) }, 'shop.ts');
   let runs = 0;
-  const trial = new Trial(shop, () => {
+  const preflight = new Preflight(shop, () => {
     throw new Error(`error of run ${++runs}`);
   });
-  trial.check({ seed: 0 } as Plan, { seed: 1 } as Plan, 0);
-  expect(() => trial.run({ seed: 1 } as Plan, {})).toThrow('error of run 1');
+  preflight.check({ seed: 0 } as Plan, { seed: 1 } as Plan, 0);
+  expect(() => preflight.run({ seed: 1 } as Plan, {})).toThrow('error of run 1');
 });
 
 test('the scorecard shows each caveat once, and the reason for a vacuous result', () => {

@@ -48,7 +48,7 @@ test('takes a logarithmic number of runs per required item', () => {
   expect(runs).toBeLessThanOrEqual(2 * Math.log2(256) + 1);
 });
 
-test('leaves a plan unchanged if every item is required, after one trial per chunk', () => {
+test('leaves a plan unchanged if every item is required, after one proposal per chunk', () => {
   const { plan, runs } = walk(dropOperations, planOf(8), needs(0, 1, 2, 3, 4, 5, 6, 7));
   expect(plan.operations).toHaveLength(8);
   expect(runs).toBe(2 + 4 + 8);

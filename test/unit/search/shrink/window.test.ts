@@ -17,11 +17,11 @@ test.each([
 ])('bisection drops $pass.name, up to the operations that the failure needs', ({ pass, operations, faults }) => {
   let best = { ...bestOf(plan), timing };
   let runs = 0;
-  for (let trial = pass.begin(best); trial !== undefined; runs++) {
-    const { candidate } = trial;
+  for (let proposal = pass.begin(best); proposal !== undefined; runs++) {
+    const { candidate } = proposal;
     const fails = [40, 45].every((needed) => candidate.operations.some(({ id }) => id === needed));
     if (fails) best = { ...best, plan: candidate };
-    trial = fails ? trial.onSuccess(best) : trial.onFailure();
+    proposal = fails ? proposal.onSuccess(best) : proposal.onFailure();
   }
   expect(best.plan.operations.map(({ id }) => id)).toEqual(operations);
   expect(best.plan.faults.map(({ id }) => id)).toEqual(faults);

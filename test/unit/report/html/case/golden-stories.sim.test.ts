@@ -7,7 +7,7 @@ import { instantText } from '../../../../../src/history/text/plain-text.ts';
 import { FAULTS } from '../../../../../src/nemesis/faults/catalogue.ts';
 import { nounsOfFault } from '../../../../../src/report/html/faults.ts';
 import { casePage } from '../../../../../src/report/html/page-html.ts';
-import { loadFailureCase } from '../../../../../src/report/run/load-failure.ts';
+import { loadFailureCase } from '../../../../../src/actions/run/load-failure.ts';
 import { withoutFault, withoutOperation } from '../../../../../src/search/explain/explain-plan.ts';
 import { explanationPath } from '../../../../../src/search/explain/explanation.ts';
 import { violationsOf } from '../../../../../src/search/plans/run-result.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { formatParts, type Part } from '../../../../../src/history/text/part.ts';
 import { casePage } from '../../../../../src/report/html/page-html.ts';
 import type { FailureCase } from '../../../../../src/report/html/report-view.ts';
-import { loadFailureCase } from '../../../../../src/report/run/load-failure.ts';
+import { loadFailureCase } from '../../../../../src/actions/run/load-failure.ts';
 import { Random } from '../../../../../src/workloads/random.ts';
 import { ALL_SYSTEMS, readCase, systemNamed } from '../../../../helpers/bundled.ts';
 import { between, everyMatch, markupOf } from '../../../../helpers/report/html.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { UNIQUE_IDS } from '../../../../src/checkers/unique-ids/check-unique-ids.ts';
 import { historyFrom } from '../../../../src/history/read.ts';
-import { explainFindings } from '../../../../src/report/check/circumstances.ts';
-import { RecentEntries } from '../../../../src/report/check/recent-entries.ts';
+import { explainFindings } from '../../../../src/actions/check/circumstances.ts';
+import { RecentEntries } from '../../../../src/actions/check/recent-entries.ts';
 
 test('a client keeps its name after its entries were dropped', async () => {
   const history = historyFrom(

@@ -25,11 +25,11 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
-import { caseCommand } from '../command-line.ts';
-import type { FailureCase } from '../html/report-view.ts';
-import { type ChosenReporter, runReporters } from '../reporters/run-reporters.ts';
-import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
-import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../terminal.ts';
+import { caseCommand } from '../../report/command-line.ts';
+import type { FailureCase } from '../../report/html/report-view.ts';
+import { type ChosenReporter, runReporters } from '../../report/reporters/run-reporters.ts';
+import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../../report/terminal.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
 import type { Limits } from './run-with-progress.ts';
 
@@ -161,7 +161,7 @@ async function writeRunPage(
 ): Promise<CampaignSummary['lastRun']> {
   const { directory } = result;
   if (directory === undefined) return null;
-  const { writeCasePage } = await import('../html/write-report.ts');
+  const { writeCasePage } = await import('../../report/html/write-report.ts');
   const caseFile = join(directory, CASE_FILE);
   const system = systemNamed(systems, result.system);
   const failure = { caseFile, codeVersion: codeVersion(system), run, result };
@@ -236,6 +236,6 @@ async function writePages(
   cases: readonly FailureCase[],
   incomplete: string | undefined,
 ): Promise<string> {
-  const { writeReport } = await import('../html/write-report.ts');
+  const { writeReport } = await import('../../report/html/write-report.ts');
   return (await writeReport(directory, systems, results, cases, { incomplete })).index;
 }

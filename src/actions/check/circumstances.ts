@@ -9,8 +9,8 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { findOperations, type FoundOperations } from '../../history/read.ts';
 import { countOf, instantText, listText } from '../../history/text/plain-text.ts';
 import { Wording } from '../../history/text/wording.ts';
-import { violationSentence } from '../html/case/headline.ts';
-import { faultText } from '../html/faults.ts';
+import { violationSentence } from '../../report/html/case/headline.ts';
+import { faultText } from '../../report/html/faults.ts';
 import type { Check, Finding } from './check-types.ts';
 import type { RecentEntries } from './recent-entries.ts';
 

@@ -7,8 +7,8 @@ import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { runProcess } from '../../support/run-process.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import type { RunDocument } from '../reporters/json.ts';
-import { EXIT_USAGE } from '../terminal.ts';
+import type { RunDocument } from '../../report/reporters/json.ts';
+import { EXIT_USAGE } from '../../report/terminal.ts';
 
 /** Options of `runTest`. They are the flags of `capcheck run`. */
 export interface TestOptions {

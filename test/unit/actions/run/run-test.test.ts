@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runTest } from '../../../../src/report/run/run-test.ts';
+import { runTest } from '../../../../src/actions/run/run-test.ts';
 
 test.each<[object, string]>([
   [{ seed: 3 }, 'Did you mean "seeds"?'],

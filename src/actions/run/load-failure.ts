@@ -10,7 +10,7 @@ import { fileBeside, readSavedRun } from '../../search/cases/saved-run.ts';
 import { type Explanation, explanationBeside } from '../../search/explain/explanation.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
-import type { FailureCase } from '../html/report-view.ts';
+import type { FailureCase } from '../../report/html/report-view.ts';
 
 /**
  * Collects all data for the page of a case: runs it again with a trace, or reads the run that was saved with it. Omits a

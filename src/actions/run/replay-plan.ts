@@ -17,9 +17,9 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { ATTEMPTS_FOLDER } from '../folders.ts';
-import { isViolated } from '../html/report-view.ts';
-import { narrateRuns } from '../progress.ts';
-import { EXIT_INTERNAL, EXIT_INTERRUPTED, type Terminal } from '../terminal.ts';
+import { isViolated } from '../../report/html/report-view.ts';
+import { narrateRuns } from '../../report/progress.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
 import { keepCase } from './keep-failures.ts';
 
 /** A plan to run again. */

@@ -6,8 +6,8 @@ import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
 import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
-import { reportShrinking } from '../shrink-progress.ts';
-import type { Terminal } from '../terminal.ts';
+import { reportShrinking } from '../../report/shrink-progress.ts';
+import type { Terminal } from '../../report/terminal.ts';
 
 /** The numbers of runs for all failures of a system. Unlike a time, they give the same cases on every machine. */
 const MAX_RUNS = { model: 150, slow: 25, other: 50 };

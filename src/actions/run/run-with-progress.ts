@@ -9,8 +9,8 @@ import type { Engine } from '../../search/engine/engine.ts';
 import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch.ts';
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
-import { startProgress } from '../progress.ts';
-import type { Terminal } from '../terminal.ts';
+import { startProgress } from '../../report/progress.ts';
+import type { Terminal } from '../../report/terminal.ts';
 
 /** Failures end a search before its deadline, to leave time for shrinking and pages: that of this many runs each. */
 const RESERVED_RUNS = 20;

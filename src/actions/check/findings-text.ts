@@ -1,8 +1,8 @@
 import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
-import { formatTable } from '../reporters/text/table.ts';
-import { describeExercised, paintVerdict } from '../reporters/text/words.ts';
+import { formatTable } from '../../report/reporters/text/table.ts';
+import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
 import type { Finding } from './check-types.ts';
 import type { Headline } from './circumstances.ts';
 

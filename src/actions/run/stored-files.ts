@@ -7,7 +7,7 @@ import { CASE_FILE, fileBeside } from '../../search/cases/saved-run.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../support/schemas.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { RUNS_FOLDER } from '../folders.ts';
-import { isViolated, type Measured, type OtherRuns } from '../html/report-view.ts';
+import { isViolated, type Measured, type OtherRuns } from '../../report/html/report-view.ts';
 
 export const CAMPAIGN_FILE = 'campaign.jsonl';
 const CASES_FOLDER = 'cases';

@@ -14,7 +14,7 @@ import { historyFile } from '../../search/parallel-check/history-file.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { WriteError, writingTo } from '../../support/write-atomically.ts';
-import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../../report/terminal.ts';
 import type { Stop } from './check-online.ts';
 import type { Check, Finding } from './check-types.ts';
 import type { ExplainedFindings } from './circumstances.ts';
@@ -203,7 +203,7 @@ export async function checkFiles(
       for (const [path, text] of job.files) writingTo(path, () => writeFileSync(path, text));
       if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
       if (options.out !== undefined) {
-        const { writeHistoryPage } = await import('../html/write-report.ts');
+        const { writeHistoryPage } = await import('../../report/html/write-report.ts');
         const { file: name, spec } = job;
         const content = { name, history, guarantees: findings, claim: fullClaim(job), progress: job.progress() };
         pages.push(await writeHistoryPage(options.out, { ...content, assumed: job.assumed(), ...(spec && { spec }) }));

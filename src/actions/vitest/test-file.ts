@@ -1,6 +1,6 @@
 import { test } from 'vitest';
 import { describeSkipped } from '../../checkers/core/claims/claim-result.ts';
-import { describeClientView } from '../html/faults.ts';
+import { describeClientView } from '../../report/html/faults.ts';
 import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 
 /**

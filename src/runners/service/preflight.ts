@@ -23,7 +23,7 @@ function withClients(plan: Plan, count: number): Plan {
 }
 
 /** Spares most commands the run without faults: a test that works under the faults of its first seed works without them. */
-export class Trial {
+export class Preflight {
   readonly #test: ServiceTest;
   readonly #run: (plan: Plan, options: SimulateOptions) => RunOutput;
   #first: { readonly plan: Plan; readonly output?: RunOutput; readonly error?: unknown } | undefined = undefined;
@@ -33,10 +33,10 @@ export class Trial {
     this.#run = run;
   }
 
-  /** @throws as `checkTrialRun` */
+  /** @throws as `checkPreflight` */
   check(faultless: Plan, first: Plan | undefined, deadline?: number, trace = false): void {
     if (first !== undefined && (this.#works(first, faultless, trace) || hasPassed(deadline))) return;
-    checkTrialRun(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options));
+    checkPreflight(this.#test, (options) => this.#run(withClients(faultless, this.#test.clients), options));
   }
 
   /** Runs the first plan, and keeps its output or its error for `run`. A second attempt might hide that error. */
@@ -85,7 +85,7 @@ function problemsOf(history: History): readonly string[] {
  * @throws ModuleError if most operations, or all of some kind, ended in an error or a timeout, with the nodes'
  *   output; or if a client function returned a value that the guarantees cannot read
  */
-export function checkTrialRun(test: ServiceTest, run: (options: SimulateOptions) => RunOutput): void {
+export function checkPreflight(test: ServiceTest, run: (options: SimulateOptions) => RunOutput): void {
   const { history, waits = [], output = [] } = run({ keepsOutput: true });
   const problems = problemsOf(history);
   if (problems.length === 0) return checkResults(test, history);

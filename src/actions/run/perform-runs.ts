@@ -8,7 +8,7 @@ import { bullmqEngine } from '../../search/engine/bullmq/bullmq-engine.ts';
 import {
   chooseQueue,
   chooseWorkers,
-  engineAfterTrial,
+  engineAfterPreflight,
   type EngineOptions,
   localEngine,
 } from '../../search/engine/choose-engine.ts';
@@ -17,8 +17,8 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
-import { narrateRuns } from '../progress.ts';
-import type { Terminal } from '../terminal.ts';
+import { narrateRuns } from '../../report/progress.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import type { Finished } from './finish.ts';
 import { type Limits, runWithProgress } from './run-with-progress.ts';
 
@@ -74,7 +74,7 @@ export async function performRuns(
     const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
     const engine =
       url === undefined
-        ? (capabilitiesOf(systems[0]!).triesFirstPlan ? engineAfterTrial : localEngine)(
+        ? (capabilitiesOf(systems[0]!).triesFirstPlan ? engineAfterPreflight : localEngine)(
             catalog,
             chooseWorkers(options),
             runs,

@@ -24,12 +24,12 @@ import { findAnomaly } from '../../search/shrink/signature.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
-import { caseCommand } from '../command-line.ts';
-import { neededFaults, witnessOf } from '../html/case/case-view.ts';
-import { failureHeadline, violationSentence } from '../html/case/headline.ts';
-import { type FailureCase, isViolated } from '../html/report-view.ts';
-import { caseName, replayCommand } from '../reporters/text/reproduce.ts';
-import type { Terminal } from '../terminal.ts';
+import { caseCommand } from '../../report/command-line.ts';
+import { neededFaults, witnessOf } from '../../report/html/case/case-view.ts';
+import { failureHeadline, violationSentence } from '../../report/html/case/headline.ts';
+import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
+import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import { ShrinkBudget } from './shrink-budget.ts';
 
 /** The saved runs, one for each group. */
