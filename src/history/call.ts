@@ -28,6 +28,19 @@ export interface Call {
   readonly writes: readonly string[];
   /** Set if it takes an explicit lock, as `FOR UPDATE` or an advisory lock, or watches a key. */
   readonly locks?: true;
+  /** Set if it passes over rows that others have locked, with `SKIP LOCKED`. */
+  readonly skipsLocked?: true;
+  /** Set for an insert or an upsert. */
+  readonly inserts?: true;
+  /** The columns that an update or an upsert sets, without quotes. */
+  readonly assigns?: readonly string[];
+  /**
+   * Set if the reply does not show all that it has read, or if it takes several steps in the server: a write with a subquery
+   * or a join, several statements, a procedure, or a read into a variable.
+   */
+  readonly isCompound?: true;
+  /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
+  readonly functions?: readonly string[];
   /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
   readonly transaction?: number;
   /** The file and line that sent it, if they are known. The path is relative to the test file. */

@@ -161,10 +161,10 @@ export class CallConnection {
   }
 
   #hold(request: Request, pass: () => void): HeldCall {
-    const { name, text, kind, reads, writes, locks, source = this.#sources[0]!.source } = request;
-    const call = { ...this.#identity, name, text, kind, reads, writes, ...(locks && { locks }) };
+    const { leavesTransactionOpen: _open, reply: _reply, source = this.#sources[0]!.source, ...facts } = request;
+    const call = { ...this.#identity, ...facts };
     const release = (action: () => void): void => {
-      if (this.#held !== request) throw new Error(`the call "${name}" was released twice`);
+      if (this.#held !== request) throw new Error(`the call "${call.name}" was released twice`);
       this.#held = undefined;
       action();
       this.#advance();

@@ -1,11 +1,25 @@
 import type { Row, RowChange } from '../../checkers/atomicity/experiment.ts';
+import type { Call } from '../../history/call.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 
+/** The tables that a call may touch, in lower case. A partition has the name of its root. */
+export interface Footprint {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** Whether it may run code of the application in the server, such as a trigger, and so touch any other table. */
+  readonly runsCode: boolean;
+}
+
 /** The saved data of a host that capcheck has started. Calls must not overlap. */
 export interface Snapshot {
-  /** Returns how the data differs from the saved data, and undoes that. Sequences keep their values. */
+  /**
+   * Returns how the data differs from the saved data, and undoes that. Sequences are never reset. Those in use are kept
+   * apart, so that equal new ids mean the same row.
+   */
   restore(): Promise<readonly RowChange[]>;
+  /** The ranges of values that sequences handed out between the last `restore` and the one before. */
+  takeDrawn?(): readonly (readonly [first: number, last: number])[];
   /** Removes from the saved data the expiring keys that are gone by now, such as a lock that a worker was holding. */
   forgetReleased?(): Promise<void>;
   /** Whether some session waits for a lock. */
@@ -14,8 +28,8 @@ export interface Snapshot {
   readonly hasOneSession?: boolean;
   /** Makes each statement wait after it has changed rows and before it commits, until the result is called. */
   stallWrites?(): Promise<() => Promise<unknown>>;
-  /** The tables and views from which each view reads. */
-  readonly views?: Readonly<Record<string, readonly string[]>>;
+  /** Adds to the tables of a call those behind views, and those that foreign keys read or cascade to. */
+  footprintOf?(call: Call): Footprint;
   /** The tables that have been created since, which are neither compared nor restored. */
   newTables?(): Promise<readonly string[]>;
 }

@@ -99,11 +99,18 @@ export class ServiceUnderTest {
 
   /** Names of tables in lower case, with the tables behind each view. */
   resolve(tables: readonly string[]): readonly string[] {
-    const all = new Set(tables);
-    for (const name of all)
-      for (const { views = {} } of this.#snapshots.values())
-        if (Object.hasOwn(views, name)) for (const table of views[name]!) all.add(table);
-    return [...all].map((name) => name.toLowerCase());
+    const call = {
+      from: '',
+      to: '',
+      connection: 0,
+      name: '',
+      text: '',
+      kind: 'read',
+      reads: tables,
+      writes: [],
+    } as const;
+    const behind = [...this.#snapshots.values()].flatMap((snapshot) => snapshot.footprintOf?.(call).reads ?? []);
+    return [...new Set([...tables.map((name) => name.toLowerCase()), ...behind])];
   }
 
   /** @throws ServiceError if an operation has used an unknown role */

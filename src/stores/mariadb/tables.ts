@@ -1,23 +1,20 @@
 // Saves and restores the rows of a running server. Checksums find the tables that have changed, since InnoDB fires no
 // triggers for cascading foreign keys.
 import { isUtf8 } from 'node:buffer';
-import type * as Mysql from 'mysql2/promise';
-import { IDS_PER_SEQUENCE, MIN_GENERATED_ID, type Row } from '../../checkers/atomicity/experiment.ts';
+import type { Row } from '../../checkers/atomicity/experiment.ts';
 import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { footprintsIn } from '../sql/footprint.ts';
+import type { Sequences } from '../sql/sequences.ts';
+import { readCatalogue, readReferences } from './catalogue.ts';
 import { connect } from './connection.ts';
+import { followSequences } from './sequences.ts';
+import { type Named, pathOf, quote } from './session.ts';
 
 const SYSTEM = "('mysql', 'sys', 'information_schema', 'performance_schema', 'capcheck')";
-const LOCK_WAIT_TIMEOUT = 1205;
 
 const TABLES = `select table_schema as db, table_name as name, auto_increment as nextId from information_schema.tables
   where table_schema not in ${SYSTEM} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED') order by 1, 2`;
-
-const SEQUENCES = `select table_schema as db, table_name as name from information_schema.tables where table_type = 'SEQUENCE' order by 1, 2`;
-
-/** Their partitions may have no room for a large id. */
-const PARTITIONED = `select table_schema as db, table_name as name from information_schema.partitions
-  where table_schema not in ${SYSTEM} and partition_method regexp 'RANGE|LIST'`;
 
 const COLUMNS = `select table_schema as db, table_name as name, column_name as field, column_key = 'PRI' as isKey, data_type = 'float' as isFloat,
     extra regexp '(VIRTUAL|STORED) GENERATED' as isComputed, extra = 'auto_increment' and data_type in ('int', 'bigint') as isId
@@ -26,11 +23,8 @@ const COLUMNS = `select table_schema as db, table_name as name, column_name as f
 const TRIGGERS = `select trigger_schema as db, trigger_name as name from information_schema.triggers
   where trigger_schema not in ${SYSTEM} order by action_order`;
 
-const VIEWS = `select table_name as name, view_definition as body from information_schema.views where table_schema not in ${SYSTEM}`;
-
 const LOCK_WAITS = `select 1 from information_schema.processlist where state = 'User lock' or state like 'Waiting for %lock'`;
 
-type Named = { readonly db: string; readonly name: string };
 type Column = Named & { readonly field: string } & Readonly<
     Record<'isKey' | 'isFloat' | 'isComputed' | 'isId', number>
   >;
@@ -38,8 +32,6 @@ type Column = Named & { readonly field: string } & Readonly<
 type Table = Named & { readonly nextId: number };
 type Query = <Result = Row>(sql: string) => Promise<Result[]>;
 
-const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
-const pathOf = ({ db, name }: Named): string => `${quote(db)}.${quote(name)}`;
 /** The text of a FLOAT has only six digits. */
 const valueOf = ({ field, isFloat }: Column): string => (isFloat ? `(${quote(field)} + 0e0)` : quote(field));
 
@@ -61,10 +53,9 @@ export async function saveTables(host: string): Promise<Snapshot> {
   );
   const columns = groupBy(await query<Column>(COLUMNS), pathOf);
   const all = await query<Table>(TABLES);
-  await moveSequences(
-    query,
-    all.filter((table) => columns.get(pathOf(table))!.some(({ isId }) => isId)),
-  );
+  const scope = { query, isTested: `not in ${SYSTEM}` };
+  const updateSequences = await followSequences(scope);
+  let drawn: Sequences['drawn'] = [];
   const tables: SavedTable[] = [];
   for (const [i, table] of all.entries()) {
     const schema = all.some(({ db, name }) => name === table.name && db !== table.db) ? table.db : null;
@@ -75,13 +66,14 @@ export async function saveTables(host: string): Promise<Snapshot> {
     ...tables.map(({ ifChanged }, i) => `select ${i} ${ifChanged}`),
   ];
   await query(`prepare changed from ${session.escape(changed.join(' union all '))}`);
-  const views = await query<{ name: string; body: string }>(VIEWS);
   return {
-    views: Object.fromEntries(views.map(({ name, body }) => [name, body.split('`').filter((_, i) => i % 2 === 1)])),
+    footprintOf: footprintsIn(await readCatalogue(scope, await readReferences(scope))),
+    takeDrawn: () => drawn,
     async restore() {
       const dirty = (await query<{ i: number }>('execute changed')).map(({ i }) => tables[i]!);
       const versions = await Promise.all(dirty.map((table) => table.read()));
       if (dirty.length > 0) await query(['begin', ...dirty.flatMap(({ undo }) => undo), 'commit'].join(';'));
+      drawn = await updateSequences();
       return compareTables(versions);
     },
     async hasLockWait() {
@@ -136,25 +128,6 @@ async function saveTable(
     undo: [clear, `insert into ${path} (${names}) select ${names} from ${copy}`],
     read: reader(await rowsOf(copy)),
   };
-}
-
-/** @param tables those with an AUTO_INCREMENT column of at least 32 bits */
-async function moveSequences(query: Query, tables: readonly Table[]): Promise<void> {
-  let start = MIN_GENERATED_ID;
-  // SETVAL ignores a value that is behind the sequence.
-  for (const path of (await query<Named>(SEQUENCES)).map(pathOf))
-    if ((await query(`select 1 from ${path} where maximum_value > ${2 * MIN_GENERATED_ID}`)).length > 0)
-      await query(`do setval(${path}, ${(start += IDS_PER_SEQUENCE)})`);
-  const partitioned = new Set((await query<Named>(PARTITIONED)).map(pathOf));
-  for (const table of tables) {
-    if (table.nextId >= MIN_GENERATED_ID || partitioned.has(pathOf(table))) continue;
-    // A session that never ends its transaction prevents this. The table's new ids are then still learned as generated.
-    await query(`alter table ${pathOf(table)} auto_increment = ${(start += IDS_PER_SEQUENCE)}`).catch(
-      (error: Mysql.QueryError) => {
-        if (error.errno !== LOCK_WAIT_TIMEOUT) throw error;
-      },
-    );
-  }
 }
 
 /** No setting turns triggers off for one session, so each gets a condition. */

@@ -1,8 +1,10 @@
 // Saves and restores the rows of a running server. A schema of its own has a copy of each table, and triggers mark the
 // tables that change, so that the others cost nothing. In a large table, they also note the first column of each changed row's key.
-import { IDS_PER_SEQUENCE, MIN_GENERATED_ID } from '../../checkers/atomicity/experiment.ts';
 import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
 import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
+import { type Catalogue, footprintsIn } from '../sql/footprint.ts';
+import { type Sequence, Sequences } from '../sql/sequences.ts';
+import { CATALOGUE } from './catalogue.ts';
 import { openSession } from './connection.ts';
 
 /** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
@@ -11,17 +13,6 @@ const MAX_REWRITTEN_ROWS = 100;
 const USER_TABLES = `
   select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind = 'r' and nspname !~ '^(pg_|information_schema$|capcheck$)'`;
-
-/** The sequences of columns that may have no room for a large number: by their type, their partitions, or a reference. */
-const NARROW_SEQUENCES = `
-  select id from (
-    select refobjid, adrelid, adnum from pg_depend join pg_attrdef d on classid = 'pg_attrdef'::regclass and objid = d.oid
-    union select objid, refobjid, refobjsubid from pg_depend where classid = 'pg_class'::regclass and deptype = 'i'
-  ) uses (id, owner, place) join pg_attribute on attrelid = owner and attnum = place
-  where atttypid in ('int2'::regtype, 'text'::regtype) or atttypmod >= 0
-    or exists (select from pg_partitioned_table where partrelid = owner and partstrat <> 'h' and place = any(partattrs))
-    or (owner, place) in (select confrelid, confkey[1] from pg_constraint
-      join pg_attribute a on a.attrelid = conrelid and a.attnum = conkey[1] where contype = 'f' and a.atttypid = 'int2'::regtype)`;
 
 const SAVE = `
 set local lock_timeout = '10s';
@@ -87,14 +78,20 @@ begin
   end loop;
 end $$;
 
-select setval(seqrelid, ${MIN_GENERATED_ID} + ${IDS_PER_SEQUENCE} * row_number() over (order by seqrelid)) from pg_sequence
-where seqincrement > 0 and seqmax > 2 * ${MIN_GENERATED_ID} and coalesce(pg_sequence_last_value(seqrelid), seqstart) < ${MIN_GENERATED_ID}
-  and seqrelid not in (${NARROW_SEQUENCES})`;
+create unlogged table capcheck.sequences (id oid, next text, increment text, max text);
+do $$ declare s record; begin
+  for s in select * from pg_sequence join pg_class on oid = seqrelid where relpersistence <> 't' order by oid loop
+    -- Values from the cache of a session would be drawn unseen.
+    if s.seqcache > 1 then execute format('alter sequence %s cache 1', s.oid::regclass); end if;
+    execute format('insert into capcheck.sequences select $1, last_value + is_called::int * $2::numeric, $2, $3 from %s', s.oid::regclass)
+      using s.oid, s.seqincrement, s.seqmax;
+  end loop;
+end $$;
+select coalesce(json_agg(s), '[]') from capcheck.sequences s`;
 
-const VIEWS = `
-select json_object_agg(view_name, tables) from (
-  select view_name, json_agg(table_name) as tables from information_schema.view_table_usage
-  where view_schema !~ '^(pg_|information_schema$|capcheck$)' group by 1) views`;
+const RESTORE = `select json_build_array(array(select capcheck.restore()), (
+  select coalesce(json_object_agg(id, (pg_sequence_last_value(id) + seqincrement::numeric)::text), '{}')
+  from capcheck.sequences join pg_sequence on seqrelid = id))`;
 
 const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid not in (select id from capcheck.tables)`;
 
@@ -102,15 +99,21 @@ const HAS_LOCK_WAIT = 'select exists (select from pg_locks where not granted)';
 
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
-  const views = JSON.parse((await query(VIEWS)) || '{}') as Record<string, string[]>;
-  await query(SAVE);
+  // The estimated cost of the query would have it compiled, which takes longer than running it.
+  const catalogue = JSON.parse(await query(`set local jit = off; ${CATALOGUE}`)) as Catalogue;
+  const sequences = new Sequences(JSON.parse(await query(SAVE)) as Sequence[], (id, next) =>
+    query(`select setval(${id}, ${next}, false)`).then(() => true),
+  );
   const hasOneSession = /emscripten/i.test(await query('select version()'));
   return {
-    views,
+    footprintOf: footprintsIn(catalogue),
+    takeDrawn: () => sequences.drawn,
     hasOneSession,
     async restore() {
-      const json = (await query('select json_agg(r) from capcheck.restore() r')) || '[]';
-      return compareTables(JSON.parse(quoteLongNumbers(json)) as TableVersions[]);
+      const json = quoteLongNumbers(await query(RESTORE));
+      const [tables, positions] = JSON.parse(json) as [TableVersions[], Record<string, string | null>];
+      await sequences.update(positions);
+      return compareTables(tables);
     },
     // In PGlite, the question would itself wait for the session.
     hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',

@@ -1,11 +1,12 @@
-import { closingOf, keywords, type Token } from './tokens.ts';
+import { commonTableAt } from './tables.ts';
+import { keywords, type Token } from './tokens.ts';
 
 /** Keywords and types that may stand before a parenthesis. */
 const SYNTAX = keywords(`
   against all and any array as between binary by case cast char character columns cube decimal distinct div else escape except
   exists explain fetch filter first for from group grouping having ilike in index intersect interval is join key lateral like
   limit match materialized next not numeric of offset on operator or over overlaps partition regexp rollup row rows select sets
-  some then to union using values varchar varying when where with xor zone`);
+  some then to union using values varchar varying when where with xor zone conflict set returning value copy`);
 
 /** Common functions of PostgreSQL and MySQL that change no table. A missing one only makes a read count as a write. */
 const BUILT_IN = keywords(`
@@ -27,20 +28,35 @@ const BUILT_IN = keywords(`
   sysdate tan time time_to_sec timediff timestamp timestampadd timestampdiff timezone transaction_timestamp translate trim trunc
   truncate tsrange tstzrange txid_current ucase unaccent unhex unix_timestamp unnest upper user utc_date utc_timestamp uuid
   uuid_generate_v4 uuid_to_bin uuidv7 var_pop var_samp variance version week weekday width_bucket year yearweek`);
-const BUILT_IN_FAMILIES = /^(?:_?PG|JSONB?|REGEXP|TO|TS|ST|INET)_|^HAS_\w+_PRIVILEGE$|TO_TSQUERY$/;
-/** After these, a name with parentheses is a type, or an alias with its columns. */
-const BEFORE_OTHER_NAMES = keywords(':: as with recursive copy');
+/** Only `pg_` is reserved. Applications use the other prefixes too, as in `to_stock`. */
+const BUILT_IN_FAMILIES = [
+  /^_?pg_(?!temp\b)|^has_(?:table|column|schema|database|sequence|function)_privilege$/,
+  /^to_(?:char|date|timestamp|number|hex|jsonb?|tsvector|reg(?:class|type|proc)|days|seconds|base64)$/,
+  /^(?:plain|phrase|websearch_)?to_tsquery$|^ts_(?:rank|rank_cd|headline)$|^inet6?_(?:aton|ntoa|(?:client|server)_(?:addr|port))$/,
+  /^regexp_(?:count|instr|like|match|matches|replace|substr|split_to_(?:array|table))$/,
+  /^jsonb?_(?:(?:build_)?(?:array|object)|(?:array|object_?)?agg|(?:array_elements|each|extract_path)(?:_text)?)$/,
+  /^jsonb?_(?:(?:array_)?length|(?:object_)?keys|(?:populate|to)_record(?:set)?|(?:path_)?(?:exists|query(?:_array|_first)?))$/,
+  /^jsonb?_(?:contains(?:_path)?|extract|insert|merge_patch|remove|replace|search|set|strip_nulls|table|type(?:of)?|unquote|valid|value)$/,
+  /^st_(?:as(?:text|binary|geojson|ewkb)|contains|distance|d?within|geomfrom(?:text|geojson|ewkb)|intersects|(?:make)?point|setsrid|[xy])$/,
+];
+/** After these, a name with parentheses is a type, or a table or an alias with its columns. */
+const BEFORE_OTHER_NAMES = keywords(':: as copy into insert');
+/** Stands for code that the text of a statement does not show. */
+export const HIDDEN_CODE = '?';
 
-/** Whether a statement calls a function of the application, which may do anything. */
-export function callsUnknownFunction(tokens: readonly Token[]): boolean {
-  return tokens.some(({ type, text, key }, i) => {
-    if (tokens[i + 1]?.key !== '(' || (type !== 'word' && type !== 'quoted')) return false;
-    if (SYNTAX.has(key) || BEFORE_OTHER_NAMES.has(tokens[i - 1]?.key) || key === 'COPY') return false;
-    if (tokens[i - 1]?.key === '.') return !/^"?(?:pg_catalog|information_schema)"?$/i.test(tokens[i - 2]?.text ?? '');
-    const name = key || text.slice(1, -1).toUpperCase();
-    if (BUILT_IN.has(name) || BUILT_IN_FAMILIES.test(name)) return false;
-    const end = closingOf(tokens, i + 1);
-    const isCommonTable = tokens[end + 1]?.key === 'AS' && tokens[end + 2]?.key === '(';
-    return !isCommonTable;
+/** Any other function may belong to the application, and do anything. */
+export function isBuiltIn(name: string): boolean {
+  return BUILT_IN.has(name.toUpperCase()) || BUILT_IN_FAMILIES.some((family) => family.test(name));
+}
+
+/** The functions that a statement calls, in lower case, with their schema unless that is one of the system. */
+export function functionsOf(tokens: readonly Token[]): string[] {
+  const plain = (token: Token | undefined): string => token?.text.replaceAll(/["`]/g, '').toLowerCase() ?? '';
+  return tokens.flatMap((token, i) => {
+    if (tokens[i + 1]?.key !== '(' || (token.type !== 'word' && token.type !== 'quoted')) return [];
+    const schema = tokens[i - 1]?.key === '.' ? plain(tokens[i - 2]) : '';
+    if (SYNTAX.has(token.key) || BEFORE_OTHER_NAMES.has(tokens[i - (schema ? 3 : 1)]?.key)) return [];
+    if (commonTableAt(tokens, i) !== undefined) return [];
+    return /^(?:pg_catalog|information_schema|)$/.test(schema) ? plain(token) : `${schema}.${plain(token)}`;
   });
 }

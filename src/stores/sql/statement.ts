@@ -1,15 +1,19 @@
 import type { Request } from '../../definition/calls/protocol.ts';
 import type { CallKind } from '../../history/call.ts';
-import { callsUnknownFunction } from './functions.ts';
-import { tablesOf } from './tables.ts';
+import { assignedColumns } from './assignments.ts';
+import { functionsOf, HIDDEN_CODE, isBuiltIn } from './functions.ts';
+import { isVerbAt, tablesOf } from './tables.ts';
 import { type Dialect, keywords, type Token, tokenize } from './tokens.ts';
 import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
 
 /** Drivers that put values into the SQL send ever new texts. */
 const MAX_CACHED_CHARACTERS = 4_000_000;
 const QUERIES = keywords('select with values table ( declare copy explain set');
+const CHANGES = keywords('insert replace update delete merge truncate load notify');
+/** Their replies lack the rows that they read. */
+const SILENT_QUERIES = keywords('declare copy explain set');
 const WITHOUT_DATA = keywords(`
-  show reset discard use savepoint release prepare deallocate close move listen unlisten notify unlock describe desc
+  show reset discard use savepoint release prepare deallocate close move listen unlisten unlock describe desc
   analyze vacuum checkpoint flush kill xa`);
 const LOCK_FUNCTION = /^(?:pg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?|get_lock)$/i;
 const SOURCE_TAG = /\b(?:file|source_location|line)[=:]'?([^',*\s]+)/;
@@ -19,7 +23,10 @@ interface Analysis {
   readonly show: (values: readonly string[]) => string;
 }
 
-type Statement = Pick<Request, 'name' | 'kind' | 'reads' | 'writes'> & { readonly locks: boolean };
+const FLAGS = ['locks', 'skipsLocked', 'inserts', 'isCompound'] as const;
+
+type Lists = Pick<Request, 'reads' | 'writes' | 'assigns' | 'functions'>;
+type Statement = Pick<Request, 'name' | 'kind'> & Lists & Partial<Record<(typeof FLAGS)[number], boolean>>;
 
 const caches = { postgres: new Map<string, Analysis>(), mysql: new Map<string, Analysis>() };
 let cachedCharacters = 0;
@@ -54,13 +61,19 @@ function analyze(sql: string, dialect: Dialect): Analysis {
   const strongest = (['write', 'read'] as const).find((kind) => statements.some((one) => one.kind === kind));
   const endsEarlier = first?.kind === 'commit' || (first?.kind === 'rollback' && strongest === undefined);
   const source = sourceIn(comments);
+  const all = (list: keyof Lists): string[] => [...new Set(statements.flatMap((one) => one[list] ?? []))];
+  const [assigns, functions] = [all('assigns'), all('functions')];
+  const flags = FLAGS.filter((flag) => statements.some((one) => one[flag]));
+  if (statements.filter(({ kind }) => kind === 'read' || kind === 'write').length > 1) flags.push('isCompound');
   return {
     facts: {
       name: [...new Set(statements.map(({ name }) => name))].join('; ') || '(empty query)',
       kind: endsEarlier ? first.kind : (strongest ?? (leavesTransactionOpen ? 'begin' : 'other')),
-      reads: [...new Set(statements.flatMap(({ reads }) => reads))],
-      writes: [...new Set(statements.flatMap(({ writes }) => writes))],
-      ...(statements.some(({ locks }) => locks) && { locks: true }),
+      reads: all('reads'),
+      writes: all('writes'),
+      ...Object.fromEntries(flags.map((flag) => [flag, true])),
+      ...(assigns.length > 0 && { assigns }),
+      ...(functions.length > 0 && { functions }),
       ...(leavesTransactionOpen !== undefined && { leavesTransactionOpen }),
       ...(source !== undefined && { source }),
     },
@@ -72,16 +85,39 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
   const name = nameOf(withShortColumnLists(tokens));
   const verb = tokens[0]!.key;
   const control = controlKindOf(tokens, dialect) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
-  if (control !== undefined) return { name, kind: control, reads: [], writes: [], locks: false };
+  if (control !== undefined) return { name, kind: control, reads: [], writes: [] };
   // Sequelize inserts through a temporary function, which it creates and calls in one query.
   const body = verb === 'DO' || verb === 'CREATE' ? tokens.find(({ text }) => /^\$\w*\$/.test(text)) : undefined;
   const code = body === undefined ? tokens : tokenize(body.text.replaceAll(/^\$\w*\$|\$\w*\$$/g, ''), dialect).tokens;
-  const { reads, writes } = tablesOf(code, dialect);
+  const { reads, writes, mentions } = tablesOf(code, dialect);
   const locks = verb === 'LOCK' || code.some((_, i) => locksAt(code, i));
-  const isQuery = verb === 'LOCK' || verb === 'FETCH' || (QUERIES.has(verb) && !callsUnknownFunction(tokens));
-  const kind =
-    !isQuery || writes.length > 0 ? 'write' : reads.length > 0 || locks || verb === 'FETCH' ? 'read' : 'other';
-  return { name, kind, reads, writes, locks };
+  const isQuery = verb === 'LOCK' || QUERIES.has(verb);
+  const functions = isQuery || CHANGES.has(verb) ? functionsOf(tokens) : [HIDDEN_CODE];
+  // This empties the tables that refer to its own, whatever their foreign keys say.
+  if (verb === 'TRUNCATE' && tokens.at(-1)!.key === 'CASCADE') functions.push(HIDDEN_CODE);
+  if (verb === 'FETCH') return { name, kind: 'read', reads, writes, functions };
+  const runsCode = !functions.every(isBuiltIn);
+  const isWrite = !isQuery || runsCode || writes.length > 0 || functions.includes('pg_notify');
+  const isSilent = SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
+  const hasSteps = runsCode || mentions > 1 || verb === 'WITH' || verb === 'MERGE';
+  return {
+    name,
+    kind: isWrite ? 'write' : reads.length > 0 || locks ? 'read' : 'other',
+    reads,
+    writes,
+    functions,
+    assigns: assignedColumns(code, dialect),
+    locks,
+    skipsLocked: code.some(({ key }, i) => key === 'SKIP' && code[i + 1]?.key === 'LOCKED'),
+    inserts: writes.some((table) => !reads.includes(table)) || code.some((_, i) => insertsAt(code, i)),
+    isCompound: isWrite ? hasSteps || reads.some((table) => !writes.includes(table)) : isSilent && reads.length > 0,
+  };
+}
+
+function insertsAt(tokens: readonly Token[], i: number): boolean {
+  const { key } = tokens[i]!;
+  if (key === 'REPLACE') return i === 0;
+  return key === 'INSERT' && (isVerbAt(tokens, i) || tokens[0]!.key === 'MERGE');
 }
 
 function controlKindOf(tokens: readonly Token[], dialect: Dialect): CallKind | undefined {

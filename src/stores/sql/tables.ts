@@ -1,4 +1,4 @@
-import { type Dialect, keywords, type Token } from './tokens.ts';
+import { closingOf, type Dialect, keywords, type Token } from './tokens.ts';
 
 /** How a clause uses its tables. A `change` also depends on their rows. */
 type Use = 'read' | 'insert' | 'change';
@@ -10,6 +10,15 @@ interface Scope {
   expectsTable?: boolean;
   /** The last keyword that began a statement. Without one, FROM belongs to a function such as EXTRACT. */
   verb?: string;
+  /** The names of common table expressions, each with the position from which it hides a table. */
+  common?: Map<string, number>;
+}
+
+interface Tables {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  /** A table that is joined with itself counts twice. */
+  readonly mentions: number;
 }
 
 const VERBS = keywords('select insert replace update delete merge');
@@ -23,8 +32,9 @@ const BEFORE_COLUMNS = keywords('select , = on and or not as');
 /** After these, UPDATE names no table. */
 const BEFORE_ACTIONS = keywords('for key do on');
 
-/** The tables in some statements. It may also return other names, such as those of common table expressions. */
-export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: string[]; writes: string[] } {
+/** The tables in some statements. It may also return other names, such as those of variables. */
+export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
+  let mentions = 0;
   const [reads, writes] = [new Set<string>(), new Set<string>()];
   const scopes: Scope[] = [{}];
   const isUpsert = tokens.some(
@@ -33,6 +43,10 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: s
   for (const [i, token] of tokens.entries()) {
     const { key, type } = token;
     const [scope, next] = [scopes.at(-1)!, tokens[i + 1]?.key];
+    if (key === 'WITH' || key === ';') scope.common = new Map();
+    const body = scope.common && commonTableAt(tokens, i);
+    if (body !== undefined)
+      scope.common!.set(identifierOf(token, dialect), tokens[i - 1]!.key === 'RECURSIVE' ? i : closingOf(tokens, body));
     if (key === '(' || key === '[' || key === 'CASE') {
       scopes.push(scope.expectsTable ? { use: scope.use, expectsTable: true } : {});
       scope.expectsTable = false;
@@ -44,8 +58,12 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: s
       if (key === 'SET' || (key === 'VALUES' && next === '(')) scope.use = undefined;
       const isName = type === 'word' || type === 'quoted' || token.text.startsWith('"');
       if (!isName || scope.use === undefined || (scope.use === 'read' && next === '(' && scope.verb)) continue;
-      if (scope.use !== 'insert' || isUpsert) reads.add(nameOf(token, dialect));
-      if (scope.use !== 'read') writes.add(nameOf(token, dialect));
+      const name = identifierOf(token, dialect);
+      mentions++;
+      const isCommon = tokens[i - 1]?.key !== '.' && scopes.some(({ common }) => (common?.get(name) ?? i) < i);
+      if (isCommon && scope.use === 'read') continue;
+      if (scope.use !== 'insert' || isUpsert) reads.add(name);
+      if (scope.use !== 'read') writes.add(name);
     } else if (key !== '') {
       const use = useAfter(tokens, i, scope, dialect);
       const isVerb = isVerbAt(tokens, i);
@@ -55,11 +73,20 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): { reads: s
       scope.expectsTable = use !== undefined;
     }
   }
-  return { reads: [...reads], writes: [...writes] };
+  return { reads: [...reads], writes: [...writes], mentions };
+}
+
+/** If a token names a new common table expression, the position of the bracket before its query. */
+export function commonTableAt(tokens: readonly Token[], i: number): number | undefined {
+  if (!/^(?:WITH|RECURSIVE|,)$/.test(tokens[i - 1]?.key ?? '')) return undefined;
+  let next = tokens[i + 1]?.key === '(' ? closingOf(tokens, i + 1) + 1 : i + 1;
+  if (tokens[next++]?.key !== 'AS') return undefined;
+  while (tokens[next]?.key === 'NOT' || tokens[next]?.key === 'MATERIALIZED') next++;
+  return tokens[next]?.key === '(' ? next : undefined;
 }
 
 /** Most verbs are also allowed as names of columns or functions. */
-function isVerbAt(tokens: readonly Token[], i: number): boolean {
+export function isVerbAt(tokens: readonly Token[], i: number): boolean {
   const { key } = tokens[i]!;
   if (key === 'SELECT' || key === 'UPDATE') return true;
   return VERBS.has(key) && tokens[i + 1]?.key !== '(' && !BEFORE_COLUMNS.has(tokens[i - 1]?.key);
@@ -104,7 +131,7 @@ function useAfter(tokens: readonly Token[], i: number, { use, verb }: Scope, dia
   }
 }
 
-function nameOf({ type, text }: Token, dialect: Dialect): string {
+export function identifierOf({ type, text }: Token, dialect: Dialect): string {
   if (type !== 'word') return text.slice(1, -1).replaceAll(text[0]!.repeat(2), text[0]!);
   return dialect === 'postgres' ? text.replaceAll(/[A-Z]+/g, (letters) => letters.toLowerCase()) : text;
 }

@@ -13,7 +13,12 @@ const FACTS = {
     select * from a, (values (1), (2)) as v(n), b /* from /* c */ from d */ where n = $x$ from e $x$ | read | a,b |
     select delete, load, replace(x, 'a', 'b') from a join b on load = 1, c for no key update of a skip locked | read | a,b,c |
     select * from delayed join ignore on true | read | delayed,ignore |
-    with x as (delete from a returning *), y(n) as (update b set n = 1) insert into c select * from x | write | a,b,x | a,b,c
+    with x as (delete from a returning *), y(n) as (update b set n = 1) insert into c select * from x | write | a,b | a,b,c
+    with a as (select * from a), b as (table a) select * from b, c, (with c as (select 1) table c) d | read | a,c |
+    select to_stock(1) | write | |
+    select to_char(now(), 'Y'), jsonb_build_object() | other | |
+    notify jobs | write | |
+    select pg_notify('jobs', '') | write | |
     insert into a (x, y) values (1, 2) returning x, y | write | | a
     insert into a(x) values (1) on conflict (x) do update set x = 2, y = 3 | write | a | a
     update a set x = 1, y = 2 from b, c where true | write | a,b,c | a
@@ -109,4 +114,30 @@ test('any text has a name', () => {
       (words, dialect) => sqlRequest(words.join(' '), dialect).name !== '',
     ),
   );
+});
+
+test.each<[Dialect, string, string]>([
+  ['postgres', 'insert into s.a (x) values (now()) returning (x)', 'inserts'],
+  ['postgres', 'insert into a (x) values (1) on conflict (x) do update set "Y" = 1, Z = 2', 'inserts Y z'],
+  [
+    'postgres',
+    'update a set (x, y) = (1, 2), z[1] = case when b then 1 end, w = x is distinct from y, v.f = 1 returning p, q',
+    'x y z w v',
+  ],
+  ['postgres', 'update a set x = 1 where id = (select id from a for update skip locked)', 'isCompound skipsLocked x'],
+  ['postgres', 'update a set x = b.x from a b, c', 'isCompound x'],
+  ['postgres', 'insert into a select max(x) + 1 from a', 'inserts isCompound'],
+  ['postgres', 'update a set x = to_stock(x)', 'isCompound x'],
+  ['postgres', 'begin; delete from a; commit', ''],
+  ['postgres', 'table a; table b', 'isCompound'],
+  ['postgres', 'select * from a join b on x in (select 1 from c)', ''],
+  ['postgres', 'execute w(1)', 'isCompound'],
+  ['mysql', 'insert a set x = 1 on duplicate key update a.`y` = values(y), z = 1', 'inserts y z'],
+  ['mysql', "update a set x = replace(x, 'a', 'b') order by y, z", 'x'],
+  ['mysql', 'select x into @x from a', 'isCompound'],
+  ['mysql', 'set @x = (select x from a)', 'isCompound'],
+])('%s: %s has the flags and columns "%s"', (dialect, sql, expected) => {
+  const request = sqlRequest(sql, dialect);
+  const flags = (['inserts', 'isCompound', 'skipsLocked'] as const).filter((flag) => request[flag]);
+  expect([...flags, ...(request.assigns ?? [])].join(' ')).toBe(expected);
 });

@@ -1,0 +1,92 @@
+import type { Footprint } from '../../definition/nodes/snapshot.ts';
+import type { Call } from '../../history/call.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { isBuiltIn } from './functions.ts';
+
+/** What a database says about its schema. Names are in lower case, and lack their schema. */
+export interface Catalogue {
+  readonly relations: readonly Relation[];
+  readonly foreignKeys: readonly ForeignKey[];
+  /** The functions of the application. One may have the name of a built-in function of another database. */
+  readonly functions: readonly string[];
+}
+
+/** A table, view or sequence. */
+export interface Relation {
+  readonly name: string;
+  /** For a partition, the name under which its rows are reported. */
+  readonly root?: string | null;
+  /** The relations that hold its rows: those behind a view, and the partitions or heirs of a table. */
+  readonly parts: readonly string[];
+  /** The relations that its policies read. */
+  readonly consults?: readonly string[];
+  readonly runsCodeOn: 'access' | 'write' | null;
+}
+
+export interface ForeignKey {
+  readonly child: string;
+  readonly parent: string;
+  /** Null if they may change without being assigned, as generated columns do. */
+  readonly childColumns: readonly string[] | null;
+  readonly parentColumns: readonly string[] | null;
+  /** Whether a change of the parent may change the child. */
+  readonly cascades: boolean;
+}
+
+/** Implements `Snapshot.footprintOf`. */
+export function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
+  const relations = groupBy(catalogue.relations, ({ name }) => name);
+  const keysFrom = groupBy(catalogue.foreignKeys, ({ child }) => child);
+  const keysTo = groupBy(catalogue.foreignKeys, ({ parent }) => parent);
+  const named = (name: string): readonly Relation[] =>
+    relations.get(name) ?? [{ name, parts: [], runsCodeOn: 'access' }];
+  const rootsOf = (names: ReadonlySet<string>): string[] => [
+    ...new Set([...names].flatMap(named).map(({ name, root }) => root ?? name)),
+  ];
+
+  return (call) => {
+    const [reads, writes] = [new Set(lower(call.reads)), new Set<string>()];
+    const visited = new Set<string>();
+    const write = (table: string, change: Change): void => {
+      if (change === ANY_CHANGE && visited.has(table)) return;
+      if (change === ANY_CHANGE) visited.add(table);
+      writes.add(table);
+      for (const { parts, consults = [] } of named(table)) {
+        for (const part of parts) write(part, ANY_CHANGE);
+        for (const other of [...parts, ...consults]) reads.add(other);
+      }
+      for (const { parent, childColumns } of keysFrom.get(table) ?? [])
+        if (change.adds(childColumns)) reads.add(parent);
+      for (const { child, parentColumns, cascades } of keysTo.get(table) ?? []) {
+        if (!change.removes(parentColumns)) continue;
+        reads.add(child);
+        if (cascades) write(child, ANY_CHANGE);
+      }
+    };
+    for (const table of lower(call.writes)) write(table, changeOf(call));
+    for (const table of reads)
+      for (const { parts, consults = [] } of named(table))
+        for (const other of [...parts, ...consults]) reads.add(other);
+    const runsCode =
+      (call.functions ?? []).some((name) => !isBuiltIn(name) || catalogue.functions.includes(name)) ||
+      [...reads].flatMap(named).some(({ runsCodeOn }) => runsCodeOn === 'access') ||
+      [...writes].flatMap(named).some(({ runsCodeOn }) => runsCodeOn !== null);
+    return { reads: rootsOf(reads), writes: rootsOf(writes), runsCode };
+  };
+}
+
+/** Whether a write may add values to some columns of its table, or remove values from them. */
+type Change = Readonly<Record<'adds' | 'removes', (columns: readonly string[] | null) => boolean>>;
+
+const ANY_CHANGE: Change = { adds: () => true, removes: () => true };
+
+function changeOf({ kind, reads, inserts, assigns, isCompound }: Call): Change {
+  if (isCompound || kind !== 'write') return ANY_CHANGE;
+  if (assigns === undefined) return { adds: () => inserts === true, removes: () => reads.length > 0 };
+  const sets: Change['adds'] = (columns) => columns === null || lower(assigns).some((name) => columns.includes(name));
+  return { adds: (columns) => inserts ?? sets(columns), removes: sets };
+}
+
+function lower(names: readonly string[]): string[] {
+  return names.map((name) => name.toLowerCase());
+}

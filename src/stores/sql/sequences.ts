@@ -1,0 +1,77 @@
+/** A sequence or an AUTO_INCREMENT column. The numbers are texts, since they have 64 bits. */
+export interface Sequence {
+  readonly id: string;
+  /** The value that it hands out next. */
+  readonly next: string;
+  readonly increment: string;
+  readonly max: string;
+}
+
+interface Counter {
+  readonly id: string;
+  readonly increment: bigint;
+  readonly max: bigint;
+  next: bigint;
+  /** The distance that it needs to the next sequence above it; 0 until it is used. */
+  room: bigint;
+}
+
+const MIN_ROOM = 20n;
+/** A trial with several requests and their retries draws more than those before it. */
+const ROOM_PER_DRAW = 4n;
+
+/** Follows the sequences of a database, and keeps those in use apart, so that no two hand out the same value in a trial. */
+export class Sequences {
+  /** The ranges that were handed out before the last `update`. */
+  drawn: (readonly [first: number, last: number])[] = [];
+  readonly #counters: readonly Counter[];
+  readonly #move: (id: string, next: bigint) => Promise<boolean>;
+
+  /** @param move sets the next value of a sequence, and returns whether that was possible */
+  constructor(sequences: readonly Sequence[], move: (id: string, next: bigint) => Promise<boolean>) {
+    this.#counters = sequences.map(({ id, next, increment, max }) => ({
+      id,
+      next: BigInt(next),
+      increment: BigInt(increment),
+      max: BigInt(max),
+      room: 0n,
+    }));
+    this.#move = move;
+  }
+
+  /** @param positions the next value of each sequence that may have been used */
+  async update(positions: Readonly<Record<string, string | null>>): Promise<void> {
+    this.drawn = [];
+    for (const counter of this.#counters) {
+      const { id, increment, next: first } = counter;
+      counter.next = BigInt(positions[id] ?? first);
+      if ((counter.next - first) / increment <= 0n) continue;
+      const ends = [Number(first), Number(counter.next - increment)];
+      this.drawn.push([Math.min(...ends), Math.max(...ends)]);
+      if (increment > 0n) counter.room = largest(counter.room, MIN_ROOM, ROOM_PER_DRAW * (counter.next - first));
+    }
+    await this.#separate();
+  }
+
+  async #separate(): Promise<void> {
+    const used = this.#counters
+      .filter(({ room }) => room > 0n)
+      .sort((a, b) => Number(a.next - b.next || a.max - b.max));
+    let below: Counter | undefined;
+    for (const counter of used) {
+      const { id, next, increment, max } = counter;
+      if (below !== undefined && next < below.next + below.room) {
+        // With no slack, it would have to move again after each draw from the other.
+        const distance = below.next + below.room + below.room / 2n - next;
+        const target = next + ((distance + increment - 1n) / increment) * increment;
+        // The upper half of a narrow type is left to the service.
+        if (target <= max / 2n && (await this.#move(id, target))) counter.next = target;
+      }
+      if (below === undefined || counter.next + counter.room > below.next + below.room) below = counter;
+    }
+  }
+}
+
+function largest(...values: bigint[]): bigint {
+  return values.reduce((a, b) => (a > b ? a : b));
+}
