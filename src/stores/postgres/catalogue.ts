@@ -6,7 +6,7 @@ const columnsOf = (table: string, numbers: string): string => `(
 const FIRST_USER_OID = 16_384;
 
 /** A query for the `Catalogue` as JSON. Functions in C, such as those of `citext` or `uuid-ossp`, touch no tables. */
-export const CATALOGUE = `
+export const CATALOGUE: string = `
 with code as (
   select p.oid, proname from pg_proc p join pg_language l on l.oid = prolang
   where p.oid >= ${FIRST_USER_OID} and (lanname not in ('c', 'internal') or prokind = 'a')
