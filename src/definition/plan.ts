@@ -55,7 +55,7 @@ export interface Plan {
   readonly isColdStart?: true;
   /** Set if faults at calls were drawn. Their layer changes the timing of a run, so it stays when they are removed. */
   readonly interceptsCalls?: true;
-  /** For an atomicity test. Without it, a run derives all its experiments from the seed and the calls of the operations. */
+  /** For an atomicity test. Without it, a run derives all its experiments from the calls of the operations. */
   readonly experiments?: readonly (Race | Interruption)[];
 }
 

@@ -41,6 +41,8 @@ export interface Call {
   readonly isCompound?: true;
   /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
   readonly functions?: readonly string[];
+  /** Set if a queue such as BullMQ updates its own records. With `dequeue`, a worker ends a job or begins the next one. */
+  readonly queue?: 'bookkeeping' | 'dequeue';
   /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
   readonly transaction?: number;
   /** The file and line that sent it, if they are known. The path is relative to the test file. */

@@ -1,4 +1,4 @@
-import type { AtomicityOptions } from '../checkers/atomicity/options.ts';
+import type { Accepted } from '../checkers/atomicity/accept.ts';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import type { Vocabulary } from '../history/text/vocabulary.ts';
 import type { Untyped } from '../support/json-data.ts';
@@ -38,13 +38,14 @@ export interface AtomicContext<Setup = Untyped> {
   readonly hosts: (role: string) => readonly string[];
 }
 
-/** Sends one request, and resolves with its reply. */
+/** Sends one request, and resolves with its reply, or with the part of it that must be compared. */
 export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) => unknown;
 
 /** The arguments of `workloads.atomic`. */
-export interface AtomicOperations extends AtomicityOptions {
+export interface AtomicOperations extends Accepted {
   readonly operations: Readonly<Record<string, AtomicOperation>>;
   readonly reset?: AtomicOperation;
+  readonly repairMillis?: number;
 }
 
 /** Computes the inputs of one run. All clients share it. */

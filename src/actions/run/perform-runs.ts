@@ -88,7 +88,7 @@ export async function performRuns(
   prepareDirectory(directory);
   const { signal } = terminal;
   // A handler of Ctrl-C would have to wait for the end of a blocked run.
-  if (mayBlock && !signal.aborted) terminal.releaseSignal?.();
+  if (mayBlock && !isOneLongRun && !signal.aborted) terminal.releaseSignal?.();
   let lastRun: CheckedRun | undefined;
   const engine = inPlaceEngine(catalog.systems, {
     directory: join(directory, RUNS_FOLDER),

@@ -1,35 +1,32 @@
 // Groups findings by cause. In doubt they stay apart, since a report that hides a second bug is worse than a repeated one.
 import { isEffect } from '../../history/effects.ts';
-import type { Diagnosis } from './classify.ts';
-import { type Difference, placesOf, tablesOf } from './differences.ts';
-import { nameExperiment, type Trial } from './experiment.ts';
-
-interface Diagnosed {
-  readonly trial: Trial;
-  readonly differences: readonly Difference[];
-  readonly diagnosis: Diagnosis;
-}
+import { type Difference, inData, placesOf, tablesOf } from './differences.ts';
+import { nameActor, nameExperiment } from './experiment.ts';
+import type { Finding } from './findings.ts';
+import { HARMS } from './harm.ts';
+import type { Comparison } from './specification.ts';
 
 /**
- * The findings of the same operations in a common table stay together. They join those of other operations if these
- * already show all of their suspects and tables. The first finding of each cause is the clearest.
+ * The findings of the same actors in a common table stay together. They join those of other actors if these already show all
+ * of their suspects and tables. The most harmful cause comes first, and the first finding of each is the clearest.
  */
-export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]): readonly (readonly Item[])[] {
-  const groups: Item[][] = [];
-  for (const finding of findings.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+export function groupByCause(findings: readonly Finding[]): readonly (readonly Finding[])[] {
+  const groups: Finding[][] = [];
+  for (const finding of findings.toSorted(byRank)) {
     const group = groups.find(([first]) => overlap(first!, finding));
     if (group === undefined) groups.push([finding]);
     else group.push(finding);
   }
-  const causes: Item[][] = [];
-  const bySuspect = new Map<string, Item[]>();
+  const causes: Finding[][] = [];
+  const bySuspect = new Map<string, Finding[]>();
   for (const group of groups) {
-    const suspects = group.filter((one) => rankOf(one) === rankOf(group[0]!)).map(suspectOf);
+    const first = group[0]!;
+    const suspects = group.filter((one) => byRank(one, first) === 0).map(suspectOf);
     const unknown = suspects.filter((suspect) => !bySuspect.has(suspect));
-    const siblings = groups.filter((other) => other !== group && haveSameOperations(other[0]!, group[0]!));
-    const shown = [...siblings, ...suspects.map((suspect) => bySuspect.get(suspect) ?? [])].flat().flatMap(mainTables);
+    const siblings = groups.filter((other) => other !== group && haveSameActors(other[0]!, first));
+    const shown = [...siblings, ...suspects.map((suspect) => bySuspect.get(suspect) ?? [])].flat().flatMap(dataTables);
     // An interruption has one fault, but a race may hit two bugs at once.
-    const damaged = group[0]!.trial.experiment.kind === 'race' ? group.flatMap(mainTables) : [];
+    const damaged = first.trial.experiment.kind === 'race' ? group.flatMap(dataTables) : [];
     if (unknown.length === 0 && damaged.every((table) => shown.includes(table)))
       bySuspect.get(suspects[0]!)!.push(...group);
     else causes.push(group);
@@ -38,44 +35,60 @@ export function groupByCause<Item extends Diagnosed>(findings: readonly Item[]):
   return causes;
 }
 
-/** The differences in tables that the requests read. The others, such as those in an outbox, mostly follow from these. */
-export function mainDifferences({ trial, differences }: Omit<Diagnosed, 'diagnosis'>): readonly Difference[] {
+/** The differences in data that the actors read. The others, such as those in an outbox or a reply, mostly follow from these. */
+export function mainDifferences({ trial, differences }: Comparison): readonly Difference[] {
   const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
-  return read.length > 0 ? read : differences;
+  const outcomes = differences.filter(({ column }) => column === undefined);
+  return [read, inData(differences), outcomes].find(({ length }) => length > 0) ?? differences;
 }
 
-function rankOf({ diagnosis }: Diagnosed): number {
-  return Number(diagnosis.kind === 'not-atomic');
+/** Within a class of harm: data before replies, a known pattern before none, and races before the rarer interruptions. */
+function byRank(one: Finding, other: Finding): number {
+  const ranks: readonly ((finding: Finding) => number | boolean)[] = [
+    ({ harm }) => HARMS.indexOf(harm),
+    ({ diagnosis }) => diagnosis.kind === 'wrong-reply',
+    ({ differences }) => inData(differences).length === 0,
+    ({ diagnosis }) => diagnosis.kind === 'not-atomic',
+    ({ trial }) => trial.experiment.kind === 'interruption',
+  ];
+  return ranks.map((rank) => Number(rank(one)) - Number(rank(other))).find((order) => order !== 0) ?? 0;
 }
 
-function mainTables(finding: Diagnosed): readonly string[] {
-  return tablesOf(mainDifferences(finding));
+function dataTables(finding: Finding): readonly string[] {
+  return tablesOf(inData(mainDifferences(finding)));
 }
 
-function haveSameOperations(one: Diagnosed, other: Diagnosed): boolean {
+function haveSameActors(one: Finding, other: Finding): boolean {
   return nameExperiment(one.trial.experiment) === nameExperiment(other.trial.experiment);
 }
 
-function overlap(one: Diagnosed, other: Diagnosed): boolean {
+function overlap(one: Finding, other: Finding): boolean {
+  if (!haveSameActors(one, other)) return false;
+  // Actors that damage data also report that data.
+  if (other.diagnosis.kind === 'wrong-reply' && dataTables(one).length > 0) return true;
   // One table may hold several kinds of rows, such as posts and their revisions.
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
   if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;
+  if (dataTables(one).length === 0 && kinds.size === 1) return true;
   const explained = one.diagnosis.table === undefined ? tablesOf(one.differences) : [one.diagnosis.table];
-  return haveSameOperations(one, other) && mainTables(other).some((table) => explained.includes(table));
+  return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));
 }
 
 /** The code that would have to be fixed, as far as the trial shows it. */
-function suspectOf(finding: Diagnosed): string {
-  const { experiment } = finding.trial;
+function suspectOf(finding: Finding): string {
+  const { experiment, actors } = finding.trial;
   const { kind, calls } = finding.diagnosis;
-  const operationOf = (request: number): string => experiment.requests[request]!.operation;
-  if (kind === 'lost-update') return `${operationOf(calls.at(-1)!.request)} overwrites ${calls.at(-1)!.writes.join()}`;
-  if (kind === 'duplicate-insert') return `${calls[0]!.name} before ${calls.at(-1)!.writes.join()}`;
-  // It is usually the client of a store that retries, whatever the statement.
-  if (kind === 'repeated-write' && calls[0]!.writes.length > 0) return `retries to ${calls[0]!.to}`;
-  const damage = placesOf(mainDifferences(finding)).join();
+  const [first, last] = [calls[0], calls.at(-1)];
+  const main = mainDifferences(finding);
+  if (kind === 'lost-update') return `${nameActor(actors[last!.actor]!, actors)} overwrites ${last!.writes.join()}`;
+  if (kind === 'duplicate-insert') return `${first!.name} before ${last!.writes.join()}`;
+  // Retries and commits are usually the work of one function, whatever the statement.
+  if (kind === 'repeated-write' && first!.writes.length > 0) return `retries to ${first!.to}`;
+  if (kind === 'lost-write') return `ignores the failure of ${first!.kind === 'commit' ? 'a commit' : first!.name}`;
+  if (inData(main).length === 0) return `${kind} of ${first?.name ?? tablesOf(main).join()}`;
+  const damage = placesOf(main).join();
   if (experiment.kind === 'interruption') return `losing ${experiment.at.name} damages ${damage}`;
   const [held] = experiment.kind === 'race' ? experiment.steps : [];
-  const gap = held?.until ? `${operationOf(held.request)} before ${held.until.name}` : nameExperiment(experiment);
-  return `${gap} damages ${damage}`;
+  if (held?.until === undefined) return `${nameExperiment(experiment)} damages ${damage}`;
+  return `${nameActor(experiment.actors[held.actor]!, actors)} before ${held.until.name} damages ${damage}`;
 }

@@ -1,29 +1,14 @@
-// Names an anomaly only if the calls and the rows of its trial show the whole pattern.
+// Names an anomaly only if the calls and the outcome of its trial show the whole pattern.
 import { sameValue } from '../../history/canonical.ts';
-import { type Difference, rowAfter } from './differences.ts';
-import type { Trial, TrialCall } from './experiment.ts';
-import type { MaskedChange, State } from './state.ts';
-
-export type AnomalyKind =
-  'lost-update' | 'duplicate-insert' | 'write-skew' | 'partial-write' | 'repeated-write' | 'not-atomic';
-
-export const ANOMALIES: Readonly<Record<AnomalyKind, string>> = {
-  'lost-update': 'A request read a row, and then overwrote the change that another one had made meanwhile.',
-  'duplicate-insert': 'Two requests looked for the same row, and then both inserted it.',
-  'write-skew': 'Each of two requests acted on data that the other one was about to change.',
-  'partial-write': 'An interrupted request left some of its writes behind, and a retry did not repair that.',
-  'repeated-write': 'The service repeated a write whose reply was lost, so that it took effect twice.',
-  'not-atomic': 'The requests ended in a state that no serial order of them gives.',
-};
-
-export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
-  'lost-update':
-    'Compute the new value in the store, write only the changed columns, or lock the row when reading it (FOR UPDATE; WATCH in Redis).',
-  'duplicate-insert': 'Add a unique index, and handle the conflict.',
-  'write-skew': 'Make both requests lock a common row first, add a constraint, or use SERIALIZABLE with retries.',
-  'partial-write': 'Make the writes in one transaction, and give calls to other services an idempotency key.',
-  'repeated-write': 'Give the write an id, and let the receiver ignore an id that it has seen.',
-};
+import type { AnomalyKind } from './anomalies.ts';
+import { CallLog, includes } from './call-log.ts';
+import { type Difference, inData, unchanged } from './differences.ts';
+import type { Race } from './experiment.ts';
+import { areAlike } from './masks.ts';
+import { inOrder } from './orders.ts';
+import { cellAfter, type MaskedRow } from './outcome.ts';
+import type { Comparison, Specification } from './specification.ts';
+import { repliesOf, type Trial, type TrialCall } from './trial.ts';
 
 export interface Diagnosis {
   readonly kind: AnomalyKind;
@@ -33,151 +18,103 @@ export interface Diagnosis {
   readonly calls: readonly TrialCall[];
 }
 
-/** @param alone the final state of each request when it runs alone */
-export function classify(trial: Trial, differences: readonly Difference[], alone: readonly State[]): Diagnosis {
+/** One of the two actors of a race. */
+interface Side {
+  readonly actor: number;
+  /** The rows that change when it runs without the other one. */
+  readonly alone: readonly MaskedRow[];
+}
+
+type Sides = readonly [Side, Side];
+
+export function classify({ trial, differences }: Comparison, specification: Specification): Diagnosis {
   const { experiment, calls = [] } = trial;
+  const data = inData(differences);
+  if (data.length === 0) return diagnoseReplies(differences, calls);
   const log = new CallLog(calls);
   const found =
-    experiment.kind === 'interruption'
-      ? (repeatedWrite(log, calls) ?? partialWrite(log, calls))
-      : (lostUpdate(log, differences, alone) ??
-        duplicateInsert(log, differences) ??
-        writeSkew(log, differences, alone));
+    experiment.kind === 'race'
+      ? diagnoseRace(log, data, sidesOf(experiment, specification))
+      : (repeatedWrite(log, calls) ?? interruptedWrite(log, trial));
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
-class CallLog {
-  readonly #calls: readonly TrialCall[];
-
-  constructor(calls: readonly TrialCall[]) {
-    this.#calls = calls.filter(({ isGuessed, reply }) => isGuessed !== true && reply !== undefined && !reply.isError);
-  }
-
-  /** The writes of a request that have taken effect. */
-  writesOf(request: number, table?: string): readonly TrialCall[] {
-    return this.#calls.filter(
-      (call) =>
-        call.request === request &&
-        call.kind === 'write' &&
-        call.reply!.rows !== 0 &&
-        (table === undefined || includes(call.writes, table)) &&
-        this.commitOf(call) >= 0,
-    );
-  }
-
-  /** Each write of one request with each of the other. */
-  pairsOfWrites(table?: string): readonly (readonly [TrialCall, TrialCall])[] {
-    const others = this.writesOf(1, table);
-    return this.writesOf(0, table).flatMap((one) => others.map((other) => [one, other] as const));
-  }
-
-  /** The position at which a write became visible; -1 if it never did. */
-  commitOf(write: TrialCall): number {
-    if (write.transaction === undefined) return this.#calls.indexOf(write);
-    return this.#calls.findIndex(({ kind, transaction }) => kind === 'commit' && transaction === write.transaction);
-  }
-
-  /** The reads that led to a write, and came too early to see a write of the other request. */
-  staleReads(own: TrialCall, missed: TrialCall): readonly TrialCall[] {
-    return this.#calls
-      .slice(0, Math.min(this.#calls.indexOf(own), this.commitOf(missed)))
-      .filter(({ request, kind }) => request === own.request && kind === 'read')
-      .filter(({ reads }) => missed.writes.some((table) => includes(reads, table)));
-  }
+function diagnoseReplies(differences: readonly Difference[], calls: readonly TrialCall[]): Diagnosis {
+  const damages = new Set(differences.map(({ damage }) => damage));
+  if (damages.has('failure-with-effect')) return { kind: 'failed-but-applied', calls: [] };
+  if (damages.has('success')) return { kind: 'double-success', calls: [] };
+  if (!damages.has('error') && !damages.has('refusal')) return { kind: 'wrong-reply', calls: [] };
+  return { kind: 'unexpected-error', calls: calls.filter(({ reply, isGuessed }) => reply?.isError && !isGuessed).slice(0, 1) };
 }
 
-function includes(tables: readonly string[], table: string): boolean {
-  return tables.some((one) => one.toLowerCase() === table.toLowerCase());
+function sidesOf({ before, actors }: Race, specification: Specification): Sides {
+  const sideOf = (i: number): Side => {
+    const run = specification.runsOf(inOrder(...before, actors[i]!)).at(-1);
+    return { actor: before.length + i, alone: run === undefined ? [] : specification.outcomeOf(run).rows };
+  };
+  return [sideOf(0), sideOf(1)];
 }
 
-/** The differing columns are as if the last writer had run alone, although the other one changes them. */
-function lostUpdate(log: CallLog, differences: readonly Difference[], alone: readonly State[]): Diagnosis | undefined {
-  for (const difference of differences)
-    for (const last of [0, 1]) {
-      const { table, actual, columns } = difference;
-      const [own, other] = [last, 1 - last].map((i) => alone[i]!.rows.find((row) => isRowOf(difference, row)));
-      const [write, missed] = [last, 1 - last].map((i) => {
-        const writes = log.writesOf(i, table);
-        return writes.findLast((call) => columns.some((column) => assigns(call, column))) ?? writes.at(-1);
-      });
-      if (own?.values === null || !other?.values || !write || !missed || log.commitOf(write) < log.commitOf(missed))
-        continue;
-      const read = log.staleReads(write, missed).at(-1);
-      // A request that writes back what it has read changes nothing when it runs alone.
-      const written = own === undefined ? other.change.before : rowAfter(own);
-      const isLost = (column: string): boolean =>
-        column in other.values! &&
-        sameValue(actual![column], written?.[column]) &&
-        (own !== undefined || assigns(write, column));
-      if (read !== undefined && columns.some(isLost))
-        return { kind: 'lost-update', table, calls: [read, missed, write] };
-    }
-  return undefined;
+function diagnoseRace(log: CallLog, differences: readonly Difference[], [one, other]: Sides): Diagnosis | undefined {
+  for (const difference of differences) {
+    const found = lostUpdate(log, difference, [one, other]) ?? lostUpdate(log, difference, [other, one]);
+    if (found !== undefined) return found;
+  }
+  return duplicateInsert(log, differences, [one, other]) ?? writeSkew(log, differences, [one, other]);
 }
 
-function assigns({ name }: TrialCall, column: string): boolean {
-  const assignments = /^update .*? set (.*?)( where |$)/i.exec(name)?.[1] ?? '';
-  return assignments.split(/\W+/).includes(column);
+/** A column is as if the first side, which wrote last, had run alone, although the other one changes it. */
+function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: Sides): Diagnosis | undefined {
+  if (column === undefined || actual === undefined) return undefined;
+  const assigns = (call: TrialCall): boolean => includes(call.assigns ?? [], column.split('.')[0]!);
+  const [own, other] = sides.map(({ alone }) => alone.find((row) => isSameRow(row, actual)));
+  const [write, missed] = sides.map(({ actor }) => log.writesOf(actor, table)).map((all) => all.findLast(assigns) ?? all.at(-1));
+  if (own?.cells === null || !other?.cells?.has(column) || write === undefined || missed === undefined) return undefined;
+  // An actor that writes back what it has read changes nothing when it runs alone.
+  if (log.commitOf(write) < log.commitOf(missed) || (own === undefined && !assigns(write))) return undefined;
+  const read = log.staleReads(write, missed).at(-1);
+  if (read === undefined || !areAlike(cellAfter(actual, column), cellAfter(own ?? unchanged(other), column))) return undefined;
+  return { kind: 'lost-update', table, calls: [read, missed, write] };
 }
 
 /** A new row is the same one if the service has chosen its key, as in an upsert. */
-function isRowOf({ table, identity, key, actual }: Difference, row: MaskedChange): boolean {
-  if (identity !== undefined) return row.identity === identity;
-  const hasKey = key.length > 0 && key.every((column) => sameValue(row.change.after?.[column], actual?.[column]));
-  return row.change.table === table && hasKey;
+function isSameRow(one: MaskedRow, other: MaskedRow): boolean {
+  if (other.identity !== undefined) return one.identity === other.identity;
+  const { table, key, after } = other.change;
+  const hasKey = key.length > 0 && key.every((column) => sameValue(one.change.after?.[column], after?.[column]));
+  return one.change.table === table && hasKey;
 }
 
-/** Both requests sent the same query, which found nothing. */
-function duplicateInsert(log: CallLog, differences: readonly Difference[]): Diagnosis | undefined {
-  for (const { table, identity, expected } of differences) {
-    if (identity !== undefined || expected !== null) continue;
-    for (const [one, other] of log.pairsOfWrites(table).filter((pair) => pair.every(isInsert)))
+function pairsOfWrites(log: CallLog, [one, other]: Sides, table?: string): readonly (readonly [TrialCall, TrialCall])[] {
+  const others = log.writesOf(other.actor, table);
+  return log.writesOf(one.actor, table).flatMap((write) => others.map((twin) => [write, twin] as const));
+}
+
+/** Both actors sent the same query, which found nothing. */
+function duplicateInsert(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
+  for (const { table, damage, actual } of differences) {
+    if (damage !== 'extra-row' || actual!.identity !== undefined) continue;
+    for (const [one, other] of pairsOfWrites(log, sides, table).filter((pair) => pair.every(({ inserts }) => inserts)))
       for (const read of log.staleReads(one, other).toReversed()) {
         const twin = log.staleReads(other, one).find(({ text }) => text === read.text);
-        if (
-          read.reply!.rows === 0 &&
-          twin?.reply!.rows === 0 &&
-          (one.text === other.text || asksForRow(read, one, other))
-        )
+        if (read.reply!.rows === 0 && twin?.reply!.rows === 0)
           return { kind: 'duplicate-insert', table, calls: [read, twin, one, other] };
       }
   }
   return undefined;
 }
 
-function isInsert({ name }: TrialCall): boolean {
-  return /^insert/i.test(name);
-}
-
-/** Whether both inserts have each value of a query at the same position. A search for an overlap or a cycle does not. */
-function asksForRow(read: TrialCall, one: TrialCall, other: TrialCall): boolean {
-  const valuesOf = (text: string): readonly string[] =>
-    [...text.matchAll(/'([^']*)'|\b\d+\b/g)].map(([number, quoted]) => quoted ?? number);
-  const [ones, others] = [valuesOf(one.text), valuesOf(other.text)];
-  const asked = valuesOf(/\bwhere\b(.*?)(\blimit\b|$)/i.exec(read.text)?.[1] ?? '');
-  return asked.length > 0 && asked.every((value) => ones.some((own, i) => own === value && others[i] === value));
-}
-
-/** The requests change different rows, and neither saw the other's change. */
-function writeSkew(
-  log: CallLog,
-  differences: readonly Difference[],
-  [first, second]: readonly State[],
-): Diagnosis | undefined {
-  const shareRow = first!.rows.some(({ identity, text }) =>
-    second!.rows.some((row) => row.text === text || (identity !== undefined && row.identity === identity)),
-  );
-  if (shareRow) return undefined;
-  const changes = ({ writes }: TrialCall, { rows }: State): boolean =>
-    rows.some(({ change }) => includes(writes, change.table));
+/** The actors change different rows, and neither saw the other's change. */
+function writeSkew(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
+  const [first, second] = sides;
+  if (first.alone.some((row) => second.alone.some((other) => isSameRow(row, other)))) return undefined;
+  const isUsual = ({ writes }: TrialCall, { alone }: Side): boolean => alone.some(({ change }) => includes(writes, change.table));
   const countDiffering = (pair: readonly TrialCall[]): number =>
     pair.filter(({ writes }) => differences.some(({ table }) => includes(writes, table))).length;
-  // Such a write reacts to the other request, and may well undo its change.
-  const hasExtraWrite = [first!, second!].some((alone, request) =>
-    log.writesOf(request).some((write) => countDiffering([write]) > 0 && !changes(write, alone)),
-  );
-  if (hasExtraWrite) return undefined;
-  const pairs = log.pairsOfWrites().filter(([one, other]) => changes(one, first!) && changes(other, second!));
+  // An unusual write reacts to the other actor, and may well undo its change.
+  if (sides.some((side) => log.writesOf(side.actor).some((write) => countDiffering([write]) > 0 && !isUsual(write, side))))
+    return undefined;
+  const pairs = pairsOfWrites(log, sides).filter(([one, other]) => isUsual(one, first) && isUsual(other, second));
   for (const [one, other] of pairs.toSorted((a, b) => countDiffering(b) - countDiffering(a))) {
     const [read, twin] = [log.staleReads(one, other).at(-1), log.staleReads(other, one).at(-1)];
     if (read && twin) return { kind: 'write-skew', calls: [read, twin, one, other] };
@@ -194,8 +131,13 @@ function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | u
   return second && { kind: 'repeated-write', calls: [first!, second] };
 }
 
-function partialWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | undefined {
-  const at = calls.findIndex(({ fate }) => fate === 'lost');
+function interruptedWrite(log: CallLog, trial: Trial): Diagnosis | undefined {
+  const { calls = [] } = trial;
+  const at = calls.findIndex(({ fate, isGuessed }) => fate === 'lost' && !isGuessed);
+  const lost = calls[at];
+  if (lost === undefined) return undefined;
+  const isResent = calls.slice(at + 1).some(({ text, name }) => text === lost.text && name === lost.name);
+  if (repliesOf(trial)[0]!.outcome === 'ok' && !isResent) return { kind: 'lost-write', calls: [lost] };
   const kept = log.writesOf(0).filter((call) => calls.indexOf(call) < at);
-  return kept.length === 0 ? undefined : { kind: 'partial-write', calls: [...kept, calls[at]!] };
+  return kept.length === 0 ? undefined : { kind: 'partial-write', calls: [...kept, lost] };
 }

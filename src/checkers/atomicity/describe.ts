@@ -1,81 +1,144 @@
-import { canonicalText, isPlainObject, sameValue } from '../../history/canonical.ts';
-import { clipped } from '../../history/text/plain-text.ts';
+import { clipped, words } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import type { Analysis, Finding } from './analysis.ts';
+import type { Analysis } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
-import { type Difference, tablesOf } from './differences.ts';
-import { nameExperiment, operationsOf, type Row } from './experiment.ts';
+import { type Difference, inData, rowOf, tablesOf } from './differences.ts';
+import { nameExperiment } from './experiment.ts';
+import type { Finding } from './findings.ts';
+import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
+import type { Comparison, Specification } from './specification.ts';
+import { repliesOf, type Reply } from './trial.ts';
 
 const MAX_ROWS = 3;
 const MAX_COLUMNS = 4;
 const MAX_VALUE_LENGTH = 80;
+const MAX_ERROR_LENGTH = 160;
 
 /** An anomaly for each cause, with a unique name. Its evidence is the trial of its first finding. */
-export function anomaliesOf({ causes }: Analysis): readonly Anomaly[] {
-  return causes.map(anomalyOf).map((anomaly, i, all) => {
-    const earlier = all.slice(0, i).filter(({ cause }) => cause === anomaly.cause).length;
-    return earlier === 0 ? anomaly : { ...anomaly, cause: `${anomaly.cause} (${earlier + 1})` };
+export function anomaliesOf({ causes, trials, specification }: Analysis): readonly Anomaly[] {
+  const names = causes.map(([finding]) => nameCause(finding!));
+  return causes.map((findings, i) => {
+    const finding = findings[0]!;
+    const earlier = names.slice(0, i).filter((name) => name === names[i]).length;
+    const others = otherExperiments(findings);
+    const also = others.length === 0 ? sentence`` : sentence` Also in ${cite.list(others, Infinity)}.`;
+    const advice = adviceOn(finding).map((text) => ` ${text}`);
+    return {
+      kind: finding.diagnosis.kind,
+      headline: sentence`${summarize(finding)}.`,
+      ...sentence`${describeDifferences(finding, specification)}${also}${advice.join('')}`,
+      operations: [trials.get(finding.trial)!],
+      cause: earlier === 0 ? names[i]! : `${names[i]} (${earlier + 1})`,
+    };
   });
 }
 
-function anomalyOf(findings: readonly Finding[]): Anomaly {
-  const { trial, entry, diagnosis, differences, serial } = findings[0]!;
-  const { experiment } = trial;
-  const [name, ...others] = new Set(findings.map((finding) => nameExperiment(finding.trial.experiment)));
-  const [one, other] = operationsOf(experiment);
-  const tables = tablesOf(differences);
-  const subject =
-    other === undefined
-      ? sentence`An interrupted ${one!} leaves`
-      : one === other
-        ? sentence`Two concurrent ${other} requests leave`
-        : sentence`Concurrent ${one!} and ${other} requests leave`;
-  const nearest = nameExperiment({ kind: 'serial', requests: serial[0]!.experiment.requests });
-  const shown = mainDifferences(findings[0]!).slice(0, MAX_ROWS);
-  const rest = differences.length - shown.length;
-  const more = rest > 0 ? [sentence`and ${cite.count(rest, 'more row')}`] : [];
-  const rows = cite.join([...shown.map(describeDifference), ...more], '; ');
-  const also = others.length === 0 ? sentence`` : sentence` Also in ${cite.list(others, Infinity)}.`;
-  return {
-    kind: diagnosis.kind,
-    headline: sentence`${subject} ${cite.list(tables)} in a state that no serial order gives.`,
-    ...sentence`Compared with the nearest serial order (${nearest}): ${rows}.${also}`,
-    operations: [entry.index],
-    cause: `${name} in ${tables.join(', ')}`,
-  };
+/** The names of the experiments of a cause, except that of its first finding. */
+export function otherExperiments(findings: readonly Finding[]): readonly string[] {
+  return [...new Set(findings.map(({ trial }) => nameExperiment(trial.experiment)))].slice(1);
 }
 
-function describeDifference({ table, identity, key, actual, expected, columns }: Difference): Sentence {
-  if (expected === null) return sentence`${table} has an extra row (${describeRow(actual!)})`;
-  if (actual === null) return sentence`${table} lacks a row (${describeRow(expected)})`;
-  const row =
-    identity === undefined ? sentence`a new row of ${table}` : sentence`${table} (${describeRow(actual, key)})`;
-  const values = columns.flatMap((column) => describeValues(column, actual[column], expected[column]));
-  return sentence`${row} has ${cite.list(values, MAX_COLUMNS)}`;
+function nameCause({ trial, differences }: Comparison): string {
+  return `${nameExperiment(trial.experiment)} in ${tablesOf(inData(differences)).join(', ') || 'the replies'}`;
 }
 
-/** Of two objects, only the fields that differ. */
-function describeValues(path: string, actual: unknown, expected: unknown): readonly Sentence[] {
-  if (!isPlainObject(actual) || !isPlainObject(expected))
-    return [sentence`${path} ${textOf(actual)} instead of ${textOf(expected)}`];
-  return Object.keys({ ...actual, ...expected })
-    .filter((name) => !sameValue(actual[name], expected[name]))
-    .flatMap((name) => describeValues(`${path}.${name}`, actual[name], expected[name]));
+/** One line without any data, such as `[lost or repeated] move + rename: lost update in feeds; both clients were told ok`. */
+export function summarize(finding: Finding): string {
+  return `[${finding.harm}] ${headlineOf(finding)}`;
+}
+
+export function headlineOf(finding: Finding): string {
+  const { trial, diagnosis } = finding;
+  const main = mainDifferences(finding);
+  const alike = main.filter(({ damage }) => diagnosis.kind !== 'not-atomic' || damage === main[0]!.damage);
+  const tables = diagnosis.table ?? tablesOf(inData(alike)).slice(0, MAX_ROWS).join(', ');
+  const damage = words(diagnosis.kind === 'not-atomic' ? main[0]!.damage : diagnosis.kind);
+  return `${nameExperiment(trial.experiment)}: ${damage}${tables && ` in ${tables}`}; ${describeReplies(finding)}`;
+}
+
+function describeReplies({ trial }: Comparison): string {
+  const replies = repliesOf(trial);
+  const told = replies.map(nameOutcome);
+  if (trial.experiment.kind === 'interruption' || told.length === 1) return `the client was told ${told.join(', then ')}`;
+  if (told[0] === told[1]) return `both clients were told ${told[0]}`;
+  const [one, other] = replies.map(({ operation }) => operation);
+  return one === other ? `the clients were told ${told.join(' and ')}` : `${one} was told ${told[0]}, and ${other} ${told[1]}`;
+}
+
+/** `ok`, the status of a failure, or its kind. */
+export function nameOutcome({ outcome, status }: Reply): string {
+  return outcome === 'ok' || status === undefined ? outcome : String(status);
+}
+
+/** The declarations that would be right if a finding is intended behaviour. */
+export function adviceOn({ trial, differences, diagnosis }: Finding): readonly string[] {
+  const advice: string[] = [];
+  // Only Redis has such keys.
+  if (differences.every((one) => one.damage === 'missing-row' && rowOf(one).change.key.includes('(key)')))
+    advice.push(`If this is a cache, add { table: '${differences[0]!.table}', damage: 'missing-row', reason: 'a cache' } to "accept".`);
+  else if (trial.experiment.kind === 'interruption' && diagnosis.kind !== 'repeated-write' && inData(differences).length > 0)
+    advice.push('If background work repairs this later, set "repairMillis" to the time that it needs.');
+  if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
+    advice.push('If the body of the reply reports the failure, let the operation throw Refused.');
+  return advice;
+}
+
+/** The differences from the nearest serial order, as a sentence. */
+export function describeDifferences(finding: Finding, specification: Specification): Sentence {
+  const { trial, serial, differences, diagnosis } = finding;
+  const replies = [...specification.outcomeOf(trial).replies, ...specification.outcomeOf(serial).replies];
+  const replyOf = (row: MaskedRow | undefined): Reply | undefined =>
+    replies.find(([, { change }]) => change === row?.change)?.[0];
+  const ranked = [...new Set([...mainDifferences(finding), ...differences])];
+  // A wrong reference also marks the values to which it should refer.
+  const visible = ranked.filter(({ column, actual, expected }) => !column || valueOf(actual!, column) !== valueOf(expected!, column));
+  const rows = [...groupBy(visible.length > 0 ? visible : ranked, (one) => rowOf(one).change).values()];
+  const shown = rows.slice(0, MAX_ROWS).map((own) => describeRowDifference(own, replyOf));
+  if (rows.length > MAX_ROWS) shown.push(sentence`and ${cite.count(rows.length - MAX_ROWS, 'more row')}`);
+  const failed = diagnosis.calls.find(({ reply }) => reply?.isError);
+  const reason = failed ? ` A call to ${failed.to} failed: ${clipped(failed.reply!.text, MAX_ERROR_LENGTH)}.` : '';
+  if (diagnosis.kind === 'unexpected-error') return sentence`${cite.join(shown, '; ')}.${reason}`;
+  return sentence`Compared with the nearest serial order (${nameExperiment(serial.experiment)}): ${cite.join(shown, '; ')}.`;
+}
+
+function describeRowDifference(own: readonly Difference[], replyOf: (row: MaskedRow | undefined) => Reply | undefined): Sentence {
+  const { table, damage, actual, expected } = own[0]!;
+  if (damage === 'extra-row') return sentence`${table} has an extra row (${describeRow(actual!)})`;
+  if (damage === 'missing-row') return sentence`${table} lacks a row (${describeRow(expected!)})`;
+  const [reply, twin] = [replyOf(actual), replyOf(expected)];
+  if (reply !== undefined && damage !== 'wrong-value') {
+    const usual = twin === undefined ? 'although no serial order with this data has that' : `instead of ${nameOutcome(twin)}`;
+    const message = reply.outcome === 'ok' ? '' : ` (${clipped(String(reply.body), MAX_ERROR_LENGTH)})`;
+    return sentence`${reply.operation} was told ${nameOutcome(reply)}${message} ${usual}`;
+  }
+  const values = own.map(({ column }) => `${column} ${contrast(valueOf(actual!, column!), valueOf(expected!, column!))}`);
+  const row = actual!.identity === undefined ? `a new row of ${table}` : `${table} (${describeRow(actual!, actual!.change.key)})`;
+  return sentence`${reply === undefined ? row : `the reply to ${reply.operation}`} has ${cite.list(values, MAX_COLUMNS)}`;
+}
+
+/** Long values are shown from just before their first difference. */
+function contrast(actual: string, expected: string): string {
+  let common = 0;
+  while (common < actual.length && actual[common] === expected[common]) common++;
+  const start = Math.max(actual.length, expected.length) > MAX_VALUE_LENGTH ? common - MAX_VALUE_LENGTH / 2 : 0;
+  const shorten = (text: string): string => clipped(start > 0 ? `…${text.slice(start)}` : text, MAX_VALUE_LENGTH);
+  return actual === expected ? `${shorten(actual)}, which other rows refer to` : `${shorten(actual)} instead of ${shorten(expected)}`;
 }
 
 /** Placeholders and empty columns say little, so they come last. */
-export function describeRow(row: Row, columns: readonly string[] = Object.keys(row)): string {
-  const rank = (column: string): number => Number(/^(<.*>|null|""|\[\]|\{\})$/.test(textOf(row[column])));
-  const shown = columns.toSorted((a, b) => rank(a) - rank(b)).map((column) => `${column} ${textOf(row[column])}`);
-  return [...shown.slice(0, MAX_COLUMNS), ...(shown.length > MAX_COLUMNS ? ['…'] : [])].join(', ');
+export function describeRow(row: MaskedRow, columns: readonly string[] = row.columns): string {
+  const rank = (column: string): number => {
+    const { shape, generated, measures } = cellAfter(row, column);
+    return Number(generated.length + measures.length > 0 || ['null', '""', '[]'].includes(shape));
+  };
+  const shown = columns.toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_COLUMNS);
+  const values = shown.map((column) => `${column} ${clipped(valueOf(row, column), MAX_VALUE_LENGTH)}`);
+  return [...values, ...(columns.length > MAX_COLUMNS ? ['…'] : [])].join(', ');
 }
 
-function textOf(value: unknown): string {
-  return clipped(valueText(value), MAX_VALUE_LENGTH);
-}
-
-/** A masked value as JSON, with its placeholders unquoted. */
-export function valueText(value: unknown): string {
-  return canonicalText(value ?? null).replaceAll(/"(<(?:time[ +\dd]*|generated|new id|id \w+)>)"/g, '$1');
+/** A column after its trial, as JSON with placeholders. */
+export function valueOf(row: MaskedRow, column: string): string {
+  return row.show(cellAfter(row, column));
 }

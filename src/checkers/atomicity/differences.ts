@@ -1,66 +1,111 @@
-import { sameValue } from '../../history/canonical.ts';
-import type { Row } from './experiment.ts';
-import type { MaskedChange, State } from './state.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Damage } from './accept.ts';
+import { areAlike, isTime } from './masks.ts';
+import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
+import { withReferences } from './references.ts';
 
-/** A row in which the final states of two trials differ. Generated values have placeholders. */
+/** One way in which the outcome of a trial differs from that of a serial order. */
 export interface Difference {
   readonly table: string;
-  /** See `MaskedChange`. */
-  readonly identity: string | undefined;
-  /** The columns that identify the row. */
-  readonly key: readonly string[];
-  /** The whole row in each state; null if it does not exist there. */
-  readonly actual: Row | null;
-  readonly expected: Row | null;
-  /** Empty unless it exists in both. */
-  readonly columns: readonly string[];
+  /** Set for a `wrong-value`. */
+  readonly column?: string;
+  readonly damage: Damage;
+  /** The row in each outcome; undefined if it does not exist there. */
+  readonly actual: MaskedRow | undefined;
+  readonly expected: MaskedRow | undefined;
 }
 
-/** Empty exactly if the states are equal. New rows are paired with the most similar ones. */
-export function differencesOf(actual: State, expected: State): readonly Difference[] {
-  // Any other difference changes the names of ids too, which would only distract from it.
-  const plain = compare(actual.rows, expected.rows);
-  return plain.length > 0 ? plain : compare(actual.linked, expected.linked);
+/**
+ * Empty exactly if two lists of rows are equal up to a renaming of generated values.
+ *
+ * @param isTolerated any other difference changes the references too, which are then not compared
+ */
+export function compareRows(
+  actual: readonly MaskedRow[],
+  expected: readonly MaskedRow[],
+  isTolerated: (difference: Difference) => boolean,
+): readonly Difference[] {
+  const found = compareValues(actual, expected);
+  const differences = withoutRewrites(found);
+  if (!differences.every(isTolerated)) return differences;
+  const linked = (rows: readonly MaskedRow[]): readonly MaskedRow[] => withReferences(without(rows, found));
+  return [...differences, ...compareValues(linked(actual), linked(expected))];
 }
 
-/** The row after a change; null if it was deleted. */
-export function rowAfter({ change, values }: MaskedChange): Row | null {
-  return values && { ...change.before, ...values };
-}
-
-function compare(actual: readonly MaskedChange[], expected: readonly MaskedChange[]): readonly Difference[] {
-  const missing = without(expected, actual);
-  const found = without(actual, expected).map((row) => {
-    const distance = (other: MaskedChange): number => differenceOf(row, other).columns.length;
-    const [twin] = missing
-      .filter(({ change, identity }) => change.table === row.change.table && identity === row.identity)
-      .sort((a, b) => distance(a) - distance(b));
-    if (twin !== undefined) missing.splice(missing.indexOf(twin), 1);
-    return differenceOf(row, twin);
+/** Leaves out the columns with differences, and the tables with missing or extra rows. */
+function without(rows: readonly MaskedRow[], differences: readonly Difference[]): readonly MaskedRow[] {
+  if (differences.length === 0) return rows;
+  const places = new Set(placesOf(differences));
+  return rows.flatMap((row) => {
+    const { table } = row.change;
+    if (places.has(table) || row.cells === null) return [];
+    return [{ ...row, cells: new Map([...row.cells].filter(([column]) => !places.has(`${table}.${column}`))) }];
   });
-  return [...found, ...missing.map((row) => differenceOf(undefined, row))];
 }
 
-function differenceOf(one: MaskedChange | undefined, other: MaskedChange | undefined): Difference {
-  const { change, identity } = (one ?? other)!;
-  const actual = one === undefined ? change.before : rowAfter(one);
-  const expected = other === undefined ? change.before : rowAfter(other);
-  const columns =
-    actual && expected
-      ? Object.keys({ ...actual, ...expected }).filter((column) => !sameValue(actual[column], expected[column]))
-      : [];
-  return { table: change.table, identity, key: change.key, actual, expected, columns };
-}
-
-/** The difference of two multisets. */
-function without(rows: readonly MaskedChange[], removed: readonly MaskedChange[]): MaskedChange[] {
-  const counts = new Map<string, number>();
-  for (const { text } of removed) counts.set(text, (counts.get(text) ?? 0) + 1);
-  return rows.filter(({ text }) => {
-    const count = counts.get(text) ?? 0;
-    counts.set(text, count - 1);
-    return count <= 0;
+/** New rows are paired with equal ones, and the rest with the most similar ones. */
+function compareValues(actual: readonly MaskedRow[], expected: readonly MaskedRow[]): readonly Difference[] {
+  const groupOf = ({ identity, change }: MaskedRow): string => identity ?? change.table;
+  const unmatched = new Map([...groupBy(expected, groupOf)].map(([group, rows]) => [group, new Set(rows)]));
+  const rest = actual.filter((row) => {
+    const twins = unmatched.get(groupOf(row)) ?? new Set();
+    for (const twin of twins) if (comparePair(row, twin).length === 0) return !twins.delete(twin);
+    return true;
   });
+  const found = rest.flatMap((row) => {
+    const twins = unmatched.get(groupOf(row)) ?? new Set();
+    const [nearest] = [...twins].sort((a, b) => comparePair(row, a).length - comparePair(row, b).length);
+    if (nearest !== undefined) twins.delete(nearest);
+    return comparePair(row, nearest ?? unchanged(row));
+  });
+  const missing = [...unmatched.values()].flatMap((rows) => [...rows]);
+  return [...found, ...missing.flatMap((row) => comparePair(unchanged(row), row))];
+}
+
+/** A row as a trial leaves it that does not touch it. */
+export function unchanged(row: MaskedRow): MaskedRow {
+  return { ...row, cells: row.change.before && new Map() };
+}
+
+function comparePair(actual: MaskedRow, expected: MaskedRow): readonly Difference[] {
+  const { table } = actual.change;
+  if (actual.cells === null)
+    return expected.cells === null ? [] : [{ table, damage: 'missing-row', actual: undefined, expected }];
+  if (expected.cells === null) return [{ table, damage: 'extra-row', actual, expected: undefined }];
+  return [...new Set([...actual.cells.keys(), ...expected.cells.keys()])]
+    .filter((column) => !areAlike(cellAfter(actual, column), cellAfter(expected, column)))
+    .map((column) => ({ table, column, damage: 'wrong-value', actual, expected }));
+}
+
+/** Many services replace a set of rows whole. An old row equals a copy of it that only has a new id and new times. */
+function withoutRewrites(differences: readonly Difference[]): readonly Difference[] {
+  const rest = new Set(differences);
+  const whole = differences.filter(({ column }) => column === undefined);
+  for (const one of whole) {
+    const copy = whole.find((other) => rest.has(other) && other.damage !== one.damage && isCopy(rowOf(other), rowOf(one)));
+    if (copy !== undefined && rest.delete(copy)) rest.delete(one);
+  }
+  return [...rest];
+}
+
+function isCopy(copy: MaskedRow, old: MaskedRow): boolean {
+  const { table, key } = old.change;
+  if (copy.identity !== undefined || old.identity === undefined || copy.change.table !== table) return false;
+  return [...old.columns, ...copy.columns].every((column) => {
+    const [cell, original] = [cellAfter(copy, column), cellAfter(old, column)];
+    const isNewId = key.length === 1 && key[0] === column && cell.generated.some(({ kind }) => kind !== 'text');
+    return isNewId || areAlike(cell, original) || (isTime(cell) && isTime(original));
+  });
+}
+
+/** The row of a difference, from whichever outcome has it. */
+export function rowOf({ actual, expected }: Difference): MaskedRow {
+  return (actual ?? expected)!;
+}
+
+/** Those in rows and effects, as opposed to replies. */
+export function inData(differences: readonly Difference[]): readonly Difference[] {
+  return differences.filter(({ table }) => !isReplyTable(table));
 }
 
 /** The tables with differences, sorted. */
@@ -68,10 +113,7 @@ export function tablesOf(differences: readonly Pick<Difference, 'table'>[]): rea
   return [...new Set(differences.map(({ table }) => table))].sort();
 }
 
-/** Each differing column as `table.column`, and each table with a missing or extra row. */
+/** Each differing column as `table.column`, and each other table with a difference. */
 export function placesOf(differences: readonly Difference[]): readonly string[] {
-  const places = differences.flatMap(({ table, columns }) =>
-    columns.length === 0 ? [table] : columns.map((column) => `${table}.${column}`),
-  );
-  return [...new Set(places)].sort();
+  return [...new Set(differences.map(({ table, column }) => (column === undefined ? table : `${table}.${column}`)))].sort();
 }

@@ -1,8 +1,7 @@
-// The experiments of an atomicity test, and their results in a history. All of this is plain data.
-import type { Call, CallReply } from '../../history/call.ts';
+// The experiments of an atomicity test. All of this is plain data.
 
 /** One execution of an operation. */
-export interface ExperimentRequest {
+export interface Request {
   readonly operation: string;
   /** 0 or 1. An operation may send different data for each. */
   readonly caller: number;
@@ -10,128 +9,94 @@ export interface ExperimentRequest {
   readonly instance: number;
 }
 
-/** A call of a request: the one with this name that has this many predecessors of the same name. */
+/** Calls for which no reply waits: a job that a request has caused, or one round of a poller. */
+export interface Job {
+  /** The role that runs it and the name of its first call, as in `worker: SELECT * FROM outbox`. */
+  readonly job: string;
+  /** That of the request which has caused it. */
+  readonly caller: number;
+  /** Set if it also runs without any request. */
+  readonly isPoller?: true;
+}
+
+/** A unit of work that must appear to run at one instant. */
+export type Actor = Request | Job;
+
+/** A call of an actor: the one with this name that has this many predecessors of the same name. */
 export interface CallPoint {
   readonly name: string;
   readonly occurrence: number;
 }
 
-/** One request runs until it reaches a call, which is held; or until it ends or blocks. */
+/** One actor runs until it reaches a call, which is held; or until it ends or blocks. */
 export interface ScheduleStep {
-  /** An index into `requests`. */
-  readonly request: number;
+  /** An index into `actors`. */
+  readonly actor: number;
   readonly until?: CallPoint;
   /** Set if the call passes, and its reply is held instead. */
   readonly holdsReply?: true;
 }
 
-/** Each request begins after the previous one has ended. */
-export interface SerialOrder {
-  readonly kind: 'serial';
-  readonly requests: readonly ExperimentRequest[];
-  /** Lets background work continue, and gives it this much time after each request. Otherwise it is paused. */
-  readonly gapsMillis?: readonly number[];
-  /** The name of calls for which no reply waits. They are held until all requests have ended. */
-  readonly defers?: string;
+interface Actors {
+  /** Any other jobs that the requests cause run at the end, one at a time. Any other pollers are paused. */
+  readonly actors: readonly Actor[];
+  /** If set, all background work runs freely for this long at the end. */
+  readonly repairMillis?: number;
 }
 
-/** Two requests take turns. After the last step, both continue at once. */
-export interface Race {
+/** Each actor begins after the previous one has ended. */
+export interface SerialOrder extends Actors {
+  readonly kind: 'serial';
+}
+
+/** Two actors take turns. If the last step holds one of them, both then continue at once. */
+export interface Race extends Actors {
   readonly kind: 'race';
-  readonly requests: readonly ExperimentRequest[];
+  /** Requests that run first, to cause the jobs among the two. */
+  readonly before: readonly Request[];
   readonly steps: readonly ScheduleStep[];
 }
 
 /** One request loses a connection, before a call or in place of its reply. It is retried if it fails. */
-export interface Interruption {
+export interface Interruption extends Actors {
   readonly kind: 'interruption';
-  readonly requests: readonly ExperimentRequest[];
   readonly at: CallPoint;
   readonly loses: 'call' | 'reply';
-  /** Gives background work this much time after the last attempt. */
-  readonly gapMillis?: number;
 }
 
 /** Every experiment begins in the state that the test's `setup` has left. */
 export type Experiment = SerialOrder | Race | Interruption;
 
-export type Row = Readonly<Record<string, unknown>>;
-
-/** A row that an experiment has inserted, updated or deleted; or an effect, as a new row of the table `effect:NAME`. */
-export interface RowChange {
-  readonly table: string;
-  /** The columns that identify the row; empty if it has none. */
-  readonly key: readonly string[];
-  readonly before: Row | null;
-  readonly after: Row | null;
-  /** Set if the store will delete it by itself. */
-  readonly expires?: true;
+export function isRequest<One extends Actor>(actor: One): actor is Extract<One, Request> {
+  return 'operation' in actor;
 }
 
-/** How a request ended. `refused` is a status of 400 to 499, or `Refused`. */
-export interface Reply extends ExperimentRequest {
-  readonly outcome: 'ok' | 'refused' | 'error' | 'timeout';
-  /** The start of its result, or its error. */
-  readonly text: string;
+export function isJob<One extends Actor>(actor: One): actor is Extract<One, Job> {
+  return 'job' in actor;
 }
 
-/** A call in a trial. */
-export interface TrialCall extends Call {
-  /** The index of its request in `replies`. */
-  readonly request: number;
-  /** Set if both requests were running, and nothing showed which of them had sent it. */
-  readonly isGuessed?: true;
-  readonly reply?: CallReply;
-  /** `held` by the schedule, `blocked` until the other request continued, or lost by an interruption. */
-  readonly fate?: 'held' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
+/** All actors that an experiment lists. */
+export function actorsOf(experiment: Experiment): readonly Actor[] {
+  return experiment.kind === 'race' ? [...experiment.before, ...experiment.actors] : experiment.actors;
 }
 
-/** One execution of an experiment: the value of an observation `TRIAL`. */
-export interface Trial {
-  readonly experiment: Experiment;
-  /** In the order of `requests`. An interruption has one for each attempt. */
-  readonly replies: readonly Reply[];
-  readonly changes: readonly RowChange[];
-  /** Set if no request began before the previous one had its reply, and no call was lost. */
-  readonly isSerial: boolean;
-  /** The tables that its calls read and write, in lower case. */
-  readonly reads: readonly string[];
-  readonly writes: readonly string[];
-  /** In the order in which the stores executed them. Only for trials that matched no serial order at their time. */
-  readonly calls?: readonly TrialCall[];
-}
-
-/** The service without any request: the value of the observation `BASELINE`, which precedes all trials. */
-export interface Baseline {
-  /** The tables that it reads and writes, in lower case, and those that it has changed in the end. */
-  readonly reads: readonly string[];
-  readonly writes: readonly string[];
-  readonly changed: readonly string[];
-  /** The time of day on the hosts, in milliseconds since 1970. */
-  readonly nowMillis: number;
-  /** Set if the plan lists its experiments, so that most operations are not raced. */
-  readonly isCase: boolean;
-}
-
-/** The process of the following observations. */
-export const EXPERIMENTER = 'experimenter';
-export const BASELINE = 'baseline';
-export const TRIAL = 'trial';
-/** Follows the last trial. Its value lists the reasons for which the trials prove less than they should. */
-export const LAST_TRIAL = 'end-of-trials';
-
-/** Stores move their sequences beyond this number, each to a range of its own, so that a new id equals no other value. */
-export const MIN_GENERATED_ID = 700_000_000;
-export const IDS_PER_SEQUENCE = 100_000;
-
-/** The names of the operations, sorted: two for a race, and one for an interruption. */
-export function operationsOf({ requests }: Pick<Experiment, 'requests'>): readonly string[] {
+/** The names of the operations, sorted. */
+export function operationsOf(experiment: Experiment): readonly string[] {
+  const requests = actorsOf(experiment).filter(isRequest);
   return requests.map(({ operation }) => operation).sort();
 }
 
-/** Such as `cancel + pay`, `pay interrupted`, or `pay, then cancel`. */
+/** Such as `pay`, `job of pay` or `poller`. */
+export function nameActor(actor: Actor, others: readonly Actor[]): string {
+  if (isRequest(actor)) return actor.operation;
+  if (actor.isPoller) return 'poller';
+  const cause = others.filter(isRequest).find(({ caller }) => caller === actor.caller);
+  return cause === undefined ? 'job' : `job of ${cause.operation}`;
+}
+
+/** Such as `cancel + pay`, `cancel + job of pay`, `pay interrupted`, or `pay, then cancel`. */
 export function nameExperiment(experiment: Experiment): string {
-  if (experiment.kind === 'serial')
-    return experiment.requests.map(({ operation }) => operation).join(', then ') || 'no request';
-  return operationsOf(experiment).join(' + ') + (experiment.kind === 'race' ? '' : ' interrupted');
+  const names = experiment.actors.map((actor) => nameActor(actor, actorsOf(experiment)));
+  if (experiment.kind === 'serial') return names.join(', then ') || 'no request';
+  return experiment.kind === 'race' ? names.sort().join(' + ') : `${names[0]} interrupted`;
 }

@@ -1,88 +1,136 @@
-// The reasons for which trials without a violation are no evidence of atomicity.
-import { canonicalText } from '../../history/canonical.ts';
-import { groupBy } from '../../support/group-by.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { type Analysis, isRandom, repeatedAmong } from './analysis.ts';
+// The reasons for which trials without a finding are no evidence of atomicity.
+import { covers } from './accept.ts';
+import type { Analysis } from './analysis.ts';
 import { placesOf } from './differences.ts';
-import { nameExperiment, type Trial } from './experiment.ts';
-import type { AtomicityOptions } from './options.ts';
-import { MIN_REPEATS, type Specification } from './specification.ts';
+import { hasNoData } from './exceptions.ts';
+import { nameExperiment, operationsOf, type SerialOrder } from './experiment.ts';
+import { isRandom } from './findings.ts';
+import { type Cell, isTime } from './masks.ts';
+import type { MaskedRow } from './outcome.ts';
+import type { Specification } from './specification.ts';
+import { repliesOf, type Trial } from './trial.ts';
 
 const HIDDEN_STATE = 'If the service keeps state in memory, turn that off or clear it in "reset"';
 
-/** One sentence for each operation or pair about which nothing can be said. */
-export function describeGaps(
-  analysis: Analysis,
-  operations: readonly string[],
-  options: AtomicityOptions,
-): readonly string[] {
-  const { trials, specification } = analysis;
-  const replies = trials.flatMap((trial) => trial.replies);
-  const failing = operations.flatMap((name) => {
-    const own = replies.filter(({ operation }) => operation === name);
-    if (own.some(({ outcome }) => outcome === 'ok')) return [];
-    return [`${name} never succeeded, alone or after another operation: ${own[0]?.text ?? 'it was not run'}`];
-  });
-  const unstable = new Map<string, string>();
-  for (const runs of specification.repetitions) {
-    const { experiment } = runs[0]!;
-    const reason = whyNotRepeatable(specification, runs);
-    if (reason !== undefined && !experiment.requests.some(({ operation }) => unstable.has(operation)))
-      unstable.set(nameExperiment(experiment), `${nameExperiment(experiment)} ${reason}`);
-  }
-  const varying = [...specification.varying.found].map(
-    ([place, order]) => `${nameExperiment(order)} ${describeVariation(`${place}, which was therefore not compared`)}`,
-  );
-  const random = [...groupBy(analysis.compared, ({ trial }) => canonicalText(trial.experiment)).values()]
-    .flatMap((all) => repeatedAmong(all).slice(MIN_REPEATS - 1))
-    .filter((one) => isRandom(one, specification))
-    .map(
-      ({ trial, differences }) =>
-        `${nameExperiment(trial.experiment)} ${describeVariation(placesOf(differences).join(', '))}`,
-    );
-  const unanswered = trials
-    .filter((trial) => trial.replies.some(({ outcome }) => outcome === 'timeout'))
-    .map(({ experiment }) => `${nameExperiment(experiment)}: a request had no reply within "timeoutMillis"`);
-  const { changed } = specification.tables;
-  const unknown = (options.compare ?? [])
-    .filter((table) => !changed.includes(table))
-    .map((table) => `"compare": ${new UnknownNameError('changed table', table, changed).message}`);
-  return [
-    ...failing,
-    ...unstable.values(),
-    ...varying,
-    ...new Set([...random, ...unanswered]),
-    ...describeEarlyReplies(analysis, operations),
-    ...unknown,
-  ];
+/** A value that a serial order has changed or returned. */
+export interface Place {
+  readonly order: SerialOrder;
+  readonly table: string;
+  readonly column: string;
+  readonly damage: 'wrong-value';
+  readonly cell: Cell;
 }
 
-/** If a request replies before it reads and writes, each of its races is a serial order, and explains itself. */
-function describeEarlyReplies({ trials }: Analysis, operations: readonly string[]): readonly string[] {
-  const updates = ({ reads, changes }: Trial): boolean =>
-    changes.some(({ table }) => reads.includes(table.toLowerCase()));
-  return operations.flatMap((name) => {
-    const races = trials.filter(({ experiment }) => nameExperiment(experiment) === `${name} + ${name}`);
-    if (!races.some(updates) || races.some(({ isSerial }) => !isSerial)) return [];
-    return [
-      `${name} could not be raced, since it returns before its work is done; let the operation wait for the result`,
-    ];
+/** One sentence for each operation or pair about which nothing can be said. */
+export function describeGaps(analysis: Analysis): readonly string[] {
+  const { limits, specification, accept } = analysis;
+  if (limits === undefined) return ['the experiments did not finish'];
+  const isOpen = (place: Place): boolean => !accept.some((entry) => !entry.operations && covers(entry, place));
+  const varying = varyingPlaces(specification).filter(isOpen);
+  const hidden = hiddenPlaces(specification).filter(isOpen);
+  const gaps = [
+    ...limits.gaps,
+    ...describeFailures(analysis),
+    ...describeUnstable(specification),
+    ...varying.map(({ order, table, column }) => `${nameExperiment(order)} ${describeVariation(`${table}.${column}`)}`),
+    ...hidden.map(
+      ({ order, table, column }) =>
+        `all that ${nameExperiment(order)} changes is generated, so a lost update would not show; return the data in its reply, or add ${table}.${column} to "accept"`,
+    ),
+    ...describeUnconfirmed(analysis),
+  ];
+  return [...new Set(gaps)];
+}
+
+export function whyVacuous({ compared, scope }: Analysis): string | undefined {
+  const usesData = (trial: Trial): boolean =>
+    trial.changes.length > 0 || (trial.reads.length > 0 && repliesOf(trial).some(({ body }) => !hasNoData(body)));
+  if (compared.some(({ trial }) => (scope.isCase || trial.experiment.kind === 'race') && usesData(trial))) return undefined;
+  return 'no two requests that change or return data were raced';
+}
+
+function describeFailures({ scope, trials }: Analysis): readonly string[] {
+  const replies = [...trials.keys()].flatMap(repliesOf);
+  const failing = scope.operations.flatMap((name) => {
+    const own = replies.filter(({ operation }) => operation === name);
+    if (own.some(({ outcome }) => outcome === 'ok')) return [];
+    return [`${name} never succeeded, alone or after another operation: ${String(own[0]?.body)}`];
+  });
+  const unanswered = [...trials.keys()]
+    .filter((trial) => repliesOf(trial).some(({ outcome }) => outcome === 'timeout'))
+    .map(({ experiment }) => `${nameExperiment(experiment)}: a request had no reply within "timeoutMillis"`);
+  return [...failing, ...unanswered];
+}
+
+function describeUnstable(specification: Specification): readonly string[] {
+  const unstable = new Map<string, string>();
+  for (const order of specification.orders) {
+    const reason = whyNotRepeatable(specification, order);
+    if (reason !== undefined && !operationsOf(order).some((name) => unstable.has(name)))
+      unstable.set(nameExperiment(order), `${nameExperiment(order)} ${reason}`);
+  }
+  return [...unstable.values()];
+}
+
+/** A difference that has occurred only once may be due to a rare background job. */
+function describeUnconfirmed({ different, causes, specification }: Analysis): readonly string[] {
+  const reported = new Set(causes.flat().map(({ trial }) => nameExperiment(trial.experiment)));
+  return different.flatMap(([one, again]) => {
+    const name = nameExperiment(one!.trial.experiment);
+    if (again === undefined || reported.has(name)) return [];
+    const places = placesOf(again.differences).join(', ');
+    if (isRandom(again, specification)) return [`${name} ${describeVariation(places)}`];
+    return [`${name} differed from all serial orders in ${places}, but too rarely to confirm it; try another seed`];
   });
 }
 
 /** Why the runs of a serial order cannot serve as a specification; undefined if they can. */
-export function whyNotRepeatable(specification: Specification, runs: readonly Trial[]): string | undefined {
-  const [first, last] = [runs[0]!, runs.at(-1)!];
-  const [usual, other] = specification.outcomesOf(first.replies).map(([trial]) => trial!);
-  if (other === undefined) return undefined;
-  const failure = last.replies.find(({ outcome }, i) => outcome !== 'ok' && first.replies[i]!.outcome === 'ok');
+export function whyNotRepeatable(specification: Specification, order: SerialOrder): string | undefined {
+  const [last, other] = specification.variantsOf(order).map(([run]) => run!);
+  if (last === undefined || other === undefined) return undefined;
+  const first = specification.runsOf(order)[0]!;
+  const failure = repliesOf(last).find(({ outcome }, i) => outcome !== 'ok' && repliesOf(first)[i]!.outcome === 'ok');
   if (failure !== undefined)
-    return `worked at first, but not after the data was restored (${failure.text}). ${HIDDEN_STATE}`;
-  const changes = (trial: Trial): boolean => specification.stateOf(trial, trial.experiment).rows.length > 0;
-  if (changes(first) && !changes(last))
+    return `worked at first, but not after the data was restored (${String(failure.body)}). ${HIDDEN_STATE}`;
+  if (first.changes.length > 0 && last.changes.length === 0)
     return `changed data at first, but not after the data was restored. ${HIDDEN_STATE}`;
-  if (specification.repeats(first.replies)) return undefined;
-  return describeVariation(placesOf(specification.differences(usual!, other)).join(', ') || 'the replies');
+  if (specification.repeats(order)) return undefined;
+  return describeVariation(placesOf(specification.compareWith(last, other).differences).join(', '));
+}
+
+/** The columns with numbers that never repeat. A large difference in them is found, but a small one is not. */
+export function varyingPlaces(specification: Specification): readonly Place[] {
+  const places = specification.orders.flatMap((order) => {
+    const { rows, replies } = specification.outcomeOf(specification.runsOf(order).at(-1)!);
+    return placesIn(order, [...rows, ...replies.values()]);
+  });
+  const varying = places.filter(({ cell }) => cell.measures.some(({ kind }) => kind === 'measure'));
+  return [...new Map(varying.toReversed().map((place) => [`${place.table}.${place.column}`, place])).values()];
+}
+
+/** The columns of operations that only store random text, as encrypted data is, and return nothing. */
+export function hiddenPlaces(specification: Specification): readonly Place[] {
+  return specification.orders.flatMap((order) => {
+    const run = specification.runsOf(order).at(-1)!;
+    const { rows } = specification.outcomeOf(run);
+    const isCounted = ({ cells, change: { before, key } }: MaskedRow): boolean =>
+      cells === null || (before === null && (key.length === 0 || key.some((one) => cells.get(one)?.generated.length)));
+    if (order.actors.length > 1 || rows.some(isCounted) || !repliesOf(run).every(({ body }) => hasNoData(body))) return [];
+    const places = rows.flatMap((row) =>
+      placesIn(order, [row]).filter(({ column, cell }) => !row.change.key.includes(column) && !isTime(cell)),
+    );
+    // Text with spaces has words that are compared. A prefix such as that of a hash says nothing.
+    const isRandomText = ({ cell }: Place): boolean => cell.generated.some(({ kind }) => kind === 'text') && !/[ []/.test(cell.shape);
+    const values = places.flatMap(({ cell }) => cell.generated.map(({ value }) => value));
+    const hasReferences = new Set(values).size < values.length;
+    return places.every(isRandomText) && !hasReferences ? places : [];
+  });
+}
+
+function placesIn(order: SerialOrder, rows: readonly MaskedRow[]): readonly Place[] {
+  return rows.flatMap(({ change: { table }, cells }) =>
+    [...(cells ?? [])].map(([column, cell]): Place => ({ order, table, column, damage: 'wrong-value', cell })),
+  );
 }
 
 function describeVariation(places: string): string {

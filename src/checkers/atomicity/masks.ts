@@ -1,99 +1,167 @@
-import { canonicalText } from '../../history/canonical.ts';
-import { groupBy } from '../../support/group-by.ts';
-import type { RowChange } from './experiment.ts';
-import { containsTime, isQuantity, type Leaf, mapValue, millisOf, newIdsOf, roughDays } from './values.ts';
+// Separates a value into the parts that must be equal, those that may be renamed, and those that may vary a little.
+import { compareCanonically } from '../../history/canonical.ts';
+import { distanceBetween, type Interval, isNow, nameTime, splitAtTimes, type Time } from './times.ts';
+import { endOf, extentOf, isNumber, isUuid, type Token, tokenize } from './tokens.ts';
+import type { Trial } from './trial.ts';
+import { type Leaf, mapValue } from './values.ts';
+import { isDrawn, type PathVariation, type TokenKind, type Variation } from './variation.ts';
 
-/** Random text or a hash may by chance be a number, but hardly one that is this short. */
-const MAX_SHORT_DIGITS = 5;
+/** A few runs show only a part of the range in which a value varies. */
+const SPREAD_FACTOR = 10;
+/** Shorter numbers from different counters are often equal by chance. */
+const MIN_UNIQUE_LENGTH = 5;
 
-interface Sample {
-  readonly path: string;
-  readonly value: Leaf;
-  /** False for a value that must repeat. If a balance differs between equal runs, the service has hidden state. */
-  readonly mayBeGenerated: boolean;
+/** A generated value. Only its equality with others in the same trial is compared. */
+export interface Generated {
+  readonly kind: TokenKind;
+  readonly value: string;
 }
 
-/**
- * Learns which values a service generates anew each time, from repetitions of serial orders. A path is a table with a
- * column, and further names for the fields of JSON.
- */
-export class Masks {
-  readonly #generated = new Set<string>();
-  /** Those of them with small ids or short codes. A column of settings may have a time in one row, and a counter in another. */
-  readonly #short = new Set<string>();
-  readonly #unordered = new Set<string>();
-  /** Values that have repeated. A column may refer to a new row in one operation, and to an old row in another. */
-  readonly #constants = new Set<string>();
-  readonly #nowMillis: number;
+/** A time or a varying quantity. */
+interface Measure extends Interval {
+  readonly kind: 'time' | 'measure';
+  readonly text: string;
+  /** The distance within which it equals another one; undefined if their texts must be equal. */
+  readonly tolerance: number | undefined;
+}
 
-  /** @param nowMillis see `Baseline` */
-  constructor(nowMillis: number) {
-    this.#nowMillis = nowMillis;
+type Part = string | Generated | Measure;
+
+/** A masked value. */
+export interface Cell {
+  /** Together they are its JSON. */
+  readonly parts: readonly Part[];
+  /** The same as one text, with a placeholder for each part that is no string. */
+  readonly shape: string;
+  readonly generated: readonly Generated[];
+  readonly measures: readonly Measure[];
+  /** Whether the order of `generated` is arbitrary. */
+  readonly isUnordered: boolean;
+}
+
+export interface MaskOptions {
+  readonly variation: Variation;
+  readonly trial: Trial;
+  /** Set for a value from before the trial, in which nothing is generated. */
+  readonly isOld?: boolean;
+  /** Receives the shapes of the items of each list, and that of each text with a random part. */
+  readonly onShapes?: (kind: 'list' | 'text', path: string, shapes: readonly string[]) => void;
+}
+
+export function mask(value: unknown, column: string, options: MaskOptions): Cell {
+  let isUnordered = false;
+  const parts = mapValue<readonly Part[]>(value, column, {
+    leaf: (leaf, path) => maskLeaf(leaf, path, options),
+    list(items, path, isOrdered) {
+      options.onShapes?.('list', path, items.map(shapeOf));
+      if (isOrdered && !options.variation.at(path).isUnordered) return enclose('[', items, ']');
+      isUnordered = true;
+      const sorted = items.toSorted((a, b) => compareCanonically(shapeOf(a), shapeOf(b)));
+      return enclose('[', sorted, ']');
+    },
+    record(fields) {
+      const items = fields.map(([name, own]) => [`${JSON.stringify(name)}:`, ...own]);
+      return enclose('{', items, '}');
+    },
+  });
+  const measures = parts.filter(isMeasure);
+  if (isUnordered) measures.sort((a, b) => a.low - b.low);
+  return { parts, shape: shapeOf(parts), generated: parts.filter(isGenerated), measures, isUnordered };
+}
+
+/** Whether two values are equal, apart from the names of generated parts and within the variation of serial runs. */
+export function areAlike(one: Cell, other: Cell): boolean {
+  const isClose = (measure: Measure, twin: Measure | undefined): boolean =>
+    measure.text === twin?.text ||
+    (twin?.tolerance !== undefined && distanceBetween(measure, twin) <= (measure.tolerance ?? -1));
+  return one.shape === other.shape && one.measures.every((measure, i) => isClose(measure, other.measures[i]));
+}
+
+/** Whether a value is one time and nothing else. */
+export function isTime({ shape }: Cell): boolean {
+  return shape === '<time>';
+}
+
+/** A value for reports. @param numberOf gives equal generated values the same number */
+export function showCell({ parts }: Cell, numberOf: (generated: Generated) => number): string {
+  const show = (part: Part): string => {
+    if (typeof part === 'string') return part;
+    if (isGenerated(part)) return `<${part.kind === 'text' ? 'generated' : 'new id'} ${numberOf(part)}>`;
+    return part.kind === 'time' && part.tolerance !== undefined ? nameTime(part) : part.text;
+  };
+  return parts.map(show).join('');
+}
+
+function maskLeaf(leaf: Leaf, path: string, { variation, trial, isOld, onShapes }: MaskOptions): readonly Part[] {
+  const text = String(leaf);
+  if (leaf === null || typeof leaf === 'boolean') return [text];
+  const known = variation.at(path);
+  const parts = splitAtTimes(text, trial).flatMap((part): readonly Part[] => {
+    if (typeof part !== 'string') return [measureTime(part, known)];
+    return isOld || known.generated.size === 0 ? [part] : maskText(part, known, trial);
+  });
+  if (parts.some((part) => isGenerated(part) && part.kind === 'text')) {
+    if (known.isOpaque) return [{ kind: 'text', value: text }];
+    onShapes?.('text', path, [shapeOf(parts)]);
   }
-
-  /** The paths with generated values. */
-  get paths(): readonly string[] {
-    return [...this.#generated].sort();
+  if (parts.length === 1 && typeof parts[0] !== 'string') return parts;
+  if (known.quantitySpread !== undefined && isNumber(text)) {
+    const tolerance = SPREAD_FACTOR * known.quantitySpread;
+    return [{ kind: 'measure', text, low: Number(text), high: Number(text), tolerance }];
   }
+  if (typeof leaf === 'number') return parts;
+  return ['"', ...parts.map((part) => (typeof part === 'string' ? JSON.stringify(part).slice(1, -1) : part)), '"'];
+}
 
-  /** Compares two runs of one serial order. */
-  learn(one: readonly RowChange[], other: readonly RowChange[]): void {
-    const [first, second] = [samplesOf(one), samplesOf(other)];
-    for (const [path, ones] of first.leaves) {
-      const others = second.leaves.get(path) ?? [];
-      const values = new Set(others.map(({ value }) => value));
-      const common = new Set(ones.map(({ value }) => value).filter((value) => values.has(value)));
-      for (const value of common) this.#constants.add(`${path} ${value}`);
-      const isNew = ({ value, mayBeGenerated }: Sample): boolean => mayBeGenerated && !common.has(value);
-      if (!ones.some(isNew) || !others.some(isNew)) continue;
-      this.#generated.add(path);
-      if (ones.some((sample) => isNew(sample) && isShort(sample.value))) this.#short.add(path);
+/** The current time needs no second run to be recognized. */
+function measureTime(time: Time, { timeSpreadMillis = isNow(time) ? 0 : undefined }: PathVariation): Measure {
+  return { ...time, kind: 'time', tolerance: timeSpreadMillis && SPREAD_FACTOR * timeSpreadMillis };
+}
+
+function maskText(text: string, known: PathVariation, trial: Trial): readonly Part[] {
+  const parts: Part[] = [];
+  let done = 0;
+  const replace = ([start, end]: readonly [number, number], generated: Generated): void => {
+    parts.push(text.slice(done, start), generated);
+    done = end;
+  };
+  for (const run of tokenize(text)) {
+    const found = run.flatMap((token) => {
+      const generated = recognize(token, known, trial);
+      return generated === undefined ? [] : [{ token, generated }];
+    });
+    if (found.every(({ generated }) => generated.kind !== 'text')) {
+      for (const { token, generated } of found) replace([token.index, endOf(token)], generated);
+      continue;
     }
-    for (const [content, { path, order }] of first.lists)
-      if ((second.lists.get(content)?.order ?? order) !== order) this.#unordered.add(path);
+    const [first, last] = [found[0]!.token, found.at(-1)!.token];
+    const isShort = endOf(last) - first.index < MIN_UNIQUE_LENGTH;
+    const prefix = isShort ? (run[run.indexOf(first) - 1]?.text ?? '') : '';
+    replace(extentOf(text, run, first, last), { kind: 'text', value: prefix + text.slice(first.index, endOf(last)) });
   }
-
-  /** A time counts even if it has repeated, since two runs may fall into one second. */
-  isGenerated(value: Leaf, path: string): boolean {
-    if (value === null || typeof value === 'boolean' || !this.#generated.has(path)) return false;
-    if (isQuantity(value) && isShort(value) && !this.#short.has(path)) return false;
-    return containsTime(value) || !this.#constants.has(`${path} ${value}`);
-  }
-
-  /** The placeholder of a generated time. A deadline keeps its distance, so that a lost renewal shows. */
-  nameTime(time: Leaf): string {
-    const days = roughDays(millisOf(time) - this.#nowMillis);
-    return days > 0 ? `<time + ${days} d>` : '<time>';
-  }
-
-  /** Whether the order of a list differs between equal runs, as that of a hash set does. */
-  isUnordered(path: string): boolean {
-    return this.#unordered.has(path);
-  }
+  return [...parts, text.slice(done)].filter((part) => part !== '');
 }
 
-function isShort(value: Leaf): boolean {
-  return String(value).length <= MAX_SHORT_DIGITS;
+function recognize({ text, name }: Token, { constants, generated }: PathVariation, trial: Trial): Generated | undefined {
+  if (constants.has(name)) return undefined;
+  if (generated.has('number') && isNumber(text)) return { kind: 'number', value: text };
+  if (generated.has('id') && isDrawn(text, trial)) return { kind: 'id', value: `#${Number(text)}` };
+  if (generated.has('uuid') && isUuid(text)) return { kind: 'uuid', value: text.toLowerCase().replaceAll('-', '') };
+  return generated.has('text') ? { kind: 'text', value: text } : undefined;
 }
 
-function samplesOf(changes: readonly RowChange[]) {
-  const leaves: Sample[] = [];
-  const lists = new Map<string, { readonly path: string; readonly order: string }>();
-  const ids = newIdsOf(changes);
-  for (const { table, before, after } of changes)
-    for (const [column, content] of Object.entries(after ?? {}))
-      mapValue(content, `${table}.${column}`, {
-        leaf(value, path) {
-          const isFlag = value === null || typeof value === 'boolean';
-          const isId = ids.has(String(value)) || (before === null && /(\b|_)p?id$|Id$/.test(path));
-          leaves.push({ path, value, mayBeGenerated: !isFlag && (isId || !isQuantity(value)) });
-          return value;
-        },
-        list(items, path) {
-          const texts = items.map((item) => canonicalText(item));
-          lists.set(`${path} ${texts.toSorted().join()}`, { path, order: texts.join() });
-          return items;
-        },
-      });
-  return { leaves: groupBy(leaves, ({ path }) => path), lists };
+function enclose(open: string, items: readonly (readonly Part[])[], close: string): readonly Part[] {
+  return [open, ...items.flatMap((parts, i) => (i === 0 ? parts : [',', ...parts])), close];
+}
+
+function shapeOf(parts: readonly Part[]): string {
+  return parts.map((part) => (typeof part === 'string' ? part : `<${isMeasure(part) ? part.kind : 'new'}>`)).join('');
+}
+
+function isGenerated(part: Part): part is Generated {
+  return typeof part !== 'string' && 'value' in part;
+}
+
+function isMeasure(part: Part): part is Measure {
+  return typeof part !== 'string' && 'tolerance' in part;
 }

@@ -1,169 +1,156 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
-import { sameValue } from '../../history/canonical.ts';
-import { groupBy } from '../../support/group-by.ts';
-import { type Difference, differencesOf } from './differences.ts';
-import type { Baseline, Experiment, ExperimentRequest, Trial } from './experiment.ts';
-import { Masks } from './masks.ts';
-import { type AcceptedDifference, appliesTo, type AtomicityOptions, covers } from './options.ts';
-import { type Filter, type State, stateOf } from './state.ts';
-import { Tables } from './tables.ts';
-import { VaryingColumns } from './varying-columns.ts';
+import { type AcceptedDifference, appliesTo, covers } from './accept.ts';
+import { compareRows, type Difference, rowOf } from './differences.ts';
+import { cachesIn, hasSkippedLocked, isExpiringLeftover } from './exceptions.ts';
+import type { SerialOrder } from './experiment.ts';
+import { inOrder, keyOf, ordersOf } from './orders.ts';
+import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
+import { pairReplies } from './replies.ts';
+import type { Trial } from './trial.ts';
+import { Variation } from './variation.ts';
 
-/** The number of trials of one experiment that must differ from all serial orders, before it fails a test. */
-export const MIN_REPEATS = 3;
-
-/** How much must be left out to make two states equal: nothing, logs, or also what is accepted or never repeats. */
-const TOLERANCES = ['equal', 'minor', 'accepted'] as const;
-type Tolerance = (typeof TOLERANCES)[number];
-
-/** How a trial relates to the serial orders of its requests. */
+/** How a trial relates to the nearest run of a serial order. */
 export interface Comparison {
-  readonly result: Tolerance | 'different';
-  /** The serial trials that explain it; if it is different, the nearest one. */
-  readonly serial: readonly Trial[];
-  /** From the first of these: those that `result` is about. */
+  readonly trial: Trial;
+  readonly serial: Trial;
+  /** Empty if that run explains the trial. */
   readonly differences: readonly Difference[];
+  /** The further differences, which the user has accepted. */
+  readonly accepted: readonly Difference[];
 }
 
 const NO_REQUEST: Trial = {
-  experiment: { kind: 'serial', requests: [] },
-  ...{ replies: [], changes: [], isSerial: true, reads: [], writes: [] },
+  experiment: inOrder(),
+  actors: [],
+  changes: [],
+  drawn: [],
+  startMillis: 0,
+  endMillis: 0,
+  isDisturbed: false,
+  reads: [],
+  unlockedRows: [],
 };
 
 /** The outcomes of serial orders. The experiments consult it as it grows, and the checker builds it again from the history. */
 export class Specification {
-  readonly masks: Masks;
-  readonly varying: VaryingColumns = new VaryingColumns();
-  readonly tables: Tables;
+  readonly variation: Variation = new Variation();
+  /** The tables that queries read, in lower case. */
+  readonly readTables: Set<string> = new Set();
+  readonly #changedTables = new Set<string>();
+  readonly #caches = new Set<string>();
   readonly #accepted: readonly AcceptedDifference[];
-  /** All serial trials, by their requests in any order. */
-  readonly #outcomes = new Map<string, Trial[]>([['', [NO_REQUEST]]]);
-  /** Those that should be equal, by their experiment. */
-  readonly #repetitions = new Map<string, Trial[]>();
-  /** Valid until more is learned. */
-  #states = new WeakMap<Trial, Map<string, State>>();
+  readonly #runs = new Map<string, readonly Trial[]>();
+  /** Both are valid until more is learned. */
+  #outcomes = new WeakMap<Trial, Outcome>();
+  #variants = new WeakMap<readonly Trial[], readonly (readonly Trial[])[]>();
 
-  constructor(baseline: Baseline, { accept = [], compare = [] }: AtomicityOptions) {
-    this.masks = new Masks(baseline.nowMillis);
-    this.tables = new Tables(baseline, compare);
-    this.#accepted = accept;
+  constructor(accepted: readonly AcceptedDifference[]) {
+    this.#accepted = accepted;
   }
 
-  /** The runs of each serial order. */
-  get repetitions(): readonly (readonly Trial[])[] {
-    return [...this.#repetitions.values()];
+  /** The serial orders that have run while background work was under control. */
+  get orders(): readonly SerialOrder[] {
+    const all = [...this.#runs.values()].map(([run]) => run!.experiment as SerialOrder);
+    return all.filter(({ repairMillis }) => repairMillis === undefined);
   }
 
-  /** Learns from a trial, if it is serial. */
-  add(trial: Trial): void {
-    const { experiment, replies, isSerial } = trial;
-    if (!isSerial) return;
-    this.#outcomes.set(nameSet(replies), [...(this.#outcomes.get(nameSet(replies)) ?? []), trial]);
-    if (experiment.kind !== 'serial' || experiment.gapsMillis !== undefined) return;
-    const isPlain = experiment.defers === undefined;
-    const earlier = isPlain
-      ? this.runsOf(replies)
-      : this.#outcomes.get(nameSet(replies))!.filter((one) => one !== trial && sameValue(one.experiment, experiment));
-    if (isPlain) this.#repetitions.set(nameOrder(replies), [...earlier, trial]);
-    for (const other of earlier.slice(-2)) {
-      this.masks.learn(other.changes, trial.changes);
-      this.tables.learn(other, trial);
-      this.#states = new WeakMap();
+  /** Learns from a trial, if it is a run of a serial order. */
+  add(run: Trial): void {
+    const { experiment: order } = run;
+    if (order.kind !== 'serial') return;
+    const earlier = this.runsOf(order);
+    this.#runs.set(keyOf(order), [...earlier, run]);
+    learnValues(this.variation, run, earlier);
+    if (earlier.length > 0) this.#forget();
+    if (order.repairMillis !== undefined) return;
+    for (const table of run.reads) this.readTables.add(table);
+    for (const { table } of run.changes) this.#changedTables.add(table);
+    for (const table of cachesIn(run)) this.#caches.add(table);
+    if (earlier.length === 0 || this.compareWith(run, earlier.at(-1)!).differences.length === 0) return;
+    learnShapes(this.variation, this.runsOf(order));
+    this.#forget();
+  }
+
+  /** The order without any actor needs no run, and always repeats. */
+  runsOf(order: SerialOrder): readonly Trial[] {
+    return order.actors.length === 0 ? [NO_REQUEST, NO_REQUEST] : (this.#runs.get(keyOf(order)) ?? []);
+  }
+
+  /** The runs of a serial order, grouped by their outcome. The latest run and its group come first. */
+  variantsOf(order: SerialOrder): readonly (readonly Trial[])[] {
+    const runs = this.runsOf(order);
+    if (this.#variants.has(runs)) return this.#variants.get(runs)!;
+    const variants: Trial[][] = [];
+    for (const run of runs.toReversed()) {
+      const alike = variants.find(([other]) => this.compareWith(run, other!).differences.length === 0);
+      if (alike === undefined) variants.push([run]);
+      else alike.push(run);
     }
-    const outcomes = earlier.length === 0 ? [] : this.outcomesOf(replies).map(([run]) => run!);
-    if (outcomes.length < 2) return;
-    this.varying.learn(outcomes, (one, other) => this.differences(one, other));
-    this.#states = new WeakMap();
+    this.#variants.set(runs, variants);
+    return variants;
   }
 
-  /** The trials of a serial order, without those that let background work continue. */
-  runsOf(order: readonly ExperimentRequest[]): readonly Trial[] {
-    return this.#repetitions.get(nameOrder(order)) ?? [];
+  /** Whether most runs of a serial order have had an outcome that another run had too. */
+  repeats(order: SerialOrder): boolean {
+    const unique = this.variantsOf(order).filter(({ length }) => length === 1);
+    return 2 * unique.length < this.runsOf(order).length;
   }
 
-  /** The runs of a serial order, grouped by their outcome, the most frequent first. */
-  outcomesOf(order: readonly ExperimentRequest[], tolerance: Tolerance = 'accepted'): readonly (readonly Trial[])[] {
-    const outcomeOf = (trial: Trial): string =>
-      trial.replies.map(({ outcome }) => outcome).join() + this.stateOf(trial, trial.experiment, tolerance).text;
-    return [...groupBy(this.runsOf(order), outcomeOf).values()].sort((a, b) => b.length - a.length);
+  /** Compares a trial with the runs of all its serial orders. Undefined if none of them has run. */
+  compare(trial: Trial): Comparison | undefined {
+    const orders = ordersOf(trial);
+    const comparisons: Comparison[] = [];
+    for (const order of orders)
+      for (const [run] of this.variantsOf(order).toSorted((a, b) => b.length - a.length)) {
+        const comparison = this.compareWith(trial, run!);
+        if (comparison.differences.length + comparison.accepted.length === 0) return comparison;
+        comparisons.push(comparison);
+      }
+    const [nearest] = comparisons.sort(
+      (a, b) => sizeOf(a.differences) - sizeOf(b.differences) || sizeOf(a.accepted) - sizeOf(b.accepted),
+    );
+    const runs = orders.flatMap((order) => this.runsOf(order));
+    return nearest && hasSkippedLocked(trial, runs) ? { ...nearest, differences: [], accepted: [] } : nearest;
   }
 
-  /** Whether most runs of a serial order, and at least two, have had the same outcome. */
-  repeats(order: readonly ExperimentRequest[]): boolean {
-    const usual = this.outcomesOf(order)[0]?.length ?? 0;
-    return usual > 1 && 2 * usual > this.runsOf(order).length;
+  compareWith(trial: Trial, serial: Trial): Comparison {
+    const entries = this.#accepted.filter((entry) => appliesTo(entry, trial.experiment));
+    const isAccepted = (difference: Difference): boolean => entries.some((entry) => covers(entry, difference));
+    const isCorrect = (difference: Difference): boolean =>
+      (difference.damage === 'missing-row' && this.#caches.has(difference.table)) ||
+      (isExpiringLeftover(difference, trial) && !this.#changedTables.has(difference.table));
+    const [own, other] = [this.outcomeOf(trial), this.outcomeOf(serial)];
+    const replies = pairReplies(trial, own, other);
+    const rows = compareRows(
+      [...own.rows, ...replies.actual],
+      [...other.rows, ...replies.expected],
+      (difference) => isCorrect(difference) || isAccepted(difference),
+    );
+    const all = [...rows, ...replies.differences].filter((difference) => !isCorrect(difference));
+    return { trial, serial, differences: all.filter((one) => !isAccepted(one)), accepted: all.filter(isAccepted) };
   }
 
-  /** Compares a trial with all serial trials of its requests. A request that has not succeeded may be absent from those. */
-  compare(trial: Trial): Comparison {
-    const candidates = [...new Set(subsetsOf(trial).map(nameSet))].flatMap((name) => this.#outcomes.get(name) ?? []);
-    for (const [i, result] of TOLERANCES.entries()) {
-      const { text } = this.stateOf(trial, trial.experiment, result);
-      const serial = candidates.filter((one) => this.stateOf(one, trial.experiment, result).text === text);
-      if (serial.length > 0)
-        return { result, serial, differences: i === 0 ? [] : this.differences(trial, serial[0]!, TOLERANCES[i - 1]) };
-    }
-    const [nearest = { serial: [], differences: [] }] = candidates
-      .map((one) => ({ serial: [one], differences: this.differences(trial, one) }))
-      .sort((a, b) => sizeOf(a.differences) - sizeOf(b.differences));
-    return { result: 'different', ...nearest };
+  /** All differences between the rows and effects of two trials, whatever their requests are. */
+  compareData(one: Trial, other: Trial): readonly Difference[] {
+    return compareRows(this.outcomeOf(one).rows, this.outcomeOf(other).rows, () => false);
   }
 
-  differences(trial: Trial, other: Trial, tolerance?: Tolerance): readonly Difference[] {
-    const { experiment } = trial;
-    return differencesOf(this.stateOf(trial, experiment, tolerance), this.stateOf(other, experiment, tolerance));
+  outcomeOf(trial: Trial): Outcome {
+    if (!this.#outcomes.has(trial)) this.#outcomes.set(trial, outcomeOf({ variation: this.variation, trial }));
+    return this.#outcomes.get(trial)!;
   }
 
-  /** The part of a trial's final state that matters in an experiment. */
-  stateOf(trial: Trial, experiment: Experiment, tolerance: Tolerance = 'accepted'): State {
-    const { ofBackground } = this.tables;
-    const isMinor = this.tables.minorIn(experiment, trial);
-    const accepted = tolerance === 'accepted' ? this.#accepted.filter((entry) => appliesTo(entry, experiment)) : [];
-    const varying = tolerance === 'accepted' ? this.varying.in(experiment) : [];
-    const isIgnored: Filter = (change, column) =>
-      varying.some((place) => place === `${change.table}.${column}`) ||
-      accepted.some((entry) => covers(entry, change.table, column)) ||
-      (column === undefined && (ofBackground.includes(change.table) || (tolerance !== 'equal' && isMinor(change))));
-    // Most experiments and tolerances leave out the same parts.
-    const key = JSON.stringify([
-      accepted,
-      varying,
-      trial.changes.flatMap((change, i) => (isIgnored(change) ? [i] : [])),
-    ]);
-    const known = this.#states.get(trial) ?? new Map<string, State>();
-    if (!known.has(key)) known.set(key, stateOf(trial.changes, this.masks, isIgnored));
-    this.#states.set(trial, known);
-    return known.get(key)!;
+  #forget(): void {
+    this.#outcomes = new WeakMap();
+    this.#variants = new WeakMap();
   }
 }
 
-/** The serial orders that could explain a trial, the longest first. The empty one needs no run, and is left out. */
-export function ordersOf(trial: Trial): readonly (readonly ExperimentRequest[])[] {
-  const orders = subsetsOf(trial).flatMap((subset) => (subset.length === 0 ? [] : [subset, subset.toReversed()]));
-  return [...new Map(orders.map((order) => [nameOrder(order), order])).values()];
-}
-
-function subsetsOf({ replies }: Trial): readonly (readonly ExperimentRequest[])[] {
-  let subsets: readonly (readonly ExperimentRequest[])[] = [[]];
-  for (const { operation, caller, instance, outcome } of replies)
-    subsets = [
-      ...subsets.map((one) => [...one, { operation, caller, instance }]),
-      ...(outcome === 'ok' ? [] : subsets),
-    ];
-  return subsets;
-}
-
-function nameOrder(requests: readonly ExperimentRequest[]): string {
-  return requests.map(({ operation, caller, instance }) => `${operation}/${caller}/${instance}`).join();
-}
-
-function nameSet(requests: readonly ExperimentRequest[]): string {
-  const names = requests.map(({ operation, caller }) => `${operation}/${caller}`);
-  return names.sort().join();
-}
-
-/** Rows count far more than their columns. */
+/** Rows and the success of requests count far more than the bodies of replies, and those more than single columns. */
 function sizeOf(differences: readonly Difference[]): number {
-  return differences.reduce((sum, { columns }) => sum + 1 + columns.length / 100, 0);
+  const weights = new Map(
+    differences.map((one) => [rowOf(one), isReplyTable(one.table) && one.column !== undefined ? 100 : 1_000]),
+  );
+  return [...weights.values()].reduce((sum, weight) => sum + weight, differences.length);
 }

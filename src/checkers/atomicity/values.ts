@@ -1,92 +1,54 @@
-// The values in rows, seen as trees whose leaves can be masked.
-import { MIN_GENERATED_ID, type RowChange } from './experiment.ts';
+// The values in rows and replies, seen as trees whose leaves can be masked.
+import { isPlainObject } from '../../history/canonical.ts';
+import type { Row } from './trial.ts';
 
 export type Leaf = string | number | boolean | null;
 
-const TIMESTAMP = /^(\d{4}-\d\d-\d\d([T ]\d\d:\d\d[\d:.]*( ?(Z|UTC|[+-][\d:]+))?)?|\d\d:\d\d:\d\d[\d.+-]*)$/;
-/** Seconds, milliseconds, microseconds or nanoseconds since 1970, from 2017 to 2033. */
-const EPOCH = /^1[5-9]\d{8}(\d{3}){0,3}(\.\d+)?$/;
-/** A time of day, seconds since 1970, or a date and time without separators. */
-const TIME_IN_TEXT = /(?<!\d)(\d\d:\d\d:\d\d|1[5-9]\d{8}|20\d{12})(?!\d)/;
-const NUMBER = /^-?\d+(\.\d+)?$/;
-const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i;
 /** A name of a field that is data, as in a map by id. */
-const DATA_AS_NAME = /\d{4}|^(?=.*\d).{16}/;
+const DATA_AS_NAME = /^\d+$|\d{4}|^(?=.*\d).{16}/;
 
-export function isTime(value: Leaf): boolean {
-  return TIMESTAMP.test(String(value)) || EPOCH.test(String(value));
-}
-
-/** The milliseconds since 1970 of a value for which `isTime` is true, taken as UTC; NaN for a time without a date. */
-export function millisOf(time: Leaf): number {
-  const text = String(time);
-  if (EPOCH.test(text)) return Number(text.slice(0, 10)) * 1000;
-  // oxlint-disable-next-line no-restricted-globals -- parsing reads no clock
-  return Date.parse(`${text.slice(0, 10)}T${text.slice(11, 16) || '00:00'}Z`);
-}
-
-/**
- * A duration in days, which is coarse enough for equal runs to agree. It is rounded up from 19.5 hours, since neither the
- * offset of a time zone nor a usual timeout is near to that.
- */
-export function roughDays(millis: number): number {
-  return Math.floor((millis / 3_600_000 + 4.5) / 24);
-}
-
-/** Also true for text such as a message, or data that PHP has serialized. */
-export function containsTime(value: Leaf): boolean {
-  return isTime(value) || (!isUuid(value) && TIME_IN_TEXT.test(String(value)));
-}
-
-/** Whether a value is a number such as a balance or a count, and so neither a time nor an id from a sequence. */
-export function isQuantity(value: Leaf): boolean {
-  return NUMBER.test(String(value)) && Math.abs(Number(value)) < MIN_GENERATED_ID;
-}
-
-export function isUuid(value: Leaf): boolean {
-  return UUID.test(String(value));
-}
-
-/** The values that identify new rows, as text. */
-export function newIdsOf(changes: readonly RowChange[]): ReadonlySet<string> {
-  return new Set(
-    changes.flatMap(({ key, before, after }) =>
-      before === null ? [...key, 'id'].flatMap((column) => (column in after! ? [String(after![column])] : [])) : [],
-    ),
-  );
-}
-
-export interface Mapping {
-  leaf(value: Leaf, path: string): unknown;
-  /** Gets the mapped items. The entries of a map by id are a list, too, but one without order. */
-  list(items: unknown[], path: string, isOrdered: boolean): unknown;
+export interface Mapping<Result> {
+  leaf(value: Leaf, path: string): Result;
+  /** The entries of a map by id are a list, too, but one without order. */
+  list(items: readonly Result[], path: string, isOrdered: boolean): Result;
+  record(fields: readonly (readonly [string, Result])[]): Result;
 }
 
 /** Maps a value from the leaves up. Text with JSON in it is parsed. The items of a list share its path. */
-export function mapValue(given: unknown, path: string, mapping: Mapping): unknown {
-  const value = typeof given === 'string' && /^[[{]/.test(given) ? parseOrKeep(given) : given;
+export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<Result>): Result {
+  const value = parseIfJson(given);
   if (typeof value !== 'object' || value === null) return mapping.leaf((value ?? null) as Leaf, path);
-  const mapList = (items: readonly unknown[], isOrdered: boolean): unknown =>
-    mapping.list(
-      items.map((item) => mapValue(item, path, mapping)),
-      path,
-      isOrdered,
-    );
-  if (Array.isArray(value)) return mapList(value, true);
-  const entries = Object.entries(value);
-  if (entries.some(([name]) => DATA_AS_NAME.test(name)))
-    return mapList(
-      entries.map(([key, item]) => ({ key, value: item as unknown })),
-      false,
-    );
-  return Object.fromEntries(entries.map(([name, item]) => [name, mapValue(item, `${path}.${name}`, mapping)]));
+  if (isRecord(value)) {
+    const names = Object.keys(value).sort();
+    return mapping.record(names.map((name) => [name, mapValue(value[name], `${path}.${name}`, mapping)]));
+  }
+  const items = Array.isArray(value) ? value : Object.entries(value).map(([key, item]) => ({ key, item }));
+  const mapped = items.map((item) => mapValue(item, path, mapping));
+  return mapping.list(mapped, path, Array.isArray(value));
 }
 
-function parseOrKeep(text: string): unknown {
+/** The columns of a row, with one for each field of an object, as in `settings.theme`. */
+export function columnsOf(row: Row): ReadonlyMap<string, unknown> {
+  const columns = new Map<string, unknown>();
+  const add = (name: string, given: unknown): void => {
+    const value = parseIfJson(given);
+    if (isRecord(value)) for (const field of Object.keys(value)) add(`${name}.${field}`, value[field]);
+    else columns.set(name, value);
+  };
+  for (const name of Object.keys(row)) add(name, row[name]);
+  return columns;
+}
+
+function isRecord(value: unknown): value is Row {
+  return isPlainObject(value) && !Object.keys(value).some((name) => DATA_AS_NAME.test(name));
+}
+
+function parseIfJson(value: unknown): unknown {
+  if (typeof value !== 'string' || !/^[[{]/.test(value)) return value;
   try {
-    return JSON.parse(quoteLongNumbers(text));
+    return JSON.parse(quoteLongNumbers(value));
   } catch {
-    return text;
+    return value;
   }
 }
 

@@ -34,7 +34,7 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
     'Like `run`, with the nodes of a test as local processes, until the first violation. Cuts links and pauses or kills ' +
     'processes, one fault at a time. Requires neither root nor containers.',
   argument: ['[system]', `the path of a test file, or a bundled store: ${STORE_NAMES.join(', ')}`],
-  options: [...RUN_NAMES.filter((name) => !SIMULATION_NAMES.includes(name)), 'doctor', 'goOverlay'],
+  options: [...RUN_NAMES.filter((name) => !SIMULATION_NAMES.includes(name)), 'updateBaseline', 'doctor', 'goOverlay'],
   defaults: { seeds: '1', live: true, bail: '1' },
   examples: [
     'capcheck live etcd --variant serializable --faults partition --time-limit 20s',

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import { finish } from '../../actions/run/finish.ts';
 import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
+import { updateBaseline } from '../../actions/run/update-baseline.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { settingsThatClaim } from '../../search/campaign/choose-guarantees.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
@@ -40,7 +41,7 @@ export const RUN: CommandDefinition<'seeds'> = {
     `For each kind of failure, saves the shortest run as a case in --out or ${DEFAULT_DIRECTORY}, shrinks it within ` +
     'a budget if it replays exactly, writes its page, and prints a command that reproduces it.',
   argument: ['[system...]', 'the path of a test file, or names of systems or stores (see `capcheck list`)'],
-  options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'exhaustive', 'maxFaults'],
+  options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'maxFaults', 'updateBaseline'],
   defaults: { seeds: `1..${DEFAULT_SEEDS}` },
   slowDefaults: { seeds: `1..${DEFAULT_SLOW_SEEDS}` },
   examples: [
@@ -56,8 +57,8 @@ export const RUN: CommandDefinition<'seeds'> = {
 /** Runs seeds, and reports their results. Returns the exit code. */
 export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const { args, flags, given, terminal } = input;
-  if (flags.exhaustive === true) return runExhaustive(input);
-  refuseFlags(given, ['maxFaults'], 'requires --exhaustive');
+  if (flags.exhaustive === true && flags.live !== true && !(await namesAtomicityTest(input))) return runExhaustive(input);
+  refuseFlags(given, ['maxFaults'], 'requires --exhaustive and a small model');
   if (flags.bin === undefined) refuseFlags(given, ['nodeCount'], 'requires --bin or `run --exhaustive`');
   const deadline = deadlineIn(flags.maxTime);
   const seeds = chooseSeeds(input);
@@ -90,16 +91,25 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
         ['logNetSend', 'logNetRecv'],
         'does not apply to an atomicity test, whose page shows its calls',
       );
+    const [system] = systemsOf(catalog, results.head.settings);
+    if (!capabilitiesOf(system!).runsExperiments || results.numbers.total > 1 || flags.queue !== undefined)
+      refuseFlags(given, ['updateBaseline'], 'requires one atomicity test and one seed');
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
     const finished = await performRuns(catalog, results, { ...flags, save, deadline }, terminal);
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));
     const { summary, code } = await finish(finished, reporters, terminal);
     const page = summary.lastRun?.page;
     if (flags.open === true && page !== undefined) openInBrowser(page);
-    return code;
+    const isUpdate = flags.updateBaseline === true && summary.ended !== 'interrupted';
+    return isUpdate && finished.lastRun ? updateBaseline(system!, finished.lastRun.run.history, terminal) : code;
   } finally {
     results.close();
   }
+}
+
+async function namesAtomicityTest({ load }: CommandInput): Promise<boolean> {
+  const { variants } = await load({ flags: {} });
+  return [...variants.values()].some((system) => capabilitiesOf(system).runsExperiments);
 }
 
 /** Opens a page in the browser. Failure is ignored, since the path has been printed. */

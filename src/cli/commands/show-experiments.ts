@@ -1,9 +1,7 @@
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
-import { FIXES } from '../../checkers/atomicity/classify.ts';
-import { anomaliesOf } from '../../checkers/atomicity/describe.ts';
 import { printable } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import { FATES, letterOf, shortText, stepsOf } from '../../report/html/experiments/steps.ts';
+import { findingAsMarkdown } from '../../report/html/experiments/markdown.ts';
 import { writeCasePage } from '../../report/html/write-report.ts';
 import { loadFailureCase } from '../../actions/run/load-failure.ts';
 import { exitCodeOf } from '../../report/terminal.ts';
@@ -14,8 +12,8 @@ import type { CommandInput } from '../command.ts';
 import { type OptionName, refuseFlags } from '../options/table.ts';
 
 /**
- * Stands in for `shrink` and `explain` in an atomicity test. A cause has a minimal case already, and its calls are its
- * explanation. Returns the exit code.
+ * Stands in for `shrink` and `explain` in an atomicity test. A cause has a minimal case already, so this prints it as
+ * a bug report in Markdown. Returns the exit code.
  */
 export async function showExperiments({ given, terminal }: CommandInput, opened: OpenedCase): Promise<number> {
   const { system, path } = opened;
@@ -25,26 +23,11 @@ export async function showExperiments({ given, terminal }: CommandInput, opened:
   const { run, result } = failure;
   const analysis = analysisOf(system.claim.guarantees, run.history);
   if (!analysis?.causes.length) throw new UsageError(`${path} violates nothing.`);
-  const lines = anomaliesOf(analysis).flatMap(({ headline, kind, message }, i) => {
-    const finding = analysis.causes[i]![0]!;
-    const fix = FIXES[finding.diagnosis.kind];
-    return [
-      headline!.message,
-      ...stepsOf(finding).flatMap(({ request, calls, isRelevant }) =>
-        (isRelevant ? calls : []).map((call) => {
-          const remarks = [call.fate && FATES[call.fate], call.source].flatMap((text) => (text ? [` (${text})`] : []));
-          return `  ${letterOf(request)}  ${shortText(call)}${call.reply ? ` → ${call.reply.text}` : ''}${remarks.join('')}`;
-        }),
-      ),
-      ...finding.trial.replies.map(
-        ({ operation, outcome, text }, request) => `  ${letterOf(request)}  ${operation} ends: ${outcome} ${text}`,
-      ),
-      `${kind}: ${message}`,
-      ...(fix === undefined ? [] : [`usual fix: ${fix}`]),
-      `reproduce this one experiment: ${caseCommand(system, 'replay', causeFile(path, run.plan, i))}`,
-      '',
-    ];
-  });
+  const lines = analysis.causes.flatMap(([finding], i) => [
+    ...findingAsMarkdown(finding!, analysis.specification).split('\n'),
+    `reproduce this one experiment: ${caseCommand(system, 'replay', causeFile(path, run.plan, i))}`,
+    '',
+  ]);
   terminal.out(`${lines.map(printable).join('\n')}\npage: ${writeCasePage(path, failure, system)}\n`);
   return exitCodeOf(result.claimResult.verdict);
 }

@@ -29,6 +29,8 @@ export interface TestFlags {
   readonly clients: string;
   readonly pace: number;
   readonly proxies: boolean;
+  readonly only: string;
+  readonly exhaustive: boolean;
 }
 
 export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
@@ -56,6 +58,11 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
   proxies: toggle(
     '--proxies',
     'with --live: connect hosts by loopback proxies even if network namespaces are available',
+  ),
+  only: text('--only <operations>', 'test only these operations of an atomicity test, separated by commas'),
+  exhaustive: toggle(
+    '--exhaustive',
+    'skip no race of an atomicity test; with `run` and a small model, run every schedule (default: --node-count 3 --ops 2)',
   ),
 });
 

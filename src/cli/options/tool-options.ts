@@ -12,7 +12,7 @@ export interface ToolFlags {
   readonly compare: string;
   readonly doctor: boolean;
   readonly goOverlay: string;
-  readonly exhaustive: boolean;
+  readonly updateBaseline: boolean;
   readonly maxFaults: number;
   readonly nodeBinary: string;
   readonly markdown: string;
@@ -33,11 +33,10 @@ export const TOOL_OPTIONS: Table<ToolFlags> = {
     '--go-overlay <dir>',
     'write the overlay files that give a Go server an adjustable clock (`go build -overlay`), and print their path',
   ),
+  ...inGroup('Test:', {
+    updateBaseline: toggle('--update-baseline', "accept today's findings of an atomicity test, in a file beside it"),
+  }),
   ...inGroup('Search:', {
-    exhaustive: toggle(
-      '--exhaustive',
-      'run every schedule of one small model, by default with --node-count 3 and --ops 2',
-    ),
     maxFaults: value(
       '--max-faults <n>',
       'with --exhaustive: maximum number of faults in a schedule (default: 2)',

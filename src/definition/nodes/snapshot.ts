@@ -1,4 +1,4 @@
-import type { Row, RowChange } from '../../checkers/atomicity/experiment.ts';
+import type { Row, RowChange } from '../../checkers/atomicity/trial.ts';
 import type { Call } from '../../history/call.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -20,8 +20,6 @@ export interface Snapshot {
   restore(): Promise<readonly RowChange[]>;
   /** The ranges of values that sequences handed out between the last `restore` and the one before. */
   takeDrawn?(): readonly (readonly [first: number, last: number])[];
-  /** Removes from the saved data the expiring keys that are gone by now, such as a lock that a worker was holding. */
-  forgetReleased?(): Promise<void>;
   /** Whether some session waits for a lock. */
   hasLockWait?(): Promise<boolean>;
   /** Set for a substitute in which transactions cannot overlap. */

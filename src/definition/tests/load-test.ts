@@ -1,8 +1,10 @@
 import { basename, extname, resolve } from 'node:path';
+import { atomicity } from '../../checkers/atomicity/atomicity.ts';
 import { ModuleError } from '../../support/module-error.ts';
 import { importFile } from '../../support/user-code.ts';
 import { workloadNamed } from '../../workloads/catalogue/catalogue.ts';
 import { libraryClient } from '../nodes/library.ts';
+import { readBaseline } from './baseline-file.ts';
 import { contentOf, type DefinedTest, isDefinedTest } from './define-test.ts';
 import {
   allHosts,
@@ -30,7 +32,8 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
   const { file, exportName, overrides } = origin;
   const { name = toWords(basename(file, extname(file))), nodes, live = {} } = definition;
   const { clients = String(definition.clients ?? (hasPrograms(definition) ? '2n' : DEFAULT_CLIENTS)) } = overrides;
-  const { clients: _, recoveryMillis = definition.recoveryMillis ?? 10_000, ...liveOverrides } = overrides;
+  const { recoveryMillis = definition.recoveryMillis ?? 10_000, ...others } = overrides;
+  const { clients: _, operations: __, isExhaustive: ___, ...liveOverrides } = others;
   const { targets = Object.keys(nodes).filter((role) => !isDependency(nodes[role]!)) } = definition;
   return {
     guarantees: [],
@@ -54,11 +57,15 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
 /**
  * A test without programs, with its workload as an object.
  *
- * @throws UnknownNameError for an unknown workload
+ * @throws UnknownNameError for an unknown workload; ModuleError for an invalid baseline
  */
 export function asServiceTest(test: Test): ServiceTest {
   const workload = typeof test.workload === 'string' ? workloadNamed(test.workload) : test.workload;
-  if (test.client !== undefined || isAtomic(test)) return { ...(test as ServiceTest), workload };
+  if (workload.atomic !== undefined) {
+    const atomic = { ...workload.atomic, baseline: readBaseline(test) };
+    return { ...(test as ServiceTest), workload: { ...workload, atomic, guarantees: [atomicity(atomic)] } };
+  }
+  if (test.client !== undefined) return { ...(test as ServiceTest), workload };
   const client = libraryClient(librariesOf(test)[0]!, Object.keys(workload.operations));
   return { singleRequests: true, ...test, workload, client };
 }

@@ -17,6 +17,9 @@ export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'p
   /** A number, or a number for each node such as `2n`. */
   readonly clients?: string;
   readonly recoveryMillis?: number;
+  /** For an atomicity test: the operations to test, and whether no race is skipped. */
+  readonly operations?: readonly string[];
+  readonly isExhaustive?: boolean;
 }
 
 /** Everything that another thread or process needs to load a test again. Plain data. */

@@ -36,6 +36,7 @@ export function reportOnConsole(
   const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
   const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary);
   const lines = [
+    ...listCauses(failures),
     ...(failures.length === 0 ? [...scorecards, ...explainVacuous(systems)] : [...overview, '', ...details]),
     ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
@@ -43,6 +44,13 @@ export function reportOnConsole(
     ...describeLastRun(summary),
   ];
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** One line for each cause of an atomicity test, the most harmful first. */
+function listCauses(failures: readonly KeptGroup[]): readonly string[] {
+  const causes = failures.filter(({ signature }) => signature.cause !== undefined);
+  const lines = causes.map(({ headline, signature }, i) => `${i + 1}. ${headline ?? signature.cause}`);
+  return lines.length === 0 ? [] : [...lines, ''];
 }
 
 /** A verdict that is vacuous as a whole has its own note. */
@@ -143,7 +151,7 @@ function runLines(
 ): readonly string[] {
   return [
     `${signature.cause ?? nameSetting(fastest)}, seed ${fastest.seed}:`,
-    ...[...(headline === undefined ? [] : [headline]), ...witnesses].map((line) => line.replaceAll(/^(?=.)/gm, '  ')),
+    ...[...(headline === undefined || signature.cause !== undefined ? [] : [headline]), ...witnesses].map((line) => line.replaceAll(/^(?=.)/gm, '  ')),
     ...(shrunk === undefined
       ? []
       : [`shrunk to ${sizeText(shrunk.after)}, from ${sizeText(shrunk.before)} in ${caseFile}`]),

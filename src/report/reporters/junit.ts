@@ -10,7 +10,7 @@ import type {
 import type { BrokenRun } from '../../search/engine/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { describeGroup } from './text/group-text.ts';
+import { describeGroup, titleOf } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { noteLines } from './text/scorecard.ts';
 import { count, describeExercised } from './text/words.ts';
@@ -56,7 +56,10 @@ function composeSuites(summary: CampaignSummary): readonly Suite[] {
   const checked = settings.map((scored): Suite => {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
     brokenRuns.delete(settingKey(scored.setting));
-    const guarantees = scored.score.guarantees.map((guarantee) => composeCase(guarantee, scored, failures));
+    const guarantees = scored.score.guarantees.flatMap((guarantee) => {
+      const causes = groupsOf(guarantee, scored, failures).filter(({ signature }) => signature.cause !== undefined);
+      return causes.length > 0 ? causes.map(composeCause) : [composeCase(guarantee, scored, failures)];
+    });
     const skipped = (scored.score.skippedFaults ?? []).map(({ kind, reason }): Case => ({
       name: `fault ${kind}`,
       outcome: 'skipped',
@@ -98,7 +101,7 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   const failing = scored.failures.filter(({ guarantees }) => guarantees.includes(name));
   const seeds = failing.slice(0, SEEDS_NAMED).map(({ seed }) => seed);
   const more = failing.length > seeds.length ? ` and ${failing.length - seeds.length} more` : '';
-  const own = groups.filter(({ signature }) => signature.guarantee === name && isOf(scored.setting, signature));
+  const own = groupsOf(guarantee, scored, groups);
   const text = [
     ...anomalies.slice(0, 1).map(({ message }) => message),
     `violated in ${count(runs.violated, 'run')}, seeds ${seeds.join(', ')}${more}`,
@@ -108,6 +111,17 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   ];
   const kind = anomalies[0]?.kind ?? 'violated';
   return { name, outcome: 'failure', title: `${name} violated, ${shownKind(name, kind)}`, text: text.join('\n') };
+}
+
+/** Each cause of an atomicity test is a test case of its own. */
+function composeCause(group: KeptGroup): Case {
+  const { signature, headline = titleOf(signature), reproduce } = group;
+  const text = `${describeGroup(group)}\nreproduce: ${reproduce}`;
+  return { name: `${signature.guarantee}: ${signature.cause}`, outcome: 'failure', title: headline, text };
+}
+
+function groupsOf({ name }: GuaranteeScore, { setting }: SettingScore, groups: readonly KeptGroup[]): readonly KeptGroup[] {
+  return groups.filter(({ signature }) => signature.guarantee === name && isOf(setting, signature));
 }
 
 function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {

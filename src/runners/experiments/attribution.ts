@@ -1,62 +1,57 @@
-import type { CallPoint, ExperimentRequest, Reply, TrialCall } from '../../checkers/atomicity/experiment.ts';
+// Nothing in the bytes of a call names its sender. But schedules let one actor run at a time, which mostly leaves no doubt.
+import { isJob } from '../../checkers/atomicity/experiment.ts';
 import type { Call } from '../../history/call.ts';
+import type { ActiveActor } from './active-actor.ts';
+import { usesData } from './profile.ts';
+import type { Traffic } from './traffic.ts';
 
-/** A call of a trial that is in progress. */
-export interface LoggedCall extends Pick<CallPoint, 'occurrence'> {
-  readonly call: Call;
-  readonly owner: ActiveRequest;
+export interface Sender {
+  readonly owner: ActiveActor;
   readonly isGuessed: boolean;
-  readonly atMillis: number;
-  hasEnded: boolean;
-  /** Whether its request had succeeded before it ended. */
-  outlastsReply?: boolean;
-  reply?: TrialCall['reply'];
-  fate?: TrialCall['fate'];
 }
 
-/** A request of a trial that is in progress. */
-export interface ActiveRequest {
-  readonly request: ExperimentRequest;
-  /** The names of its calls when it runs alone. */
-  readonly expected: readonly string[];
-  /** The hosts that `pick` has passed over. */
-  readonly avoided: Set<string>;
-  readonly calls: LoggedCall[];
-  readonly startMillis: number;
-  endMillis?: number;
-  reply?: Reply;
-  /** The call at which it is to be held or interrupted. */
-  stop?: { readonly at: CallPoint; readonly fate: NonNullable<TrialCall['fate']> } | undefined;
-  /** Set while it is held. */
-  release?: (() => void) | undefined;
-}
-
-/** Whether a request has a call that is held or has no reply yet. */
-export function isWaiting({ calls }: ActiveRequest): boolean {
-  return calls.some(({ hasEnded }) => !hasEnded);
-}
-
-/** The number of a request's calls with a name. */
-export function countCalls({ calls }: ActiveRequest, name: string): number {
-  return calls.reduce((count, { call }) => count + Number(call.name === name), 0);
-}
-
-/**
- * The requests that may have sent a call, the most likely first. Nothing in the bytes says so, but most of the time only one
- * of them is running. Only schedules and pages depend on this, and no verdict.
- */
-export function sendersOf(call: Call, requests: readonly ActiveRequest[]): readonly ActiveRequest[] {
-  const { from, name, transaction } = call;
-  const clues: readonly ((request: ActiveRequest) => boolean)[] = [
+/** The actor that has sent a call; undefined if the call begins a job. */
+export function senderOf(call: Call, actors: readonly ActiveActor[], traffic: Traffic): Sender | undefined {
+  const { from, name, transaction, connection } = call;
+  if (transaction !== undefined) {
+    const earlier = actors.flatMap(({ calls }) => calls).find((one) => one.call.transaction === transaction);
+    if (earlier !== undefined || !usesData(call)) return earlier;
+  }
+  const possible = actors.filter((active) => mayHaveSent(active, call, actors, traffic)).toReversed();
+  const likely = narrow(possible, [
+    ({ hasEnded }) => !hasEnded,
     ({ avoided }) => !avoided.has(from),
-    ({ release }) => release === undefined,
-    ({ reply }) => reply === undefined,
-    ({ calls }) => transaction !== undefined && calls.some((one) => one.call.transaction === transaction),
-    (request) => !isWaiting(request),
-    (request) => countCalls(request, name) < request.expected.filter((one) => one === name).length,
-    ({ calls, expected }) => expected[calls.length] === name,
-  ];
-  let senders = requests.toReversed();
-  for (const fits of clues) if (senders.length > 1 && senders.some(fits)) senders = senders.filter(fits);
-  return senders;
+    ({ isRunning }) => isRunning,
+    ({ openCall }) => openCall === undefined,
+  ]);
+  const [owner] = narrow(likely, [
+    (active) => active.expects(name),
+    ({ calls }) => calls.at(-1)?.call.connection === connection,
+    ({ actor }) => !isJob(actor),
+  ]);
+  if (owner === undefined) return undefined;
+  // After one wrong guess, two actors may have swapped their places.
+  const hasGuessed = actors.some(({ calls }) => calls.some((one) => one.isGuessed && usesData(one.call)));
+  return { owner, isGuessed: likely.length > 1 || (hasGuessed && possible.length > 1) };
+}
+
+function mayHaveSent(active: ActiveActor, call: Call, actors: readonly ActiveActor[], traffic: Traffic): boolean {
+  const { actor, hasEnded, isRunning, hasDequeued, hasWritten } = active;
+  const job = traffic.jobOf(call);
+  const isDue = actors.some(({ dueJobs }) => dueJobs.includes(job));
+  if (!traffic.jobs.has(job)) {
+    if (!isJob(actor)) return !hasEnded;
+    // A job has no reply, so its end was only inferred.
+    return active.expects(call.name) || (!hasEnded && !hasDequeued);
+  }
+  if (!isRunning) return false;
+  if (active.expects(call.name)) return true;
+  if (!isJob(actor)) return active.countUsualCalls(call.name) > 0 && !isDue;
+  // A job may repeat its first call in a loop. For a poller, that is its next round.
+  return actor.job === job && !actor.isPoller && !isDue && !hasDequeued && !hasWritten;
+}
+
+/** Applies each clue that leaves a candidate. */
+function narrow(all: readonly ActiveActor[], clues: readonly ((active: ActiveActor) => boolean)[]): readonly ActiveActor[] {
+  return clues.reduce((rest, fits) => (rest.some(fits) ? rest.filter(fits) : rest), all);
 }

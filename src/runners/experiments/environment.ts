@@ -20,6 +20,8 @@ export interface Environment {
   /** Waits for services that have exited, and are being restarted. */
   awaitReady(): Promise<void>;
   progress(message: string): void;
+  /** Whether the user has interrupted the run. A runner that can end the process of the experiments does not need it. */
+  isStopped?(): boolean;
 }
 
 /** Lets the one task of the experiments wait for a condition that callbacks make true. */

@@ -1,256 +1,181 @@
-import { isComparable, repeatedAmong } from '../../checkers/atomicity/analysis.ts';
-import { mainDifferences } from '../../checkers/atomicity/causes.ts';
-import { placesOf, tablesOf } from '../../checkers/atomicity/differences.ts';
-import {
-  type Experiment,
-  EXPERIMENTER,
-  type ExperimentRequest,
-  nameExperiment,
-  type Trial,
-  TRIAL,
-} from '../../checkers/atomicity/experiment.ts';
+import { entriesOf } from '../../checkers/atomicity/accept.ts';
+import { groupByCause } from '../../checkers/atomicity/causes.ts';
+import { classify } from '../../checkers/atomicity/classify.ts';
+import { summarize } from '../../checkers/atomicity/describe.ts';
+import type { Difference } from '../../checkers/atomicity/differences.ts';
+import { type Experiment, isJob, nameExperiment, operationsOf, type SerialOrder } from '../../checkers/atomicity/experiment.ts';
+import { type Finding, findingOf, isRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
-import { MIN_REPEATS, ordersOf, type Specification } from '../../checkers/atomicity/specification.ts';
-import type { Call } from '../../history/call.ts';
-import { canonicalText } from '../../history/canonical.ts';
-import { isEffect } from '../../history/effects.ts';
-import { LateWork } from './late-work.ts';
-import { intersect, type Profile } from './profile.ts';
-import { QueuedPairs } from './queued-pairs.ts';
+import { inOrder, ordersOf } from '../../checkers/atomicity/orders.ts';
+import { cellAfter } from '../../checkers/atomicity/outcome.ts';
+import { type Comparison, Specification } from '../../checkers/atomicity/specification.ts';
+import { EXPERIMENTER, isComparable, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
+import type { Pace } from './scheduler.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
-import { type TrialResult, TrialRun } from './trial-run.ts';
+import { IDLE_MILLIS, REPAIR_MILLIS, TICK_MILLIS } from './timing.ts';
+import { runTrial, type TrialResult } from './trial-run.ts';
 
 /** The most trials of one experiment, and of a serial order that does not repeat. */
 const MAX_TRIALS = 8;
-const MAX_SERIAL_RUNS = 5;
-/** Between the first two runs of an order, so that times in whole seconds differ. */
-export const REPEAT_AFTER_MILLIS = 1_000;
-/** The time in which background work must repair an interrupted request. */
-const REPAIR_MILLIS = 2_100;
-/** In a trial that decides a verdict, a worker on a busy machine gets at least this time. */
-const DECISIVE_TAIL_MILLIS = 200;
+/** The runs that a serial order gets to show an outcome that may be due to chance. */
+const MAX_RANDOM_RUNS = 16;
 
-type Order = readonly ExperimentRequest[];
+/** Thrown to end the experiments when the user has interrupted the run. */
+export class Stopped extends Error {}
+
+export interface Examined extends TrialResult {
+  /** Whether it has differed from all serial orders, even if only in accepted ways. */
+  readonly differs: boolean;
+}
 
 /** Performs and records trials, and adds those that the checker will need to decide about them. */
 export class Experimenter {
-  readonly lateWork: LateWork = new LateWork();
-  readonly queuedPairs: QueuedPairs;
-  readonly #service: ServiceUnderTest;
-  readonly #specification: Specification;
-  readonly #profiles = new Map<string, Profile>();
-  /** The differences that have repeated, by their operations and columns. */
+  readonly service: ServiceUnderTest;
+  readonly specification: Specification;
+  readonly findings: Finding[] = [];
+  /** The differences that need no further confirmation. */
   readonly #confirmed = new Set<string>();
-  /** The serial orders that have failed to explain a trial, and their runs with deferred work; both by their text. */
-  readonly #mismatched = new Map<string, Order>();
-  readonly #overtaken = new Set<string>();
 
-  constructor(service: ServiceUnderTest, specification: Specification) {
-    this.#service = service;
-    this.#specification = specification;
-    this.queuedPairs = new QueuedPairs(this.profileOf, (race) => this.#runAndExamine(race));
+  constructor(service: ServiceUnderTest) {
+    this.service = service;
+    this.specification = new Specification(entriesOf(service.test.workload.atomic!));
   }
 
-  readonly profileOf = ({ operation, caller }: ExperimentRequest): Profile | undefined =>
-    this.#profiles.get(`${operation}/${caller}`) ?? this.#profiles.get(`${operation}/${1 - caller}`);
-
-  /** Runs a request alone, and learns its calls. */
-  async observe(request: ExperimentRequest): Promise<void> {
-    const key = `${request.operation}/${request.caller}`;
-    let result = await this.#runOrder([request]);
-    if (result.released.length > 0) result = await this.#findSharedCalls(request, key);
-    const earlier = this.#profiles.get(key);
-    this.#profiles.set(key, earlier === undefined ? result.profile : intersect(earlier, result.profile));
-  }
-
-  /** For a request that does nothing alone: its profile after another one, if it then writes. */
-  async observeAfter(first: ExperimentRequest, request: ExperimentRequest): Promise<Profile | undefined> {
-    const { trial, profile } = await this.#runOrder([first, request]);
-    if (trial.replies[1]!.outcome !== 'ok') return undefined;
-    const known = this.profileOf(request)!.calls.map(({ name }) => name);
-    if (profile.calls.every(({ kind, name }) => kind !== 'write' && known.includes(name))) return undefined;
-    const common = intersect(profile, (await this.#runOrder([first, request])).profile);
-    // If it undoes the first request, the two together change nothing.
-    const changed = [...common.changed, ...this.profileOf(first)!.changed];
-    return common.calls.some(({ kind }) => kind === 'write') ? { ...common, changed } : undefined;
-  }
-
-  /** Runs two requests in both orders. Returns the profile of each after the other one. */
-  async observeOrders(requests: Order): Promise<{ readonly asSecond: readonly Profile[]; readonly endAlike: boolean }> {
-    const [one, other] = [await this.#runOrder(requests.toReversed()), await this.#runOrder(requests)];
-    const endAlike = this.#specification.differences(one.trial, other.trial).length === 0;
-    return { asSecond: [one.profile, other.profile], endAlike };
-  }
-
-  /** Runs a serial order until it has a usual outcome. Returns whether it can serve as a specification. */
-  async stabilize(order: Order): Promise<boolean> {
-    const specification = this.#specification;
-    const isStable = (): boolean =>
-      specification.repeats(order) && whyNotRepeatable(specification, specification.runsOf(order)) === undefined;
-    const limit = Math.max(MAX_SERIAL_RUNS, specification.repeats(order) ? specification.runsOf(order).length + 1 : 0);
-    while (!isStable() && specification.runsOf(order).length < limit) {
-      // If two runs differ in a duration in seconds, a third one at once would make it look constant.
-      if (specification.runsOf(order).length === 2) await this.#service.waiter.sleep(REPEAT_AFTER_MILLIS);
-      await this.#runOrder(order);
-    }
-    return isStable();
-  }
-
-  /** Performs an experiment, and returns its first trial. */
-  async perform(experiment: Experiment): Promise<Trial | undefined> {
-    if (experiment.kind === 'interruption' && this.lateWork.includes(experiment.requests[0]!, experiment.at))
-      return undefined;
-    const result = await this.#runAndExamine(experiment);
-    await this.queuedPairs.follow(result);
-    return result.trial;
-  }
-
-  async #runAndExamine(experiment: Experiment): Promise<TrialResult> {
-    const result = await this.#run(experiment);
-    await this.#examine(result);
-    return result;
-  }
-
-  /** If no serial order explains a trial, its experiment is repeated in turns with these orders. */
-  async #examine({ trial, durationMillis, released }: TrialResult): Promise<void> {
-    const specification = this.#specification;
-    const { experiment } = trial;
-    if (!isComparable(trial)) return this.#record(trial, false);
-    const isDifferent = await this.#staysDifferent(trial);
-    this.#record(trial, isDifferent);
-    const key = `${nameExperiment(experiment)} ${placesOf(mainDifferences({ trial, ...specification.compare(trial) })).join()}`;
-    if (!isDifferent || this.#confirmed.has(key)) return;
-    const orders = ordersOf(trial);
-    for (const order of orders) if (order.length > 1) this.#mismatched.set(canonicalText(order), order);
-    for (const order of [...orders, ...experiment.requests.map((request) => [request])])
-      if (!(await this.stabilize(order))) return;
-    // A worker that could not be paused may have had more time, or less, than in the serial orders.
-    if (released.length > 0 || this.#hasUnusualWrites(trial))
-      for (const requests of orders)
-        for (const from of requests.keys())
-          await this.#runOrder(
-            requests,
-            requests.map((_, i) => (i < from ? 0 : Math.ceil(durationMillis))),
-          );
-    await this.overtakeLateWork();
-    if (await this.#isRepaired(trial)) return;
-    const trials = [trial];
-    const repeats = (): number =>
-      repeatedAmong(trials.filter(isComparable).map((one) => specification.compare(one))).length;
-    while (repeats() > 0 && repeats() < MIN_REPEATS && MIN_REPEATS - repeats() <= MAX_TRIALS - trials.length) {
-      const { calls } = this.#service.environment;
-      calls.findsSources = repeats() === MIN_REPEATS - 1;
-      const { trial: again } = await this.#run(experiment, true);
-      calls.findsSources = false;
-      this.#record(again, isComparable(again) && (await this.#staysDifferent(again)));
-      trials.push(again);
-    }
-    if (repeats() < MIN_REPEATS) return;
-    // The earlier runs of an order may all have had the same time in seconds, or the same day.
-    for (const order of orders) {
-      await this.#runOrder(order);
-      await this.stabilize(order);
-    }
-    if (repeats() >= MIN_REPEATS) this.#confirmed.add(key);
-  }
-
-  /** For each pair with a difference, runs the serial orders in which the second request precedes late work of the first. */
-  async overtakeLateWork(): Promise<void> {
-    for (const [text, requests] of this.#mismatched)
-      for (const defers of this.lateWork.startsOf(requests[0]!)) {
-        if (this.#overtaken.has(text + defers)) continue;
-        this.#overtaken.add(text + defers);
-        const run = async (): Promise<void> =>
-          this.#record((await this.#run({ kind: 'serial', requests, defers }, true)).trial, false);
-        await run();
-        await this.#service.waiter.sleep(REPEAT_AFTER_MILLIS);
-        await run();
-      }
-  }
-
-  /** Runs serial orders until one explains a trial: first those that have never run, and then the second time, for masks. */
-  async #staysDifferent(trial: Trial): Promise<boolean> {
-    const specification = this.#specification;
-    for (const runs of [0, 1])
-      for (const order of ordersOf(trial)) {
-        const { result, serial } = specification.compare(trial);
-        if (result === 'equal' && (runs > 0 || serial.some((one) => hasSameOutcomes(one, trial)))) return false;
-        if (result === 'equal' && trial.experiment.kind === 'interruption') return false;
-        if (specification.runsOf(order).length === runs) await this.#runOrder(order);
-        if (runs > 0) await this.stabilize(order);
-      }
-    return specification.compare(trial).result === 'different';
-  }
-
-  /** Whether a worker finishes or undoes an interrupted request, as in a saga. */
-  async #isRepaired(trial: Trial): Promise<boolean> {
-    const specification = this.#specification;
-    const { experiment, changes } = trial;
-    if (experiment.kind !== 'interruption' || !changes.some(({ table }) => specification.tables.isPolled(table)))
-      return false;
-    const damageOf = (one: Trial): readonly string[] => {
-      const { result, differences } = specification.compare(one);
-      return result === 'different' ? tablesOf(differences) : [];
-    };
-    await this.#runOrder(experiment.requests, [REPAIR_MILLIS]);
-    const { trial: later } = await this.#run({ ...experiment, gapMillis: REPAIR_MILLIS });
-    this.#record(later, false);
-    return isComparable(later) && !damageOf(later).some((table) => damageOf(trial).includes(table));
-  }
-
-  #hasUnusualWrites({ calls, replies }: Trial): boolean {
-    const usual = new Set(replies.flatMap((reply) => this.profileOf(reply)!.calls.map(({ name }) => name)));
-    return calls!.some(
-      (call) => call.kind === 'write' && (!usual.has(call.name) || this.#service.traffic.isRoutine(call)),
-    );
-  }
-
-  /** A request has stalled while background work was paused. Finds the calls that it needs, if it is not just slow. */
-  async #findSharedCalls(request: ExperimentRequest, key: string): Promise<TrialResult> {
-    const { traffic } = this.#service;
-    this.#profiles.set(key, { ...(await this.#runOrder([request], [1])).profile, calls: [] });
-    const shared = new Map<string, Call>();
-    let result = await this.#run({ kind: 'serial', requests: [request] });
-    for (let round = 0; result.released.length > 0 && round < MAX_TRIALS; round++) {
-      for (const call of result.released) shared.set(`${call.from} ${call.name}`, call);
-      for (const call of shared.values()) traffic.share(call, true);
-      result = await this.#run(result.trial.experiment);
-    }
-    for (const call of shared.values()) {
-      traffic.share(call, false);
-      traffic.share(call, (await this.#run(result.trial.experiment)).released.length > 0);
-    }
-    result = await this.#runOrder([request]);
-    this.#profiles.delete(key);
-    return result;
-  }
-
-  async #runOrder(requests: Order, gapsMillis?: readonly number[]): Promise<TrialResult> {
-    const result = await this.#run({ kind: 'serial', requests, ...(gapsMillis && { gapsMillis }) });
+  async runOrder(order: SerialOrder, pace: Pace = 'usual'): Promise<TrialResult> {
+    const result = await this.#run(order, pace);
+    for (const [i, actor] of result.trial.actors.entries())
+      if (isJob(actor)) this.service.profiles.learn(actor, result.profiles[i]!);
     this.#record(result.trial, false);
     return result;
   }
 
-  async #run(experiment: Experiment, isDecisive = false): Promise<TrialResult> {
-    const profileOf = (request: ExperimentRequest): Profile | undefined => {
-      const profile = this.profileOf(request);
-      if (profile === undefined || !this.lateWork.operations.includes(request.operation)) return profile;
-      return { ...profile, tailMillis: Math.max(profile.tailMillis, isDecisive ? DECISIVE_TAIL_MILLIS : 1) };
+  /** Runs a serial order until its outcomes repeat. Returns whether it can serve as a specification. */
+  async stabilize(order: SerialOrder): Promise<boolean> {
+    const { specification } = this;
+    const count = (): number => specification.runsOf(order).length;
+    const isStable = (): boolean => specification.repeats(order) && !whyNotRepeatable(specification, order);
+    const limit = Math.max(MAX_TRIALS, specification.repeats(order) ? count() + 1 : 0);
+    while (!isStable() && count() < limit) {
+      // If two runs differ in a duration in seconds, a third one at once would make it look constant.
+      if (count() === 2) await this.service.waiter.sleep(TICK_MILLIS);
+      await this.runOrder(order, 'careful');
+    }
+    return isStable();
+  }
+
+  /** Performs an experiment, confirms any new difference, and returns its first trial. */
+  async perform(experiment: Experiment): Promise<Examined> {
+    const result = await this.#run(experiment, 'usual');
+    const first = await this.#compareAndRecord(result.trial);
+    if (first === undefined || first.differences.length === 0) return { ...result, differs: Boolean(first?.accepted.length) };
+    // The name of an anomaly depends on what each actor does without the other.
+    if (experiment.kind === 'race')
+      for (const actor of experiment.actors) await this.#runOnce(inOrder(...experiment.before, actor));
+    const isKnown = (): boolean => this.#keysOf(first).every((key) => this.#confirmed.has(key));
+    if (!isKnown()) await this.#confirm(first);
+    return { ...result, differs: isKnown() };
+  }
+
+  /** Repeats an experiment, and then its serial orders, in case the service has changed meanwhile. */
+  async #confirm(first: Comparison): Promise<void> {
+    const { specification, service } = this;
+    const { experiment } = first.trial;
+    const orders = ordersOf(first.trial).filter(({ actors }) => actors.length > 0);
+    if (!orders.every((order) => specification.repeats(order))) return;
+    const trials = [first.trial];
+    const compared = (): readonly Comparison[] => trials.filter(isComparable).map((one) => specification.compare(one)!);
+    const repeats = (): number => repeatedAmong(compared()).length;
+    const repeat = async (again: Experiment): Promise<void> => {
+      trials.push((await this.#run(again, 'careful')).trial);
+      service.environment.calls.findsSources = false;
+      await this.#compareAndRecord(trials.at(-1)!);
     };
-    const result = await new TrialRun(this.#service, profileOf).run(experiment);
-    this.lateWork.learn(result.requests, result.profile.changed.some(isEffect));
-    return result;
+    for (const repairMillis of this.#repairTimes(first)) if (repeats() > 0) await repeat({ ...experiment, repairMillis });
+    let attempts = 1;
+    for (; attempts < MAX_TRIALS && repeats() > 0 && repeats() < MIN_REPEATS; attempts++) {
+      service.environment.calls.findsSources = repeats() === MIN_REPEATS - 1;
+      await repeat(experiment);
+    }
+    if (repeats() < 2) return;
+    const mayBeChance = (): boolean => attempts > MIN_REPEATS || first.differences.every(isReordering) || isRandom(first, specification);
+    do for (const order of orders) await this.runOrder(order, 'careful');
+    while (repeats() > 0 && mayBeChance() && specification.runsOf(orders.at(-1)!).length < MAX_RANDOM_RUNS);
+    for (const order of orders) await this.stabilize(order);
+    const finding = findingOf(compared(), specification);
+    if (repeats() >= MIN_REPEATS) for (const key of this.#keysOf(finding ?? first)) this.#confirmed.add(key);
+    if (finding === undefined) return;
+    this.findings.push(finding);
+    if (groupByCause(this.findings).some(([one]) => one === finding)) service.environment.progress(`found ${summarize(finding)}`);
+  }
+
+  /** Runs serial orders until one explains a trial: first those that have never run, and then again, to learn what varies. */
+  async #compareAndRecord(trial: Trial): Promise<Comparison | undefined> {
+    const orders = isComparable(trial) ? ordersOf(trial) : [];
+    let comparison = orders.length === 0 ? undefined : this.specification.compare(trial);
+    const steps = [
+      ...orders.map((order) => () => this.#runOnce(order)),
+      ...orders.flatMap((order) => (order.repairMillis ? [] : [() => this.stabilize(order)])),
+    ];
+    for (const step of steps) {
+      if (comparison !== undefined && this.#isExplained(comparison)) break;
+      await step();
+      comparison = this.specification.compare(trial);
+    }
+    this.#record(trial, Boolean(comparison?.differences.length) || trial.unlockedRows.length > 0);
+    return comparison;
+  }
+
+  /** Any word that has not repeated is masked in a random text, so one run of an order is not enough to compare such a text. */
+  #isExplained({ serial, differences, accepted }: Comparison): boolean {
+    if (differences.length + accepted.length > 0) return false;
+    const { rows, replies } = this.specification.outcomeOf(serial);
+    const cells = [...rows, ...replies.values()].flatMap((row) => [...(row.cells?.values() ?? [])]);
+    const isCertain = cells.every(({ generated }) => generated.every(({ kind }) => kind === 'id' || kind === 'uuid'));
+    return isCertain || this.specification.runsOf(serial.experiment as SerialOrder).length > 1;
+  }
+
+  /** The times that background work gets to finish or undo an interrupted request, or to retry a job. A short one comes first. */
+  #repairTimes({ trial, differences }: Comparison): readonly number[] {
+    const { traffic, profiles, test } = this.service;
+    const { repairMillis } = test.workload.atomic!;
+    const tables = new Set([...trial.changes, ...differences].map(({ table }) => table.toLowerCase()));
+    const isPolled = [...traffic.pollers.keys()].some((job) =>
+      profiles.of({ job, caller: 0 })?.calls.some(({ reads, runsCode }) => runsCode || reads.some((one) => tables.has(one))),
+    );
+    const hasFailedJob =
+      trial.changes.some(({ isRetried }) => isRetried) ||
+      trial.calls!.some(({ actor, reply }) => isJob(trial.actors[actor]!) && reply?.isError);
+    if (!hasFailedJob && !(trial.experiment.kind === 'interruption' && (isPolled || repairMillis))) return [];
+    const limit = repairMillis ?? REPAIR_MILLIS;
+    return limit > IDLE_MILLIS ? [IDLE_MILLIS, limit] : [limit];
+  }
+
+  #keysOf(comparison: Comparison): readonly string[] {
+    const { experiment } = comparison.trial;
+    const { kind } = classify(comparison, this.specification);
+    const subject = [nameExperiment(experiment), operationsOf(experiment), kind].join();
+    return comparison.differences.map(({ table, column, damage }) => [subject, table, column, damage].join());
+  }
+
+  async #runOnce(order: SerialOrder): Promise<void> {
+    if (this.specification.runsOf(order).length === 0) await this.runOrder(order);
+  }
+
+  #run(experiment: Experiment, pace: Pace): Promise<TrialResult> {
+    if (this.service.environment.isStopped?.()) throw new Stopped();
+    return runTrial(this.service, experiment, pace);
   }
 
   /** The calls of all trials would be most of the history. */
-  #record({ calls, ...trial }: Trial, needsCalls: boolean): void {
-    this.#specification.add(trial);
-    this.#service.environment.record(EXPERIMENTER, 'info', TRIAL, needsCalls ? { ...trial, calls } : trial);
+  #record({ calls, exchanges, ...trial }: Trial, needsCalls: boolean): void {
+    this.specification.add(trial);
+    this.service.environment.record(EXPERIMENTER, 'info', TRIAL, needsCalls ? { ...trial, calls, exchanges } : trial);
   }
 }
 
-function hasSameOutcomes(serial: Trial, { replies }: Trial): boolean {
-  return replies.every(({ caller, outcome }) =>
-    serial.replies.some((one) => one.caller === caller && one.outcome === outcome),
-  );
+/** Whether two values may differ only in the order of a list, which may be sorted by random ids. */
+function isReordering({ column, actual, expected }: Difference): boolean {
+  if (column === undefined) return false;
+  const [one, other] = [actual!, expected!].map((row) => cellAfter(row, column).shape.split('').sort().join(''));
+  return one === other;
 }

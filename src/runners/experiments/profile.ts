@@ -1,77 +1,83 @@
-import type { CallPoint } from '../../checkers/atomicity/experiment.ts';
-import { sameValue } from '../../history/canonical.ts';
+import { type Actor, type CallPoint, isJob } from '../../checkers/atomicity/experiment.ts';
+import type { Footprint } from '../../definition/nodes/snapshot.ts';
 import type { Call, CallReply } from '../../history/call.ts';
-import { isEffect } from '../../history/effects.ts';
-import type { ActiveRequest } from './attribution.ts';
 
-/** Late reads change nothing, so they are not worth a longer wait. */
-const MAX_READING_MILLIS = 25;
-
-/** A call that an operation always makes. Its tables are in lower case, and include those behind views. */
-export interface UsualCall extends CallPoint, Pick<Call, 'to' | 'kind' | 'reads' | 'writes' | 'transaction' | 'locks'> {
-  readonly reply?: CallReply | undefined;
-  /** Whether it ends after its request. */
-  readonly isLate?: boolean;
-  /** Whether its reply differs between runs. */
-  readonly varies?: boolean;
+/** A call that reads, writes or commits, with all the tables that it may touch. */
+export interface UsualCall extends Call, CallPoint, Footprint {
+  readonly reply: CallReply | undefined;
 }
 
-/** The behaviour of an operation when nothing else runs. */
+/** The behaviour of an actor when nothing else runs. */
 export interface Profile {
   readonly calls: readonly UsualCall[];
-  /** The tables that it changes, also through triggers and foreign keys, in lower case. */
-  readonly changed: readonly string[];
-  /** The time until its reply. */
   readonly durationMillis: number;
-  /** The time for which calls and effects continue after its reply. */
+  /** The time for which effects and the work of a queue continue after its end. */
   readonly tailMillis: number;
+  readonly hasEffects: boolean;
+  /** For a request: the names of the jobs that it causes, and the time from its reply to the first of them. */
+  readonly jobs: readonly string[];
+  readonly jobDelayMillis: number;
+  /** For a request: whether it cannot end while background work is held, for example behind a shared connection. */
+  readonly needsJobs: boolean;
+  /** Whether a worker turns to its queue during the request, or after the job. */
+  readonly hasDequeued: boolean;
   /** Whether it chooses among several hosts. */
   readonly picksHost: boolean;
 }
 
-/** The profile that one run suggests. @param resolve see `ServiceUnderTest.resolve` */
-export function profileOf(
-  { calls, startMillis, endMillis, avoided }: ActiveRequest,
-  { changed, activeMillis }: { readonly changed: readonly string[]; readonly activeMillis: number },
-  resolve: (tables: readonly string[]) => readonly string[],
-): Profile {
+/** The profiles of all actors that have run. */
+export class Profiles {
+  readonly #usual = new Map<string, Profile>();
+  readonly #latest = new Map<string, Profile>();
+
+  of(actor: Actor): Profile | undefined {
+    return this.#usual.get(keyOf(actor)) ?? this.#usual.get(keyOf({ ...actor, caller: 1 - actor.caller }));
+  }
+
+  /**
+   * For a request, keeps what its last two runs have in common: the rest has filled a cache, or was a rare background job.
+   * For a job, keeps the longest run, since a poll often finds no work.
+   */
+  learn(actor: Actor, run: Profile): void {
+    const key = keyOf(actor);
+    if (!isJob(actor)) this.#usual.set(key, intersect(this.#latest.get(key) ?? run, run));
+    else if (run.calls.length >= (this.#usual.get(key)?.calls.length ?? 1)) this.#usual.set(key, run);
+    this.#latest.set(key, run);
+  }
+
+  /** To be called when calls of a request have turned out to be those of a job. */
+  forget(actor: Actor): void {
+    for (const caller of [0, 1]) {
+      this.#usual.delete(keyOf({ ...actor, caller }));
+      this.#latest.delete(keyOf({ ...actor, caller }));
+    }
+  }
+}
+
+function keyOf(actor: Actor): string {
+  return isJob(actor) ? actor.job : `${actor.caller} ${actor.operation}`;
+}
+
+function intersect(earlier: Profile, later: Profile): Profile {
   return {
-    calls: calls.map(({ call, occurrence, reply, atMillis, outlastsReply }) => ({
-      ...call,
-      occurrence,
-      reply,
-      isLate: outlastsReply === true || atMillis >= endMillis!,
-      reads: resolve(call.reads),
-      writes: resolve(call.writes),
-    })),
-    changed: resolve(changed),
-    durationMillis: endMillis! - startMillis,
-    tailMillis: activeMillis - endMillis!,
-    picksHost: avoided.size > 0,
+    ...later,
+    calls: later.calls.filter((call) => earlier.calls.some((one) => isSamePoint(one, call))),
+    durationMillis: Math.min(earlier.durationMillis, later.durationMillis),
+    tailMillis: earlier.tailMillis && later.tailMillis && Math.max(earlier.tailMillis, later.tailMillis),
+    jobs: later.jobs.filter((job) => earlier.jobs.includes(job)),
+    jobDelayMillis: Math.max(earlier.jobDelayMillis, later.jobDelayMillis),
+    needsJobs: earlier !== later && earlier.needsJobs && later.needsJobs,
   };
 }
 
-/** Keeps what two runs have in common. The rest has filled a cache, or was the work of a rare background job. */
-export function intersect(earlier: Profile, later: Profile): Profile {
-  const calls = later.calls.flatMap((call) => {
-    const twin = earlier.calls.find((one) => isSamePoint(one, call));
-    return twin ? [{ ...call, varies: twin.varies === true || !sameValue(twin.reply, call.reply) }] : [];
-  });
-  const late = calls.filter(({ isLate }) => isLate);
-  const changesLate = later.changed.some(isEffect) || late.some(({ kind }) => kind === 'write' || kind === 'commit');
-  const maxTailMillis = changesLate ? Infinity : late.length > 0 ? MAX_READING_MILLIS : 0;
-  return {
-    ...later,
-    calls,
-    changed: later.changed.filter((table) => earlier.changed.includes(table)),
-    durationMillis: Math.min(earlier.durationMillis, later.durationMillis),
-    tailMillis:
-      earlier.tailMillis > 0 && later.tailMillis > 0
-        ? Math.min(maxTailMillis, Math.max(earlier.tailMillis, later.tailMillis))
-        : 0,
-  };
+export function usesData({ kind }: Pick<Call, 'kind'>): boolean {
+  return kind === 'read' || kind === 'write';
 }
 
 export function isSamePoint(one: CallPoint, other: CallPoint): boolean {
   return one.name === other.name && one.occurrence === other.occurrence;
+}
+
+export function pointOf({ name, occurrence }: CallPoint): CallPoint {
+  return { name, occurrence };
 }

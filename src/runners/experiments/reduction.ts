@@ -1,143 +1,89 @@
-// A partial-order reduction. Schedules are drawn by tables, but most calls on a common table use different rows.
-import type { Experiment, ExperimentRequest, Race, Trial } from '../../checkers/atomicity/experiment.ts';
-import { canonicalText } from '../../history/canonical.ts';
-import type { Experimenter } from './experimenter.ts';
-import { isSamePoint, type Profile, type UsualCall } from './profile.ts';
+import { callsOf, type Conflict, conflictsOf, type Side } from './conflicts.ts';
+import { isSamePoint, type UsualCall } from './profile.ts';
 
-/** One request of a pair, as the trials have shown it. */
-interface Side {
-  readonly calls: readonly UsualCall[];
-  /** The calls whose result may depend on whether the other request has run. */
-  readonly affected: ReadonlySet<UsualCall>;
-  /** The transactions whose locks have stopped the other request before it changed anything. */
-  readonly blocking: Set<number | undefined>;
-  /** The positions of the calls at which it has been held, in ascending order. */
-  readonly held: number[];
-}
-
-/** A request that is held before one of its calls; -1 for a call that it does not make alone. */
-interface Hold extends Side {
+/**
+ * A schedule of two actors: the first one runs until its call `at`, the other one until its call `otherAt`, and then each runs
+ * to its end in the same order. Both are positions in `callsOf` a side; Infinity is its end.
+ */
+export interface Cut {
+  readonly first: 0 | 1;
   readonly at: number;
+  readonly otherAt: number;
 }
 
-interface Pair {
-  readonly sides: readonly Side[];
-  /** Whether neither request affects the other, and both orders end alike. */
-  readonly commutes: boolean;
-  /** Whether each publishes all its changes at once. */
-  readonly publishesOnce: boolean;
-}
-
-/** Performs experiments in their drawn order, except for races that would end like a serial order or another race. */
+/**
+ * A partial-order reduction. Two schedules that put all conflicting calls in the same order have the same outcome
+ * (Mazurkiewicz, "Trace theory", 1986), so only one of them is needed, and none that is like a serial order.
+ */
 export class Reduction {
-  readonly #experimenter: Pick<Experimenter, 'perform' | 'profileOf' | 'observeOrders'>;
-  readonly #pairs = new Map<string, Pair>();
+  readonly sides: [Side, Side];
+  /** `callsOf` each side. */
+  calls: readonly (readonly UsualCall[])[] = [];
+  conflicts: readonly Conflict[] = [];
+  readonly #ordered: readonly string[];
+  readonly #performed: Cut[] = [
+    { first: 0, at: Infinity, otherAt: Infinity },
+    { first: 1, at: Infinity, otherAt: Infinity },
+  ];
+  /** The schedules in which the locks of the first actor have stopped the other one. */
+  readonly #blocking: Cut[] = [];
+  #covered = new Set<string>();
 
-  constructor(experimenter: Pick<Experimenter, 'perform' | 'profileOf' | 'observeOrders'>) {
-    this.#experimenter = experimenter;
+  /** @param ordered see `conflictsOf` */
+  constructor(sides: readonly [Side, Side], ordered: readonly string[]) {
+    this.sides = [...sides];
+    this.#ordered = ordered;
+    this.#analyze();
   }
 
-  async perform(experiment: Experiment): Promise<void> {
-    if (experiment.kind === 'race' && experiment.steps.length > 0) await this.#race(experiment);
-    else await this.#experimenter.perform(experiment);
+  /** Adds the calls that an actor has made in a race, but in neither serial order. */
+  learn(side: number, calls: readonly UsualCall[]): void {
+    const added = calls.filter((call) => !this.calls[side]!.some((known) => isSamePoint(known, call)));
+    if (added.length === 0) return;
+    const { asFirst, asSecond } = this.sides[side]!;
+    this.sides[side] = { asFirst, asSecond: [...asSecond, ...added] };
+    this.#analyze();
   }
 
-  async #race(race: Race): Promise<void> {
-    const pair = await this.#pairOf(race.requests);
-    const holds = race.steps.flatMap(({ request, until }): Hold[] => {
-      const side = pair.sides[request]!;
-      return until ? [{ ...side, at: side.calls.findIndex((call) => isSamePoint(call, until)) }] : [];
-    });
-    if (holds.every(({ at }) => at >= 0) && isRedundant(race, holds, pair)) return;
-    const trial = await this.#experimenter.perform(race);
-    if (holds.length > 1) return;
-    const { calls, at, blocking, held } = holds[0]!;
-    held.push(Math.max(0, at));
-    const transaction = calls[at]?.transaction;
-    if (transaction !== undefined && trial && waitsForLock(trial, race.steps[1]!.request)) blocking.add(transaction);
+  /** Notes a schedule that has run. @param blockedAt the call at which the other actor has waited for a lock */
+  add(cut: Cut, blockedAt: number | undefined): void {
+    if (blockedAt !== undefined && this.#transactionAt(cut) !== undefined) this.#blocking.push({ ...cut, otherAt: blockedAt + 1 });
+    this.#performed.push(this.#asBlocked(cut));
+    this.#covered.add(this.#traceOf(this.#asBlocked(cut)));
   }
 
-  async #pairOf(requests: readonly ExperimentRequest[]): Promise<Pair> {
-    const key = canonicalText(requests);
-    if (!this.#pairs.has(key)) {
-      const { asSecond, endAlike } = await this.#experimenter.observeOrders(requests);
-      const alone = requests.map((request) => this.#experimenter.profileOf(request)!);
-      const sides = alone.map((own, i): Side => ({
-        calls: own.calls,
-        affected: affectedCalls(own, asSecond[i]!, alone[1 - i]!),
-        blocking: new Set(),
-        held: [],
-      }));
-      // An operation is always raced with itself, since no call shows its triggers or the memory that it shares.
-      const isSame = requests[0]!.operation === requests[1]!.operation;
-      this.#pairs.set(key, {
-        sides,
-        publishesOnce: sides.every(({ calls }) => calls.filter(publishes).length === 1),
-        commutes: !isSame && endAlike && sides.every(({ affected }) => affected.size === 0),
-      });
-    }
-    return this.#pairs.get(key)!;
+  isNew(cut: Cut): boolean {
+    return !this.#covered.has(this.#traceOf(this.#asBlocked(cut)));
   }
-}
 
-function affectedCalls({ calls }: Profile, asSecond: Profile, other: Profile): ReadonlySet<UsualCall> {
-  const isAffected = (call: UsualCall, i: number): boolean => {
-    if (call.kind !== 'read' && call.kind !== 'write') return false;
-    // No reply shows what a subquery or a procedure has read.
-    if (
-      call.kind === 'write' &&
-      (call.writes.length === 0 || /\b(select|join|using) |^update .* from /i.test(call.name))
-    )
-      return true;
-    const reply = asSecond.calls.find((one) => isSamePoint(one, call))?.reply;
-    // Only the replies to SQL are known in full.
-    if (reply?.rows === undefined || reply.rows !== call.reply?.rows) return true;
-    if (!call.varies) return reply.checksum !== call.reply.checksum;
-    // If it returns the request's own new ids and times, only the number of its rows says something.
-    const written = calls.slice(0, i + 1).flatMap(({ writes }) => writes);
-    return call.reads.some((table) => other.changed.includes(table) && !written.includes(table));
-  };
-  return new Set(calls.filter(isAffected));
-}
+  /** One of each new kind, without those that a lock prevents. */
+  distinctAmong(cuts: readonly Cut[]): readonly Cut[] {
+    const possible = cuts.filter((cut) => this.#asBlocked(cut).otherAt === cut.otherAt);
+    const byTrace = new Map(possible.map((cut) => [this.#traceOf(cut), cut]));
+    return [...byTrace].flatMap(([trace, cut]) => (this.#covered.has(trace) ? [] : [cut]));
+  }
 
-function isRedundant({ steps }: Race, holds: readonly Hold[], { commutes, publishesOnce }: Pair): boolean {
-  const follows = ({ calls, at }: Hold, test: (call: UsualCall) => boolean): boolean => calls.slice(0, at).some(test);
-  const isHidden = !holds.some((hold) => follows(hold, publishes));
-  if (isHidden && commutes) return true;
-  // Calls that are released together may overlap inside of a store. In a transaction, a held commit has that effect.
-  if (holds.length === steps.length) return publishesOnce && holds.every(isUncommitted);
-  // Unless both have locks, this is like holding one of them.
-  if (holds.length > 1) return isHidden && !holds.every((hold) => follows(hold, changesOrLocks));
-  const hold = holds[0]!;
-  const { calls, at, affected, held } = hold;
-  // The same stale reads are tried with the fewest locks, and at the commit with all of them.
-  const skipsLocks = publishesOnce && isHidden && isUncommitted(hold);
-  const matters = (call: UsualCall): boolean => affected.has(call) || (!skipsLocks && changesOrLocks(call));
-  return !calls.slice(isHidden ? (held.at(-1) ?? 0) : 0, at).some(matters) || isLikeLaterHold(hold);
-}
+  #analyze(): void {
+    this.calls = this.sides.map(callsOf);
+    this.conflicts = conflictsOf(this.sides, this.#ordered);
+    this.#covered = new Set(this.#performed.map((cut) => this.#traceOf(cut)));
+  }
 
-function isUncommitted({ calls, at }: Hold): boolean {
-  return calls[at]!.transaction !== undefined && calls[at]!.kind !== 'commit';
-}
+  /** A lock that has stopped the other actor once does so until the end of its transaction. */
+  #asBlocked(cut: Cut): Cut {
+    const limits = this.#blocking.filter(
+      (one) => one.first === cut.first && one.at <= cut.at && this.#transactionAt(one) === this.#transactionAt(cut),
+    );
+    return { ...cut, otherAt: Math.min(cut.otherAt, ...limits.map(({ otherAt }) => otherAt)) };
+  }
 
-/** Whether it makes no difference to run the held call before the other request. A later write or commit is always held. */
-function isLikeLaterHold({ calls, at, affected, blocking }: Hold): boolean {
-  const call = calls[at]!;
-  if (call.kind !== 'commit' && blocking.has(call.transaction)) return true;
-  // After a published write, the other request may do something that no serial order has shown.
-  return !changesOrLocks(call) && !affected.has(call) && calls.findIndex(publishes) > at;
-}
+  #transactionAt({ first, at }: Cut): number | undefined {
+    return this.calls[first]![at]!.transaction;
+  }
 
-function waitsForLock({ calls = [] }: Trial, request: number): boolean {
-  const first = calls.find((call) => call.request === request && (call.fate === 'blocked' || publishes(call)));
-  return first?.fate === 'blocked' && !calls.some(({ reply }) => reply?.isError);
-}
-
-function changesOrLocks({ kind, locks }: UsualCall): boolean {
-  return kind === 'write' || locks === true || kind === 'commit';
-}
-
-/** Whether other sessions may see a change after this call. */
-function publishes({ kind, transaction }: Pick<UsualCall, 'kind' | 'transaction'>): boolean {
-  return kind === 'commit' || (kind === 'write' && transaction === undefined);
+  /** For each conflict, the actor whose call comes first. */
+  #traceOf({ first, at, otherAt }: Cut): string {
+    const other = first === 0 ? 1 : 0;
+    return this.conflicts.map((calls) => (calls[first] >= at && calls[other] < otherAt ? other : first)).join('');
+  }
 }

@@ -1,176 +1,144 @@
-import { tablesOf } from '../../checkers/atomicity/differences.ts';
-import {
-  BASELINE,
-  type Baseline,
-  type Experiment,
-  EXPERIMENTER,
-  type ExperimentRequest,
-  LAST_TRIAL,
-  nameExperiment,
-} from '../../checkers/atomicity/experiment.ts';
-import { Specification } from '../../checkers/atomicity/specification.ts';
+import { type Experiment, type Interruption, nameExperiment, operationsOf, type Race } from '../../checkers/atomicity/experiment.ts';
+import { inOrder } from '../../checkers/atomicity/orders.ts';
+import { EXPERIMENTER, FIRST_TRIAL, LAST_TRIAL, type Scope } from '../../checkers/atomicity/trial.ts';
 import type { Plan } from '../../definition/plan.ts';
-import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
-import { sameValue } from '../../history/canonical.ts';
-import { Random } from '../../workloads/random.ts';
-import { Experimenter, REPEAT_AFTER_MILLIS } from './experimenter.ts';
-import type { Profile } from './profile.ts';
-import { Reduction } from './reduction.ts';
-import { interruptionsOf, racesOf } from './schedules.ts';
+import { findPollers } from './background.ts';
+import { Experimenter } from './experimenter.ts';
+import { limitsOf } from './limits.ts';
+import { findJobs, observe } from './observe.ts';
+import { MAX_OCCURRENCES, type Pair, type PairResult, type RaceOptions, racePair } from './pair-races.ts';
+import { Pairs, requestOf, usageWritesOf } from './pairs.ts';
+import { pointOf } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
+import { IDLE_MILLIS, REPAIR_MILLIS, STEP_MILLIS, TICK_MILLIS } from './timing.ts';
 
-/** Time for the work that `setup` has caused. */
-const AFTER_SETUP_MILLIS = 1_100;
-/** Background work with a longer period may go unnoticed. It is not paused, but it rarely hits a repetition too. */
-const IDLE_MILLIS = 2_100;
-const PROGRESS_STEPS = 5;
-
-const requestOf = (operation: string, caller: number): ExperimentRequest => ({ operation, caller, instance: caller });
+const PAIRS_PER_LINE = 10;
 
 /**
- * Performs the experiments of a plan or, if it lists none, all that its seed gives. Simulated and live runs share this code.
+ * Performs the experiments of a plan or, if it lists none, all that the operations give. Simulated and live runs share this.
  *
- * @throws ServiceError if the test is invalid, or data cannot be saved or restored
+ * @throws ServiceError if the test is invalid, or data cannot be saved or restored; Stopped if the run was interrupted
  */
 export async function runExperiments(service: ServiceUnderTest, plan: Plan): Promise<void> {
-  const { test, environment, waiter } = service;
-  const names = Object.keys(test.workload.operations);
-  const baseline = { ...(await watchIdle(service)), isCase: plan.experiments !== undefined };
-  environment.record(EXPERIMENTER, 'info', BASELINE, baseline);
-  const experimenter = new Experimenter(service, new Specification(baseline, test.workload.atomic!));
+  const { test, environment, traffic } = service;
+  const all = Object.keys(test.workload.operations);
+  const { operations = all, isExhaustive = false } = test.overrides;
+  const scope: Scope = {
+    operations,
+    omitted: all.filter((name) => !operations.includes(name)),
+    hasInterruptions: plan.preset !== 'none',
+    isCase: plan.experiments !== undefined,
+  };
+  environment.record(EXPERIMENTER, 'info', FIRST_TRIAL, scope);
+  // The work that `setup` has caused belongs to the saved data.
+  await traffic.runFreely(TICK_MILLIS, 2 * STEP_MILLIS);
+  await service.save();
+  await findPollers(service, IDLE_MILLIS);
 
   environment.progress('running each operation alone');
-  const requests = names.flatMap((name) => [requestOf(name, 0), requestOf(name, 1)]);
-  for (const request of requests) await experimenter.observe(request);
-  await waiter.sleep(REPEAT_AFTER_MILLIS);
-  for (const request of requests) await experimenter.observe(request);
-  const usable = new Set(names);
-  for (const request of requests) if (!(await experimenter.stabilize([request]))) usable.delete(request.operation);
-
-  // A case needs this too, since it shows which tables are read.
-  const drawn = await drawExperiments(experimenter, [...usable], new Random(`${test.name}/${plan.seed}/schedules`));
-  const experiments = selectExperiments(plan, drawn);
-  const performer = baseline.isCase ? experimenter : new Reduction(experimenter);
-  for (const [i, experiment] of experiments.entries()) {
-    if (i % Math.max(50, Math.ceil(experiments.length / PROGRESS_STEPS)) === 0)
-      environment.progress(`experiment ${i + 1} of ${experiments.length}`);
-    await performer.perform(experiment);
-  }
-  const profiles = requests.map((request) => experimenter.profileOf(request)!);
-  // Later races may have shown more of it.
-  await experimenter.overtakeLateWork();
-  const picksHost = profiles.some((profile) => profile.picksHost);
-  // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
-  for (const name of usable) {
-    await experimenter.observe(requestOf(name, 0));
-    await experimenter.stabilize([requestOf(name, 0)]);
-  }
-  const { sequential, areAllSequential } = experimenter.queuedPairs;
-  const queued =
-    sequential.length === 0
-      ? []
-      : [
-          `the service handled one request at a time in ${sequential.join(', ')}; to race them, give it more threads or connections, or a "count" of 2 and use pick()`,
-        ];
-  // In Node, that takes a deliberate lock. Other servers often have a single thread by default.
-  const isUntested =
-    areAllSequential && Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
-  environment.record('nemesis', 'info', 'caveats', [
-    ...(isUntested ? [] : queued),
-    ...describeLimits(service, picksHost),
-    ...describeWorkers(baseline, experimenter),
-  ]);
-  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, [
-    ...(isUntested ? queued : []),
-    ...(await describeGaps(service, profiles)),
-  ]);
-}
-
-/** A fix usually changes the statements. The schedule of a case then proves little, so all of its operations are added. */
-function selectExperiments({ experiments, preset }: Plan, drawn: readonly Experiment[]): readonly Experiment[] {
-  if (experiments === undefined) return preset === 'none' ? drawn.filter(({ kind }) => kind === 'race') : drawn;
-  const outdated = experiments.filter((one) => !drawn.some((other) => sameValue(one, other))).map(nameExperiment);
-  return [...experiments, ...drawn.filter((one) => outdated.includes(nameExperiment(one)))];
-}
-
-/** Saves the data, and learns what the service does without requests. */
-async function watchIdle(service: ServiceUnderTest): Promise<Omit<Baseline, 'isCase'>> {
-  const { traffic, waiter } = service;
-  await waiter.sleep(AFTER_SETUP_MILLIS);
-  await traffic.exclusively(() => service.save());
-  const calls = await traffic.learnBackground(IDLE_MILLIS);
-  traffic.pause();
-  await traffic.drain();
-  await service.forgetReleased();
-  const changes = await service.restore();
-  traffic.resume();
-  return {
-    reads: service.resolve(calls.flatMap(({ reads }) => reads)),
-    writes: service.resolve(calls.flatMap(({ writes }) => writes)),
-    changed: tablesOf(changes),
-    nowMillis: Date.now(),
-  };
-}
-
-async function drawExperiments(
-  experimenter: Experimenter,
-  names: readonly string[],
-  random: Random,
-): Promise<readonly Experiment[]> {
-  const aloneOf = (request: ExperimentRequest): Profile => experimenter.profileOf(request)!;
-  // A refund does nothing alone, but it can race with the payment that enables it.
-  const profileOf = async (request: ExperimentRequest, partner: ExperimentRequest): Promise<Profile> => {
-    const mayBeEnabled = aloneOf(request).changed.length === 0 && aloneOf(partner).changed.length > 0;
-    return (mayBeEnabled ? await experimenter.observeAfter(partner, request) : undefined) ?? aloneOf(request);
-  };
-  const races: Experiment[] = [];
-  for (const [i, first] of names.entries())
-    for (const second of names.slice(i)) {
-      const [one, other] = [requestOf(first, 0), requestOf(second, 1)];
-      const profiles = [await profileOf(one, other), await profileOf(other, one)] as const;
-      races.push(...racesOf([one, other], profiles, random.stream(`${first} ${second}`)));
+  const experimenter = new Experimenter(service);
+  const usable = await observeAll(experimenter, operations);
+  const options = { isExhaustive, usageWrites: isExhaustive ? new Set<string>() : usageWritesOf(experimenter, usable) };
+  const pairs = new Pairs(experimenter, usable, options);
+  const isWanted = await performCase(experimenter, plan);
+  const results: (readonly [string, PairResult])[] = [];
+  const raceAll = async (noun: string, candidates: readonly Pair[]): Promise<void> => {
+    const wanted = candidates.filter((pair) => isWanted(asRace(pair)));
+    for (const [i, pair] of wanted.entries()) {
+      if (i % PAIRS_PER_LINE === 0) environment.progress(`racing ${noun}: pair ${i + 1} of ${wanted.length}`);
+      results.push([nameExperiment(asRace(pair)), await race(experimenter, pair, options)]);
     }
+  };
+  await raceAll('requests', pairs.ofRequests());
+  await findSlowPollers(service);
+  await raceAll('background work', await pairs.withJobs());
   // Interruptions come last, since a service may never recover from one.
-  return [...races, ...names.flatMap((name) => interruptionsOf(requestOf(name, 0), aloneOf(requestOf(name, 0))))];
+  const interruptions = scope.hasInterruptions ? interruptionsOf(service, usable, options).filter(isWanted) : [];
+  if (interruptions.length > 0) environment.progress('interrupting each operation');
+  for (const interruption of interruptions) await experimenter.perform(interruption);
+  // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
+  for (const order of usable.map((name) => inOrder(requestOf(name, 0)))) {
+    await experimenter.runOrder(order);
+    await experimenter.stabilize(order);
+  }
+  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(service, operations, results));
 }
 
-function describeLimits({ test, environment }: ServiceUnderTest, picksHost: boolean): readonly string[] {
-  return Object.entries(test.nodes).flatMap(([role, node]) => {
-    if (node.save !== undefined) return [];
-    if (node.isStore)
-      return [`the data of ${role} is not compared or restored; only that of postgres(), mariadb() and redis() is`];
-    if (hostsOf(test, role).some((host) => environment.calls.opaqueHosts.includes(host)))
-      return [`the protocol of ${role} is unknown, so its calls are not held and its data is not compared`];
-    if (node.count > 1 && !picksHost && !isDependency(node))
-      return [`no operation calls pick('${role}'), which would race its instances`];
-    return [];
+/** Runs each operation alone, and returns those whose outcome repeats. */
+async function observeAll(experimenter: Experimenter, operations: readonly string[]): Promise<readonly string[]> {
+  const { service, specification } = experimenter;
+  const requests = operations.flatMap((name) => [requestOf(name, 0), requestOf(name, 1)]);
+  const learn = async (request: (typeof requests)[number]): Promise<void> => {
+    const isFirst = service.profiles.of(request) === undefined;
+    await observe(experimenter, request);
+    const { jobs, hasDequeued } = service.profiles.of(request)!;
+    if ((isFirst && hasDequeued) || jobs.some((job) => !service.traffic.jobs.has(job))) await findJobs(service, request);
+  };
+  for (const request of requests) await learn(request);
+  const usable = new Set(operations);
+  for (const request of requests) {
+    // Times in whole seconds must differ between the two runs.
+    await service.waiter.sleep(specification.runsOf(inOrder(request))[0]!.startMillis + TICK_MILLIS - Date.now());
+    await learn(request);
+    if (!(await experimenter.stabilize(inOrder(request)))) usable.delete(request.operation);
+  }
+  return [...usable];
+}
+
+/**
+ * Performs the experiments that a plan lists, and returns a filter for all others. A fix usually changes the statements, so
+ * that the schedule of a case proves little. If it finds nothing, all experiments of its operations follow.
+ */
+async function performCase(experimenter: Experimenter, { experiments }: Plan): Promise<(other: Experiment) => boolean> {
+  if (experiments === undefined) return () => true;
+  for (const experiment of experiments) await experimenter.perform(experiment);
+  const keyOf = (experiment: Experiment): string => [experiment.kind, ...operationsOf(experiment)].join();
+  const wanted = experimenter.findings.length > 0 ? [] : experiments.map(keyOf);
+  return (other) => wanted.includes(keyOf(other));
+}
+
+/** A race may show that a request has a job which always ended before the reply. Its pair then starts again. */
+async function race(experimenter: Experimenter, pair: Pair, options: RaceOptions): Promise<PairResult> {
+  const { service } = experimenter;
+  for (;;) {
+    const result = await racePair(experimenter, pair, options);
+    if (result.detached === undefined) return result;
+    const known = service.traffic.jobs.size;
+    await findJobs(service, result.detached);
+    if (service.traffic.jobs.size === known) return result;
+  }
+}
+
+/** Work that has appeared without a known cause may be a poller with a long period. */
+async function findSlowPollers(service: ServiceUnderTest): Promise<void> {
+  const { traffic, environment, test } = service;
+  const { repairMillis } = test.workload.atomic!;
+  if (repairMillis === undefined && [...traffic.seen].every((job) => traffic.jobs.has(job))) return;
+  environment.progress('watching for slow pollers');
+  await findPollers(service, repairMillis ?? REPAIR_MILLIS);
+}
+
+/** Loses each write of each request, and the reply of each that is not undone with its connection. */
+function interruptionsOf(
+  { profiles }: ServiceUnderTest,
+  operations: readonly string[],
+  { isExhaustive, usageWrites }: RaceOptions,
+): readonly Interruption[] {
+  return operations.flatMap((operation) => {
+    const request = requestOf(operation, 0);
+    const { calls } = profiles.of(request)!;
+    const writes = calls.filter(({ kind }) => kind === 'write');
+    const commits = calls.filter((call) => call.kind === 'commit' && writes.some((one) => one.transaction === call.transaction));
+    return [...writes, ...commits]
+      .filter(({ occurrence }) => isExhaustive || occurrence < MAX_OCCURRENCES)
+      .flatMap((call) => {
+        const isDurable = (call.kind === 'commit' || call.transaction === undefined) && !usageWrites.has(call.name);
+        const losses = isDurable ? (['call', 'reply'] as const) : (['call'] as const);
+        return losses.map((loses): Interruption => ({ kind: 'interruption', actors: [request], at: pointOf(call), loses }));
+      });
   });
 }
 
-function describeWorkers({ reads }: Baseline, { lateWork: { operations } }: Experimenter): readonly string[] {
-  const work = [
-    ...(reads.length > 0 ? [`background work on ${[...new Set(reads)].sort().join(', ')}`] : []),
-    ...(operations.length > 0 ? [`work after the reply to ${operations.join(', ')}`] : []),
-  ];
-  return work.length === 0 ? [] : [`not tested for atomicity: ${work.join('; ')}`];
-}
-
-async function describeGaps(service: ServiceUnderTest, profiles: readonly Profile[]): Promise<readonly string[]> {
-  const { test, environment } = service;
-  const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
-  const transactional = profiles.flatMap(({ calls }) => calls.filter(({ transaction }) => transaction !== undefined));
-  return [
-    ...stores
-      .filter((host) => service.hasOneSession(host) && transactional.some(({ to }) => to === host))
-      .map(
-        (host) =>
-          `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``,
-      ),
-    ...stores
-      .filter((host) => environment.calls.opaqueHosts.includes(host))
-      .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),
-    ...(await service.newTables()).map(
-      (table) => `the table ${table} was created during the experiments; let "setup" create it`,
-    ),
-  ];
+function asRace(pair: Pair): Race {
+  return { kind: 'race', ...pair, steps: [] };
 }

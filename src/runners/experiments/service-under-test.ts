@@ -1,19 +1,23 @@
-import { inspect } from 'node:util';
-import type { ExperimentRequest, Reply, RowChange } from '../../checkers/atomicity/experiment.ts';
-import { describeError, isClientBug } from '../../definition/clients/client-errors.ts';
+import type { Request } from '../../checkers/atomicity/experiment.ts';
+import type { Reply, RowChange, Trial } from '../../checkers/atomicity/trial.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
-import type { Snapshot } from '../../definition/nodes/snapshot.ts';
-import { hostsOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { EXCHANGES } from '../../definition/clients/http/exchanges.ts';
+import type { Footprint, Snapshot } from '../../definition/nodes/snapshot.ts';
+import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
+import type { Call } from '../../history/call.ts';
 import { isPlainObject } from '../../history/canonical.ts';
+import type { Exchange } from '../../history/exchange.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { within } from '../../support/within.ts';
 import type { AtomicContext, AtomicOperations } from '../../workloads/workload.ts';
+import type { ActiveActor } from './active-actor.ts';
 import { type Environment, Waiter } from './environment.ts';
+import { type Profile, Profiles, usesData } from './profile.ts';
+import { describeFailure, describeResult, type Ending } from './reply.ts';
+import { STALL_MILLIS, STEP_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
 import { Traffic } from './traffic.ts';
 
-const MAX_REPLY_LENGTH = 240;
-/** For saving and restoring data. */
-const MIN_TIMEOUT_MILLIS = 120_000;
+const MAX_ERROR_LENGTH = 240;
 
 /** The nodes of a test after its `setup`: their operations, their traffic and their data. */
 export class ServiceUnderTest {
@@ -21,12 +25,17 @@ export class ServiceUnderTest {
   readonly environment: Environment;
   readonly waiter: Waiter;
   readonly traffic: Traffic;
+  readonly profiles: Profiles = new Profiles();
+  /** Gets each HTTP request that an operation sends. */
+  onExchange: ((exchange: Exchange) => void) | undefined = undefined;
   readonly #atomic: AtomicOperations;
   readonly #contract: ClientContract;
   readonly #setup: unknown;
   readonly #snapshots = new Map<string, Snapshot>();
   /** The process of each caller in the history. */
   readonly #processes = [0, 1];
+  readonly #listen = (exchange: unknown): void => this.onExchange?.(exchange as Exchange);
+  #running = 0;
 
   /** @param atomic the operations as the calling process has loaded them */
   constructor(test: ServiceTest, atomic: AtomicOperations, setup: unknown, environment: Environment) {
@@ -51,16 +60,13 @@ export class ServiceUnderTest {
   }
 
   /** Returns how the stores differ from their saved data, and undoes that. */
-  async restore(): Promise<readonly RowChange[]> {
+  async restore(): Promise<Pick<Trial, 'changes' | 'drawn'>> {
     this.traffic.hasWritten = false;
     const restoring = [...this.#snapshots].map(([host, snapshot]) =>
       this.#attempt(`restoring the data of ${host}`, () => snapshot.restore()),
     );
-    return (await Promise.all(restoring)).flat();
-  }
-
-  async forgetReleased(): Promise<void> {
-    for (const snapshot of this.#snapshots.values()) await snapshot.forgetReleased?.();
+    const changes = (await Promise.all(restoring)).flat();
+    return { changes, drawn: [...this.#snapshots.values()].flatMap((snapshot) => snapshot.takeDrawn?.() ?? []) };
   }
 
   /** Calls the workload's `reset`. */
@@ -68,7 +74,25 @@ export class ServiceUnderTest {
     const { reset } = this.#atomic;
     if (reset === undefined) return;
     const context = this.#contextOf({ caller: 0, instance: 0 }, new Set());
-    await this.#attempt('"reset"', async () => reset(context));
+    const { traffic } = this;
+    traffic.listener = {
+      claim(held) {
+        const isOwn = !traffic.pollers.has(traffic.jobOf(held.call));
+        if (isOwn) traffic.send(held, 'forward');
+        return isOwn;
+      },
+    };
+    let isDone = false;
+    const done = this.#attempt('"reset"', async () => reset(context)).finally(() => {
+      isDone = true;
+      this.waiter.notify();
+    });
+    // It may make the same call as a poller, or share a connection with one.
+    const unblock = async (): Promise<void> => {
+      while (!(await this.waiter.until(() => isDone, STALL_MILLIS))) await traffic.runFreely(STALL_MILLIS, STEP_MILLIS);
+    };
+    await Promise.all([done, unblock()]);
+    traffic.listener = undefined;
   }
 
   /** The effects since the last call, as new rows. */
@@ -97,20 +121,24 @@ export class ServiceUnderTest {
     ).flat();
   }
 
-  /** Names of tables in lower case, with the tables behind each view. */
-  resolve(tables: readonly string[]): readonly string[] {
-    const call = {
-      from: '',
-      to: '',
-      connection: 0,
-      name: '',
-      text: '',
-      kind: 'read',
-      reads: tables,
-      writes: [],
-    } as const;
-    const behind = [...this.#snapshots.values()].flatMap((snapshot) => snapshot.footprintOf?.(call).reads ?? []);
-    return [...new Set([...tables.map((name) => name.toLowerCase()), ...behind])];
+  /** What an actor has done in one trial. */
+  profileOfRun(active: ActiveActor): Profile {
+    const { tailMillis, hasEffects, jobs, jobDelayMillis, needsJobs, hasDequeued } = active;
+    const calls = active.calls
+      .filter(({ call }) => usesData(call) || call.kind === 'commit' || this.#footprintOf(call).runsCode)
+      .map(({ call, occurrence, reply }) => ({ ...call, ...this.#footprintOf(call), occurrence, reply }));
+    const durationMillis = active.activeMillis - active.startMillis;
+    const picksHost = active.avoided.size > 0;
+    return { calls, durationMillis, tailMillis, hasEffects, jobs, jobDelayMillis, needsJobs, hasDequeued, picksHost };
+  }
+
+  /** Another service counts as one table. */
+  #footprintOf(call: Call): Footprint {
+    const { to, kind } = call;
+    const isStore = this.test.nodes[roleOf(this.test, to)]!.isStore === true;
+    if (!isStore) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
+    const [reads, writes] = [call.reads, call.writes].map((tables) => tables.map((table) => table.toLowerCase()));
+    return this.#snapshots.get(to)?.footprintOf?.(call) ?? { reads: reads!, writes: writes!, runsCode: false };
   }
 
   /** @throws ServiceError if an operation has used an unknown role */
@@ -118,28 +146,26 @@ export class ServiceUnderTest {
     this.#contract.assertValid();
   }
 
-  /**
-   * Performs and records a request. It never throws.
-   *
-   * @param avoided receives the hosts that `pick` passes over
-   */
-  async perform(request: ExperimentRequest, avoided: Set<string>): Promise<Reply> {
+  /** Performs and records a request. It never throws. */
+  async perform(request: Request, { avoided, exchanges }: ActiveActor): Promise<Reply> {
     const { operation, caller } = request;
     const process = this.#processes[caller]!;
-    const call = async (): Promise<unknown> => this.#atomic.operations[operation]!(this.#contextOf(request, avoided));
+    const call = async (): Promise<Ending> =>
+      describeResult(await this.#atomic.operations[operation]!(this.#contextOf(request, avoided)), exchanges);
     this.environment.record(process, 'invoke', operation, null);
-    const [outcome, whole] = await within(
-      this.test.timeoutMillis,
-      call().then(describeResult).catch(describeFailure),
-    ).catch((): Outcome => ['timeout', 'timeout']);
-    const text = clipped(whole, MAX_REPLY_LENGTH);
-    const type = outcome === 'ok' ? 'ok' : outcome === 'refused' ? 'fail' : 'info';
-    this.environment.record(process, type, operation, null, type === 'ok' ? {} : { error: text });
+    if (this.#running++ === 0) EXCHANGES.subscribe(this.#listen);
+    const ending = await within(this.test.timeoutMillis, call().catch(describeFailure)).catch(
+      (): Ending => ({ outcome: 'timeout', body: 'timeout' }),
+    );
+    if (--this.#running === 0) EXCHANGES.unsubscribe(this.#listen);
+    const type = ending.outcome === 'ok' ? 'ok' : ending.outcome === 'refused' ? 'fail' : 'info';
+    const fields = type === 'ok' ? {} : { error: clipped(String(ending.body), MAX_ERROR_LENGTH) };
+    this.environment.record(process, type, operation, null, fields);
     if (type === 'info') this.#processes[caller] = process + this.#processes.length;
-    return { ...request, outcome, text };
+    return { ...request, ...ending, methods: exchanges.flatMap(({ method }) => method ?? []) };
   }
 
-  #contextOf({ caller, instance }: Omit<ExperimentRequest, 'operation'>, avoided: Set<string>): AtomicContext {
+  #contextOf({ caller, instance }: Omit<Request, 'operation'>, avoided: Set<string>): AtomicContext {
     const { setup, pick, hosts } = this.#contract.context(caller, this.#setup, (names) => {
       const picked = names[instance % names.length]!;
       for (const name of names) if (name !== picked) avoided.add(name);
@@ -150,27 +176,9 @@ export class ServiceUnderTest {
 
   async #attempt<T>(what: string, action: () => Promise<T>): Promise<T> {
     try {
-      return await within(Math.max(MIN_TIMEOUT_MILLIS, this.test.timeoutMillis), action());
+      return await within(Math.max(STORE_TIMEOUT_MILLIS, this.test.timeoutMillis), action());
     } catch (error) {
       throw this.#contract.invalid(`${what} failed: ${textOf(error)}`);
     }
   }
-}
-
-type Outcome = readonly [Reply['outcome'], string];
-
-/** `fetch` does not throw for a status of failure. */
-async function describeResult(result: unknown): Promise<Outcome> {
-  if (Object.prototype.toString.call(result) !== '[object Response]')
-    return ['ok', result === undefined ? '' : inspect(result, { breakLength: Infinity, compact: true, depth: 1 })];
-  const { status } = result as Response;
-  return [status < 400 ? 'ok' : status < 500 ? 'refused' : 'error', `${status} ${await (result as Response).text()}`];
-}
-
-function describeFailure(error: unknown): Outcome {
-  const { name, status = 500 } = Object(error) as { name?: string; status?: number };
-  return [
-    name === 'Refused' || status < 500 ? 'refused' : 'error',
-    isClientBug(error) ? describeError(error) : textOf(error),
-  ];
 }

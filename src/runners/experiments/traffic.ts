@@ -1,116 +1,125 @@
-import type { HeldCall } from '../../definition/calls/interceptor.ts';
+import type { HeldCall, UnsentReply } from '../../definition/calls/interceptor.ts';
 import type { Call, CallReply } from '../../history/call.ts';
 import type { Environment, Waiter } from './environment.ts';
+import { usesData } from './profile.ts';
+import { TICK_MILLIS } from './timing.ts';
 
-/** A client may close its connection within a transaction, which no call shows. */
-const MAX_DRAIN_MILLIS = 500;
+/** A job that is ready to run: its first call is being held. */
+export interface ReadyJob {
+  /** See `Job.job`. */
+  readonly job: string;
+  readonly held: HeldCall;
+  readonly sinceMillis: number;
+  /** That of the request which has caused it, if any. */
+  caller?: number;
+}
+
+/** A job that runs without any request. */
+interface Poller {
+  /** An upper bound of the time between its rounds. */
+  readonly periodMillis: number;
+  /** The most rounds that have been ready at once. */
+  copies: number;
+}
+
+/** The trial in progress. */
+export interface Listener {
+  /** Returns whether one of its actors has sent the call, and is now responsible for it. */
+  claim(held: HeldCall): boolean;
+  onReady?(job: ReadyJob): void;
+  /** A worker waits for its queue, or updates the records of that queue. Such calls are never held. */
+  onQueueCall?(call: Call): void;
+}
 
 /**
- * Receives all calls, and separates background work from requests. A call is background work if its role also sends it while
- * no request runs. Such calls are held during an experiment, so that no poller changes the data by the luck of its timing.
+ * Receives all calls. A call that belongs to no actor of a trial is the first of a job, and is held until a trial runs that
+ * job. So background work never changes the data by the luck of its timing.
  */
 export class Traffic {
-  /** Gets the calls that are not background work. Without it, they pass. */
-  onCall: ((held: HeldCall) => void) | undefined = undefined;
+  listener: Listener | undefined = undefined;
+  /** In the order of their arrival. */
+  readonly ready: ReadyJob[] = [];
+  /** The names of the known jobs, including pollers. Their first calls are recognized even while a request runs. */
+  readonly jobs: Set<string> = new Set();
+  readonly pollers: Map<string, Poller> = new Map();
+  /** The names of all jobs that have ever been ready. */
+  readonly seen: Set<string> = new Set();
   /** Set by each call that may change data. */
   hasWritten = false;
+  readonly #environment: Environment;
   readonly #waiter: Waiter;
   readonly #roleOf: (host: string) => string;
-  readonly #background = new Set<string>();
-  /** Those of its calls that requests need too. */
-  readonly #shared = new Set<string>();
-  #paused: HeldCall[] | undefined;
+  #isFree = true;
+  #callMillis = 0;
   readonly #unanswered = new Set<Call>();
-  /** The connections whose transactions hold locks. */
+  /** The connections whose transactions have used data, and so may hold locks. */
   readonly #locking = new Set<number>();
+  /** The latest BEGIN of each connection. Its sender is known only from the call that follows it. */
+  readonly #begins = new Map<number, Call>();
 
-  constructor({ calls }: Environment, waiter: Waiter, roleOf: (host: string) => string) {
+  constructor(environment: Environment, waiter: Waiter, roleOf: (host: string) => string) {
+    this.#environment = environment;
     this.#waiter = waiter;
     this.#roleOf = roleOf;
-    calls.intercept((held) => {
+    environment.calls.intercept((held) => {
       this.#receive(held);
       waiter.notify();
     });
   }
 
-  /** The calls of background work that are being held. */
-  get paused(): readonly Call[] {
-    return this.#paused?.map(({ call }) => call) ?? [];
+  /** The name of a job that begins with a call. */
+  jobOf({ from, name }: Call): string {
+    return `${this.#roleOf(from)}: ${name}`;
   }
 
-  /** Performs an action between the transactions of the service, which could otherwise deadlock with it. */
-  async exclusively(action: () => Promise<void>): Promise<void> {
-    this.pause();
-    this.onCall = (held) => {
-      if (held.call.kind === 'begin' || held.call.transaction === undefined) this.#paused!.push(held);
-      else this.send(held, 'forward');
-    };
-    await this.drain();
-    await action();
-    this.onCall = undefined;
-    this.resume();
+  /** Removes a job from the ready ones. The caller must send its first call. */
+  take(job: ReadyJob): HeldCall {
+    this.ready.splice(this.ready.indexOf(job), 1);
+    return job.held;
   }
 
-  /** Watches the idle service, and returns the calls of its background work. */
-  async learnBackground(millis: number): Promise<readonly Call[]> {
-    const calls: Call[] = [];
-    this.onCall = (held) => {
-      calls.push(held.call);
-      this.send(held, 'forward');
-    };
+  /** The BEGIN of a call's transaction, if nobody has asked for it before. */
+  takeBegin({ connection, transaction }: Call): Call | undefined {
+    const begin = this.#begins.get(connection);
+    this.#begins.delete(connection);
+    return begin?.transaction === transaction ? begin : undefined;
+  }
+
+  /** Lets all calls pass for some time, and then until a pause of `quietMillis`, so that no job is cut in two. */
+  async runFreely(millis: number, quietMillis: number): Promise<void> {
+    this.#isFree = true;
+    for (const { held } of this.ready.splice(0)) this.send(held, 'forward');
     await this.#waiter.sleep(millis);
-    this.onCall = undefined;
-    for (const call of calls) this.#background.add(this.#keyOf(call));
-    return calls;
+    const isQuiet = (): boolean => this.#unanswered.size === 0 && this.#environment.nowMillis() - this.#callMillis >= quietMillis;
+    for (let waited = 0; waited < TICK_MILLIS && !isQuiet(); waited += quietMillis) await this.#waiter.sleep(quietMillis);
+    this.#isFree = false;
+    await this.drain();
   }
 
-  /** Whether the service also sends such a call when it is idle. */
-  isRoutine(call: Call): boolean {
-    return this.#background.has(this.#keyOf(call));
-  }
-
-  /** Whether both background work and requests send such a call. */
-  isShared(call: Call): boolean {
-    return this.#shared.has(this.#keyOf(call));
-  }
-
-  /** Stops or resumes to treat such calls as background work. */
-  share(call: Call, isShared: boolean): void {
-    this.#shared[isShared ? 'add' : 'delete'](this.#keyOf(call));
-  }
-
-  pause(): void {
-    this.#paused ??= [];
-  }
-
-  resume(): void {
-    const paused = this.#paused ?? [];
-    this.#paused = undefined;
-    for (const held of paused) this.send(held, 'forward');
-  }
-
-  /** Waits until each write has its reply, and each transaction with locks has ended. */
+  /** Waits until each call has its reply, and each transaction with locks has ended. No call shows if its client has left. */
   async drain(): Promise<void> {
-    if (await this.#waiter.until(() => this.#unanswered.size + this.#locking.size === 0, MAX_DRAIN_MILLIS)) return;
+    if (await this.#waiter.until(() => this.#unanswered.size + this.#locking.size === 0, TICK_MILLIS)) return;
     this.#unanswered.clear();
     this.#locking.clear();
   }
 
   /** Calls a method of a held call. */
-  send(held: HeldCall, method: 'forward' | 'loseReply' | 'lose', onEnd?: (reply: CallReply | undefined) => void): void {
+  send(
+    held: HeldCall,
+    method: 'forward' | 'loseReply' | 'lose',
+    onEnd?: (reply: CallReply | undefined, unsent?: UnsentReply) => void,
+  ): void {
     const { call } = held;
     const { kind, connection, transaction, locks } = call;
-    const end = (reply?: CallReply): void => {
-      this.#unanswered.delete(call);
+    const end = (reply?: CallReply, unsent?: UnsentReply): void => {
+      if (this.#unanswered.delete(call)) this.#callMillis = this.#environment.nowMillis();
       const isOpen = method === 'forward' && reply !== undefined && transaction !== undefined;
       if (!isOpen || kind === 'commit' || kind === 'rollback') this.#locking.delete(connection);
-      onEnd?.(reply);
+      onEnd?.(reply, unsent);
       this.#waiter.notify();
     };
-    if (kind === 'write' || kind === 'commit') {
-      this.hasWritten = true;
-      this.#unanswered.add(call);
-    }
+    if (usesData(call) || kind === 'commit') this.#unanswered.add(call);
+    if (kind === 'write' || kind === 'commit') this.hasWritten = true;
     if (transaction !== undefined && (kind === 'write' || locks)) this.#locking.add(connection);
     if (method !== 'lose') return held[method](end);
     held.lose();
@@ -119,15 +128,21 @@ export class Traffic {
 
   #receive(held: HeldCall): void {
     const { call } = held;
-    const key = this.#keyOf(call);
-    const isBackground =
-      (call.kind === 'read' || call.kind === 'write') && this.#background.has(key) && !this.#shared.has(key);
-    if (!isBackground && this.onCall !== undefined && call.kind !== 'wait') this.onCall(held);
-    else if (isBackground && this.#paused !== undefined && !this.#locking.has(call.connection)) this.#paused.push(held);
-    else this.send(held, 'forward');
+    if (this.#isFree) return this.send(held, 'forward');
+    if (call.kind === 'begin') this.#begins.set(call.connection, call);
+    else if (call.kind === 'wait' || call.queue !== undefined) this.listener?.onQueueCall?.(call);
+    else if (this.listener?.claim(held)) return;
+    else if (usesData(call) && !this.#locking.has(call.connection)) return this.#hold(held);
+    this.send(held, 'forward');
   }
 
-  #keyOf({ from, name }: Call): string {
-    return `${this.#roleOf(from)} ${name}`;
+  #hold(held: HeldCall): void {
+    const job = this.jobOf(held.call);
+    const ready = { job, held, sinceMillis: this.#environment.nowMillis() };
+    this.ready.push(ready);
+    this.seen.add(job);
+    const poller = this.pollers.get(job);
+    if (poller === undefined) this.listener?.onReady?.(ready);
+    else poller.copies = Math.max(poller.copies, this.ready.filter((one) => one.job === job).length);
   }
 }

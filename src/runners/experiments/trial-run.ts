@@ -1,325 +1,178 @@
-import type {
-  Experiment,
-  ExperimentRequest,
-  Interruption,
-  Race,
-  RowChange,
-  SerialOrder,
-  Trial,
-  TrialCall,
+// One execution of an experiment. It begins and ends with the saved data.
+import { isConflict } from '../../checkers/atomicity/exceptions.ts';
+import {
+  type Actor,
+  actorsOf,
+  type Experiment,
+  type Interruption,
+  isJob,
+  isRequest,
+  type Race,
+  type Request,
 } from '../../checkers/atomicity/experiment.ts';
-import type { HeldCall } from '../../definition/calls/interceptor.ts';
-import type { Call } from '../../history/call.ts';
-import { type ActiveRequest, countCalls, isWaiting, type LoggedCall, sendersOf } from './attribution.ts';
-import { isSamePoint, type Profile, profileOf } from './profile.ts';
+import type { Trial, TrialCall } from '../../checkers/atomicity/trial.ts';
+import type { ActiveActor } from './active-actor.ts';
+import { awaitPollers, runWaitingJobs } from './background.ts';
+import type { Profile } from './profile.ts';
+import { type Pace, Scheduler } from './scheduler.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
+import { STEP_MILLIS } from './timing.ts';
 
-/** A call without a reply for this long may be waiting for a lock, so its store is asked. */
-const POLL_MILLIS = 15;
-/** Time for calls and replies that are already on their way. */
-const IN_FLIGHT_MILLIS = 3;
-/** Time for two statements to reach their store, and to read. */
-const OVERLAP_MILLIS = 25;
-/** A request that takes this much longer than three times its usual duration waits for something, such as a mutex. */
-const SLACK_MILLIS = 250;
-/** Longer than PostgreSQL takes to detect a deadlock. */
-const DEADLOCK_MILLIS = 1_500;
-/** The silence after which the work of an unknown operation counts as finished. */
-const UNKNOWN_TAIL_MILLIS = 500;
-const MAX_TAIL_MILLIS = 5_000;
 /** A pool may hand out the broken connection once more. */
 const MAX_ATTEMPTS = 3;
-const RETRY_MILLIS = 25;
 
-export interface TrialResult {
+export interface TrialResult extends Pick<Performed, 'detached'> {
   /** With all its calls. */
   readonly trial: Trial;
-  readonly requests: readonly ActiveRequest[];
-  /** That of its last request. */
-  readonly profile: Profile;
-  /** The background calls that were released, since the requests made no progress. */
-  readonly released: readonly Call[];
-  readonly durationMillis: number;
-  /** Set if a request has waited for the other one without a call, and so inside of the service. */
-  readonly queuedUntilMillis: number | undefined;
+  /** The behaviour of each of its actors. */
+  readonly profiles: readonly Profile[];
+  /** See `Scheduler.wasQueued`. */
+  readonly wasQueued: boolean;
 }
 
-/** One execution of an experiment. It begins and ends with the saved data. */
-export class TrialRun {
-  readonly #service: ServiceUnderTest;
-  readonly #profileOf: (request: ExperimentRequest) => Profile | undefined;
-  /** In the order of their start. */
-  readonly #requests: ActiveRequest[] = [];
-  /** In the order of execution. */
-  readonly #log = new Set<LoggedCall>();
-  readonly #effects: RowChange[] = [];
-  #released: readonly Call[] = [];
-  #deferred: { readonly name: string; readonly calls: HeldCall[] } | undefined;
-  #activeMillis = 0;
-  #isSerial = true;
-  #queuedUntilMillis: number | undefined;
+interface Performed {
+  /** The actors of the experiment, in its order. */
+  readonly listed: readonly ActiveActor[];
+  readonly isDisturbed: boolean;
+  /** A request that has succeeded although one of its calls was held. That call belongs to a job. */
+  readonly detached?: Request | undefined;
+}
 
-  constructor(service: ServiceUnderTest, profiles: (request: ExperimentRequest) => Profile | undefined) {
-    this.#service = service;
-    this.#profileOf = profiles;
+export async function runTrial(service: ServiceUnderTest, experiment: Experiment, pace: Pace): Promise<TrialResult> {
+  const scheduler = await beginTrial(service, actorsOf(experiment), pace);
+  const { listed, isDisturbed, detached } = await perform(service, scheduler, experiment);
+  const { changes, drawn } = await endTrial(service, scheduler);
+  const actors = [...new Set([...listed, ...scheduler.router.actors])];
+  const calls = [...scheduler.router.log]
+    .filter(({ owner }) => actors.includes(owner))
+    .map(({ call, owner, isGuessed, reply, fate }): TrialCall => ({
+      ...call,
+      actor: actors.indexOf(owner),
+      ...(isGuessed && { isGuessed }),
+      ...(reply && { reply }),
+      ...(fate && { fate }),
+    }));
+  const profiles = actors.map((active) => service.profileOfRun(active));
+  const queries = profiles.flatMap((profile) => profile.calls).filter(({ inserts }) => !inserts);
+  const endMillis = Date.now();
+  const trial: Trial = {
+    experiment,
+    actors: actors.map(({ actor, reply, hasWritten }) => (isJob(actor) ? { ...actor, hasWritten } : reply!)),
+    changes,
+    drawn,
+    startMillis: Math.floor(endMillis - (service.environment.nowMillis() - scheduler.startMillis)),
+    endMillis,
+    isDisturbed,
+    reads: [...new Set(queries.flatMap(({ reads }) => reads))],
+    unlockedRows: calls.flatMap(({ skipsLocked, reply }) => (skipsLocked ? [reply?.checksum ?? 0] : [])),
+    calls,
+    exchanges: actors.map(({ exchanges }) => exchanges),
+  };
+  return { trial, profiles, detached, wasQueued: scheduler.wasQueued };
+}
+
+/** Brings the service into its saved state, with all background work held. */
+export async function beginTrial(service: ServiceUnderTest, actors: readonly Actor[], pace: Pace): Promise<Scheduler> {
+  const { traffic } = service;
+  await runWaitingJobs(service);
+  await service.reset();
+  await awaitPollers(service, actors.filter(isRequest));
+  await traffic.drain();
+  if (traffic.hasWritten) await service.restore();
+  const scheduler = new Scheduler(service, pace);
+  traffic.listener = scheduler.router;
+  service.onExchange = (exchange) => {
+    const requests = scheduler.router.byActivity.filter(({ actor, isRunning }) => isRequest(actor) && isRunning);
+    requests[0]?.exchanges.push(exchange);
+  };
+  return scheduler;
+}
+
+/** Returns the changes of a trial, and undoes them. */
+export async function endTrial(service: ServiceUnderTest, scheduler: Scheduler): Promise<Pick<Trial, 'changes' | 'drawn'>> {
+  await service.traffic.drain();
+  service.traffic.listener = undefined;
+  const { changes, drawn } = await service.restore();
+  const effects = [...scheduler.effects, ...service.takeEffects()];
+  service.assertValid();
+  if (scheduler.router.actors.some(({ reply }) => reply?.outcome === 'error')) await service.environment.awaitReady();
+  return { changes: [...changes, ...effects], drawn };
+}
+
+async function perform(service: ServiceUnderTest, scheduler: Scheduler, experiment: Experiment): Promise<Performed> {
+  const performed =
+    experiment.kind === 'serial'
+      ? { listed: await runInOrder(service, scheduler, experiment.actors), isDisturbed: false }
+      : experiment.kind === 'race'
+        ? await race(service, scheduler, experiment)
+        : await interrupt(service, scheduler, experiment);
+  await scheduler.runCausedJobs();
+  if (experiment.repairMillis === undefined) return performed;
+  await service.traffic.runFreely(experiment.repairMillis, STEP_MILLIS);
+  // A conflict asks the client to try again later, for example when a lease has ended.
+  if (experiment.kind === 'interruption' && isConflict(performed.listed.at(-1)!.reply!)) {
+    await runInOrder(service, scheduler, experiment.actors);
+    await scheduler.runCausedJobs();
   }
+  return performed;
+}
 
-  async run(experiment: Experiment): Promise<TrialResult> {
-    const service = this.#service;
-    const { traffic } = service;
-    await service.reset();
-    traffic.pause();
-    await traffic.drain();
-    if (traffic.hasWritten) await service.restore();
-    service.takeEffects();
-    traffic.onCall = (held) =>
-      held.call.name === this.#deferred?.name ? this.#deferred.calls.push(held) : this.#admit(held);
-    if (experiment.kind === 'serial') await this.#runInOrder(experiment);
-    else if (experiment.kind === 'race') await this.#race(experiment);
-    else await this.#interrupt(experiment);
-    traffic.pause();
-    await traffic.drain();
-    traffic.onCall = undefined;
-    const changes = [...(await service.restore()), ...this.#effects, ...service.takeEffects()];
-    traffic.resume();
-    service.assertValid();
-    if (this.#requests.some(({ reply }) => reply!.outcome === 'error')) await service.environment.awaitReady();
-    return this.#resultOf(experiment, changes);
+async function runInOrder(service: ServiceUnderTest, scheduler: Scheduler, actors: readonly Actor[]): Promise<readonly ActiveActor[]> {
+  const all: ActiveActor[] = [];
+  for (const actor of actors) {
+    all.push(await scheduler.run(actor));
+    await scheduler.finish();
+    if (all.at(-1)!.reply?.outcome === 'error') await service.environment.awaitReady();
   }
+  return all;
+}
 
-  async #runInOrder({ requests, gapsMillis, defers }: SerialOrder): Promise<void> {
-    if (defers !== undefined) return this.#overtake(requests, defers);
-    for (const [i, request] of requests.entries()) {
-      if (gapsMillis?.[i]) this.#service.traffic.resume();
-      const active = this.#start(request);
-      await this.#finish();
-      if (active.reply!.outcome === 'error') await this.#service.environment.awaitReady();
-      if (gapsMillis?.[i]) await this.#service.waiter.sleep(gapsMillis[i]);
+async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, actors, steps }: Race): Promise<Performed> {
+  const earlier = await runInOrder(service, scheduler, before);
+  const pair = steps.length > 0 ? [] : actors.filter(isRequest).map((request) => scheduler.startRequest(request));
+  let isDisturbed = pair.length === 2;
+  for (const { actor, until, holdsReply } of steps) {
+    const stop = until && { at: until, fate: holdsReply ? ('reply-held' as const) : ('held' as const) };
+    const started = pair[actor];
+    if (started === undefined) {
+      const overlaps = pair[1 - actor]?.hasEnded === false;
+      pair[actor] = await scheduler.run(actors[actor]!, stop);
+      isDisturbed = overlaps && (isRequest(actors[actor]!) || pair[actor].calls.length > 0);
+    } else {
+      started.stop = stop;
+      started.release?.();
+      await scheduler.awaitStop(started);
     }
   }
+  const detached = pair.find((active) => active?.reply?.outcome === 'ok' && active.openCall?.fate === 'held');
+  if (steps.at(-1)?.until !== undefined) await releaseTogether(service, pair);
+  await scheduler.finish();
+  for (const [i, actor] of actors.entries()) pair[i] ??= (await runInOrder(service, scheduler, [actor]))[0]!;
+  return { listed: [...earlier, ...pair], isDisturbed: isDisturbed && !detached, detached: detached?.actor as Request | undefined };
+}
 
-  async #overtake(requests: readonly ExperimentRequest[], name: string): Promise<void> {
-    const calls: HeldCall[] = [];
-    this.#deferred = { name, calls };
-    for (const request of requests) {
-      const active = this.#start(request);
-      // The request itself may need such a call. Its own is then the latest.
-      while (!(await this.#service.waiter.until(() => active.reply !== undefined, this.#slowMillis(active))))
-        if (calls.length > 0) this.#admit(calls.pop()!);
-        else this.#resumeIfStalled();
-      await this.#finish();
-    }
-    this.#deferred = undefined;
-    for (const held of calls) {
-      this.#admit(held);
-      await this.#finish();
-    }
-  }
+/** Two statements that commit by themselves would rarely overlap, so their store lets neither end before both have begun. */
+async function releaseTogether(service: ServiceUnderTest, pair: readonly ActiveActor[]): Promise<void> {
+  const held = pair.filter(({ release }) => release !== undefined);
+  const [one, other] = held.map(({ openCall }) => openCall?.call.to);
+  const resume = one !== undefined && one === other ? await service.stallWrites(one) : undefined;
+  for (const active of held) active.release?.();
+  if (resume === undefined) return;
+  await service.waiter.sleep(2 * STEP_MILLIS);
+  await resume();
+}
 
-  async #race({ requests, steps }: Race): Promise<void> {
-    const activeOf = (request: ExperimentRequest): ActiveRequest =>
-      this.#requests.find((active) => active.request === request) ?? this.#start(request);
-    for (const { request, until, holdsReply } of steps) {
-      const active = activeOf(requests[request]!);
-      active.stop = until && { at: until, fate: holdsReply ? 'reply-held' : 'held' };
-      active.release?.();
-      await this.#awaitStop(active);
-    }
-    const resume = await this.#prepareOverlap();
-    for (const active of requests.map(activeOf)) {
-      active.stop = undefined;
-      active.release?.();
-    }
-    if (resume) await this.#service.waiter.sleep(OVERLAP_MILLIS).then(resume);
-    await this.#finish();
+async function interrupt(service: ServiceUnderTest, scheduler: Scheduler, { actors, at, loses }: Interruption): Promise<Performed> {
+  const fate = loses === 'call' ? 'lost' : 'reply-lost';
+  const attempts: ActiveActor[] = [];
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    attempts.push(await scheduler.run(actors[0]!, attempt === 1 ? { at, fate } : undefined));
+    await scheduler.finish();
+    await service.waiter.sleep(2 * attempt * STEP_MILLIS);
+    await service.environment.awaitReady();
+    const { outcome } = attempts.at(-1)!.reply!;
+    // Some services answer with a status of 400 to any exception.
+    if (outcome !== 'error' && !(outcome === 'refused' && attempt === 1)) break;
   }
-
-  /** Two statements that commit by themselves would rarely overlap, so their store lets neither end before both have begun. */
-  async #prepareOverlap(): Promise<(() => Promise<unknown>) | undefined> {
-    const [one, other] = this.#requests.flatMap(({ calls, release }) => {
-      const call = release && calls.findLast(({ fate }) => fate === 'held')?.call;
-      return call?.kind === 'write' && call.transaction === undefined ? [call.to] : [];
-    });
-    return one !== undefined && one === other ? this.#service.stallWrites(one) : undefined;
-  }
-
-  async #interrupt({ requests: [request], at, loses, gapMillis }: Interruption): Promise<void> {
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-      const active = this.#start(request!);
-      if (attempt === 1) active.stop = { at, fate: loses === 'call' ? 'lost' : 'reply-lost' };
-      await this.#finish();
-      await this.#service.waiter.sleep(attempt * RETRY_MILLIS);
-      await this.#service.environment.awaitReady();
-      const { outcome } = active.reply!;
-      // Some services answer with a status of 400 to any exception.
-      if (outcome !== 'error' && !(outcome === 'refused' && attempt === 1)) break;
-    }
-    if (gapMillis === undefined) return;
-    this.#service.traffic.resume();
-    await this.#service.waiter.sleep(gapMillis);
-  }
-
-  #start(request: ExperimentRequest): ActiveRequest {
-    const expected = this.#profileOf(request)?.calls.map(({ name }) => name) ?? [];
-    const active: ActiveRequest = { request, expected, avoided: new Set(), calls: [], startMillis: this.#touch() };
-    if (this.#requests.some(({ reply }) => reply === undefined)) this.#isSerial = false;
-    this.#requests.push(active);
-    void this.#service.perform(request, active.avoided).then((reply) => {
-      this.#collectEffects();
-      Object.assign(active, { reply, endMillis: this.#touch() });
-      return this.#service.waiter.notify();
-    });
-    return active;
-  }
-
-  /** Waits until a request is held, has ended, or cannot continue without the other one. */
-  async #awaitStop(active: ActiveRequest): Promise<void> {
-    const { waiter } = this.#service;
-    const isAlone = this.#requests.every((other) => other === active || (other.reply !== undefined && !other.release));
-    const deadline = this.#now() + this.#slowMillis(active);
-    while (!(await waiter.until(() => (active.reply ?? active.release) !== undefined, POLL_MILLIS))) {
-      const slow = active.calls.find(({ hasEnded, atMillis }) => !hasEnded && this.#now() - atMillis >= POLL_MILLIS);
-      if (isAlone) this.#resumeIfStalled();
-      else if (this.#now() >= deadline || (slow && (await this.#service.hasLockWait(slow.call.to)))) {
-        if (slow?.hasEnded === false) slow.fate ??= 'blocked';
-        else if (this.#now() - (active.calls.at(-1)?.atMillis ?? active.startMillis) > SLACK_MILLIS / 2)
-          this.#queuedUntilMillis ??= this.#now();
-        return;
-      }
-    }
-    // If a request answers although its call is held, the trial is a serial one with late work.
-    const tailMillis = this.#tailMillis(active);
-    if (tailMillis > 0)
-      await waiter.until(() => active.reply !== undefined && active.release !== undefined, tailMillis);
-    else if (active.reply === undefined) await waiter.sleep(IN_FLIGHT_MILLIS);
-  }
-
-  /** Waits for all replies, and for the work that follows them. */
-  async #finish(): Promise<void> {
-    const { waiter } = this.#service;
-    while (!(await waiter.until(() => this.#requests.every(({ reply }) => reply !== undefined), SLACK_MILLIS / 4)))
-      this.#resumeIfStalled();
-    const silenceMillis = Math.max(IN_FLIGHT_MILLIS, ...this.#requests.map((active) => this.#tailMillis(active)));
-    const deadline = this.#now() + MAX_TAIL_MILLIS;
-    do {
-      await waiter.sleep(Math.min(POLL_MILLIS, silenceMillis));
-      this.#collectEffects();
-      await waiter.until(() => !this.#requests.some(isWaiting), deadline - this.#now());
-    } while (this.#now() < Math.min(deadline, this.#activeMillis + silenceMillis - 1));
-  }
-
-  /** A request may need a connection, a lock or a result of the background work. */
-  #resumeIfStalled(): void {
-    const { traffic } = this.#service;
-    const millis = Math.max(
-      ...this.#requests.map((active) => (isWaiting(active) ? DEADLOCK_MILLIS : this.#slowMillis(active))),
-    );
-    if (traffic.paused.length === 0 || this.#now() - this.#activeMillis < millis) return;
-    this.#released = traffic.paused;
-    traffic.resume();
-  }
-
-  #admit(held: HeldCall): void {
-    const { call } = held;
-    const { traffic } = this.#service;
-    const [owner, other] = sendersOf(call, this.#requests) as [ActiveRequest, ActiveRequest?];
-    const occurrence = countCalls(owner, call.name);
-    const logged: LoggedCall = {
-      call,
-      owner,
-      occurrence,
-      isGuessed: other !== undefined,
-      atMillis: this.#now(),
-      hasEnded: false,
-    };
-    const send = (method: 'forward' | 'loseReply' | 'lose'): void => {
-      this.#log.add(logged);
-      traffic.send(held, method, (reply) => {
-        // A worker that makes the same calls as a request is not doing its late work.
-        const outlastsReply = owner.reply?.outcome === 'ok' && !traffic.isShared(call);
-        Object.assign(logged, { reply, hasEnded: true, outlastsReply });
-        if (logged.fate === 'blocked' && this.#log.delete(logged)) this.#log.add(logged);
-        if (!traffic.isRoutine(call) && call.kind !== 'other') this.#touch();
-      });
-    };
-    owner.calls.push(logged);
-    const { stop } = owner;
-    if (stop === undefined || !isSamePoint(stop.at, { name: call.name, occurrence })) return send('forward');
-    logged.fate = stop.fate;
-    if (stop.fate === 'lost' || stop.fate === 'reply-lost') {
-      this.#isSerial = false;
-      return send(stop.fate === 'lost' ? 'lose' : 'loseReply');
-    }
-    const release = stop.fate === 'held' ? () => send('forward') : held.holdReply();
-    owner.release = () => {
-      owner.release = undefined;
-      this.#touch();
-      release();
-    };
-    if (stop.fate === 'reply-held') send('forward');
-  }
-
-  #resultOf(experiment: Experiment, changes: readonly RowChange[]): TrialResult {
-    const resolve = (tables: readonly string[]): readonly string[] => this.#service.resolve(tables);
-    const position = ({ request }: ActiveRequest): number => experiment.requests.indexOf(request);
-    const requests = this.#requests.toSorted((a, b) => position(a) - position(b));
-    const log = [...this.#log];
-    // The BEGIN of background work looks like any other.
-    const used = new Set(
-      log.map(({ call }) =>
-        call.kind === 'read' || call.kind === 'write' || call.locks ? call.transaction : undefined,
-      ),
-    );
-    const calls = log
-      .filter(({ call }) => call.transaction === undefined || used.has(call.transaction))
-      .map(({ call, owner, isGuessed, reply, fate }): TrialCall => ({
-        ...{ ...call, request: requests.indexOf(owner) },
-        ...(isGuessed && { isGuessed }),
-        ...(reply && { reply }),
-        ...(fate && { fate }),
-      }));
-    const tables = {
-      reads: resolve(calls.flatMap(({ reads }) => reads)),
-      writes: resolve(calls.flatMap(({ writes }) => writes)),
-    };
-    const observed = { changed: changes.map(({ table }) => table), activeMillis: this.#activeMillis };
-    return {
-      trial: {
-        experiment,
-        replies: requests.map(({ reply }) => reply!),
-        changes,
-        isSerial: this.#isSerial,
-        ...tables,
-        calls,
-      },
-      requests,
-      profile: profileOf(requests.at(-1)!, observed, resolve),
-      released: this.#released,
-      queuedUntilMillis: this.#queuedUntilMillis,
-      durationMillis: this.#now() - this.#requests[0]!.startMillis,
-    };
-  }
-
-  #collectEffects(): void {
-    const effects = this.#service.takeEffects();
-    this.#effects.push(...effects);
-    if (effects.length > 0) this.#touch();
-  }
-
-  #slowMillis({ request }: ActiveRequest): number {
-    return 3 * (this.#profileOf(request)?.durationMillis ?? 0) + SLACK_MILLIS;
-  }
-
-  #tailMillis({ request }: ActiveRequest): number {
-    const millis = this.#profileOf(request)?.tailMillis;
-    return millis === undefined ? UNKNOWN_TAIL_MILLIS : millis > 0 ? 1.5 * millis + POLL_MILLIS : 0;
-  }
-
-  #touch(): number {
-    return (this.#activeMillis = this.#now());
-  }
-
-  #now(): number {
-    return this.#service.environment.nowMillis();
-  }
+  return { listed: attempts, isDisturbed: attempts[0]!.calls.some((call) => call.fate === fate) };
 }

@@ -51,10 +51,13 @@ export class PreparedTest {
   readonly #deployment: Deployment;
   readonly #test: ServiceTest;
   readonly #system: System;
+  readonly #isStopped: () => boolean;
   readonly #migrated = memoized(() => migrate(this.#deployment));
   readonly #surveyed = memoized(() => surveyStart(this.#deployment, this.#migrated()));
 
-  constructor(deployment: Deployment) {
+  /** @param isStopped whether the user has interrupted the run */
+  constructor(deployment: Deployment, isStopped: () => boolean) {
+    this.#isStopped = isStopped;
     this.#deployment = deployment;
     this.#test = deployment.test;
     this.#system = serviceSystem(deployment.test);
@@ -98,12 +101,13 @@ export class PreparedTest {
           plan,
           calls,
           onProgress,
+          isStopped: this.#isStopped,
           sharedModules: this.#deployment.sharedModules,
         });
       });
       this.#noteWiring(simulation, cluster);
     });
-    return { ...run, output: this.#deployment.output.lines };
+    return { ...run, output: this.#deployment.output.lines, ...(this.#isStopped() && { ending: { type: 'stopped' } }) };
   }
 
   #runClients(plan: Plan, options: RunOptions): RunOutput {

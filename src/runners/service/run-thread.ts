@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOptions, RunOutput } from '../../definition/run.ts';
@@ -10,9 +11,12 @@ import { reportSlowStep } from '../../support/slow-steps.ts';
 import type { Survey } from './preparation/survey.ts';
 import {
   type PlainRun,
+  PROGRESS,
   REPLIES,
   type RunReply,
   type RunRequest,
+  STOP,
+  SUPERVISED,
   type ThreadData,
   type ThreadMessage,
 } from './thread-protocol.ts';
@@ -23,6 +27,12 @@ const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
 const NO_PROGRESS =
   'the run makes no progress: it is in an endless loop, is blocked, or has run out of memory. ' +
   'If it only needs more time, raise CAPCHECK_MAX_STEP_SECONDS.';
+const POLL_MILLIS = 50;
+/** The time that an interrupted thread has to finish its trial. */
+const GRACE_MILLIS = 10_000;
+
+/** Work that yields before each blocking wait, with the number of messages received so far. */
+type Waits<Result> = Generator<number, Result, void>;
 
 /**
  * A thread that runs the plans of one test file, while the caller blocks. Services need a thread of their own: their
@@ -32,7 +42,7 @@ const NO_PROGRESS =
 export class RunThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
-  readonly #counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
+  readonly #counters = new Int32Array(new SharedArrayBuffer((STOP + 1) * Int32Array.BYTES_PER_ELEMENT));
   readonly #startMillis = performance.now();
   #isAlive = true;
   #hasRun = false;
@@ -53,10 +63,35 @@ export class RunThread {
   }
 
   /** @throws InvalidTestError for an invalid test; Error if the run failed or made no progress */
-  simulate(
+  simulate(plan: Plan, options: RunOptions): RunOutput {
+    return complete(this.#simulate(plan, options));
+  }
+
+  /** Like `simulate`, but lets the event loop run, so that a signal can end the experiments and keep their results. */
+  async simulateUntil(signal: AbortSignal, plan: Plan, options: RunOptions): Promise<RunOutput> {
+    const waits = this.#simulate(plan, options);
+    const read = (index: number): number => Atomics.load(this.#counters, index);
+    let abortedMillis = 0;
+    for (let wait = waits.next(); ; wait = waits.next()) {
+      if (wait.done) return wait.value;
+      // A thread without any progress is left to the watchdog.
+      for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS; ) {
+        const progress = read(PROGRESS);
+        await sleep(POLL_MILLIS);
+        idleMillis = read(PROGRESS) === progress && read(SUPERVISED) === 0 ? idleMillis + POLL_MILLIS : 0;
+        if (!signal.aborted) continue;
+        Atomics.store(this.#counters, STOP, 1);
+        if ((abortedMillis += POLL_MILLIS) < GRACE_MILLIS) continue;
+        this.#terminate();
+        return { history: new History([]), ending: { type: 'stopped' } };
+      }
+    }
+  }
+
+  *#simulate(
     plan: Plan,
     { log, trace, keepsOutput, deviable, breakpoint, interrupt, onProgress }: RunOptions,
-  ): RunOutput {
+  ): Waits<RunOutput> {
     const options = {
       ...(trace && { trace }),
       ...(keepsOutput && { keepsOutput }),
@@ -64,29 +99,29 @@ export class RunThread {
       ...(breakpoint && { breakpoint }),
       ...(interrupt && { interrupt }),
     };
-    const { operations, ...run } = this.#ask(
+    const { operations, ...run } = (yield* this.#ask(
       { plan, options, isLogged: log !== undefined },
       log,
       onProgress,
-    ) as PlainRun;
+    )) as PlainRun;
     this.#hasRun = true;
     return { ...run, history: new History(operations) };
   }
 
   /** Measures how the services start. @throws as `simulate` */
   survey(): Survey {
-    return this.#ask({ options: {}, isLogged: false }) as Survey;
+    return complete(this.#ask({ options: {}, isLogged: false })) as Survey;
   }
 
-  #ask(request: RunRequest, log?: EventLog, onProgress?: RunOptions['onProgress']): PlainRun | Survey {
-    const reply = this.#exchange(request, onProgress);
+  *#ask(request: RunRequest, log?: EventLog, onProgress?: RunOptions['onProgress']): Waits<PlainRun | Survey> {
+    const reply = yield* this.#exchange(request, onProgress);
     for (const entry of reply.log) log?.entries.push(entry);
     if ('error' in reply)
       throw reply.isInvalidTest ? new ErrorWithLogs(reply.error, reply.output) : new Error(reply.error);
     return reply.result;
   }
 
-  #exchange(request: RunRequest, onProgress: RunOptions['onProgress']): RunReply {
+  *#exchange(request: RunRequest, onProgress: RunOptions['onProgress']): Waits<RunReply> {
     const before = Atomics.load(this.#counters, REPLIES);
     this.#port.postMessage(request, []);
     let step: string | undefined = 'preparing the nodes';
@@ -95,6 +130,7 @@ export class RunThread {
       if (step !== undefined && !this.#hasRun) reportSlowStep(step, performance.now() - this.#startMillis);
     };
     for (let received = before; ; received++) {
+      yield received;
       // A debugger may stop the thread for any time.
       if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
       else if (!waitForReply(this.#counters, received, onWait)) this.#abandon(NO_PROGRESS);
@@ -107,8 +143,16 @@ export class RunThread {
   }
 
   #abandon(reason: string): never {
-    this.#isAlive = false;
-    void this.#worker.terminate();
+    this.#terminate();
     throw new Error(reason);
   }
+
+  #terminate(): void {
+    this.#isAlive = false;
+    void this.#worker.terminate();
+  }
+}
+
+function complete<Result>(waits: Waits<Result>): Result {
+  for (let wait = waits.next(); ; wait = waits.next()) if (wait.done) return wait.value;
 }

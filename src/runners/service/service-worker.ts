@@ -15,6 +15,7 @@ import {
   REPLIES,
   type RunReply,
   type RunRequest,
+  STOP,
   SUPERVISED,
   type ThreadData,
   type ThreadMessage,
@@ -38,7 +39,7 @@ const isOfTest = (error: unknown): boolean => error instanceof ServiceError || e
 
 async function prepare(): Promise<{ deployment: Deployment; test: PreparedTest }> {
   const deployment = await deploy(origin, { onEvent, onStep: (step) => post({ step }) });
-  return { deployment, test: new PreparedTest(deployment) };
+  return { deployment, test: new PreparedTest(deployment, () => Atomics.load(counters, STOP) === 1) };
 }
 
 function post(message: ThreadMessage): void {

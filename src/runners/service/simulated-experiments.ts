@@ -10,6 +10,7 @@ import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { Environment } from '../experiments/environment.ts';
+import { Stopped } from '../experiments/experimenter.ts';
 import { runExperiments } from '../experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../experiments/service-under-test.ts';
 import { runSetup } from '../run-setup.ts';
@@ -24,6 +25,7 @@ interface Options {
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly calls: CallSource;
   readonly onProgress: RunOptions['onProgress'];
+  readonly isStopped: () => boolean;
 }
 
 /**
@@ -35,7 +37,7 @@ interface Options {
 export function simulateExperiments(
   simulation: Simulation,
   cluster: Cluster,
-  { test, plan, sharedModules, calls, onProgress }: Options,
+  { test, plan, sharedModules, calls, onProgress, isStopped }: Options,
 ): void {
   const { kernel, recorder } = simulation;
   let seen = 0;
@@ -47,6 +49,7 @@ export function simulateExperiments(
     const environment: Environment = {
       calls,
       enter,
+      isStopped,
       nowMillis: () => kernel.nowMicros / MICROS_PER_MILLI,
       record: (...entry) => outside(() => void recorder.record(...entry)),
       takeEffects: () =>
@@ -70,5 +73,5 @@ export function simulateExperiments(
   };
   recorder.record('nemesis', 'info', 'topology', plan.topology);
   const outcome = runTask(simulation, perform);
-  if (outcome.status === 'rejected') throw outcome.reason;
+  if (outcome.status === 'rejected' && !(outcome.reason instanceof Stopped)) throw outcome.reason;
 }

@@ -11,7 +11,7 @@ import type { Survey } from './preparation/survey.ts';
 export interface ThreadData {
   readonly origin: TestOrigin;
   readonly port: MessagePort;
-  /** Three numbers in shared memory, at `REPLIES`, `PROGRESS` and `SUPERVISED`. */
+  /** Four numbers in shared memory, at the following indices. */
   readonly counters: Int32Array;
 }
 
@@ -21,6 +21,8 @@ export const REPLIES = 0;
 export const PROGRESS = 1;
 /** Index of a flag that is set while the thread waits for the supervisor, which has its own watchdog. */
 export const SUPERVISED = 2;
+/** Index of a flag that asks the experiments of an atomicity test to end. */
+export const STOP = 3;
 
 /** Asks for a run or, without a plan, for the survey. */
 export interface RunRequest {

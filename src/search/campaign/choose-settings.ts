@@ -16,7 +16,7 @@ import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { ModuleError } from '../../support/module-error.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { parseName, UnknownNameError } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import { ScenarioFile } from '../plans/scenario-file.ts';
@@ -85,15 +85,23 @@ function selectExport(
   return [[selected.name], others];
 }
 
+const ATOMICITY_FLAGS: readonly string[] = ['only', 'exhaustive'];
+
 function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void {
   const { name, options, source, turns } = system;
   if (source?.options['live'] === true && !capabilitiesOf(system).isLive)
     throw new UsageError(`${name} has no live form: only tests of node(), command() and stores have one.`);
+  const atomic = ATOMICITY_FLAGS.find((flag) => source?.options[flag] !== undefined);
+  if (atomic !== undefined && !capabilitiesOf(system).runsExperiments)
+    throw new UsageError(`${flagOf(atomic)} applies to atomicity tests, not to ${name}.`);
+  const only = source?.options['only'];
+  if (only !== undefined)
+    for (const operation of String(only).split(',')) parseName('operation', operation, Object.keys(system.claim.operations));
   const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
   const [inapplicable] = Object.entries({ ...source?.options, ops, scenario }).filter(
-    ([flag, value]) => value !== undefined && flag !== 'live' && flag !== 'proxies',
+    ([flag, value]) => value !== undefined && !['live', 'proxies', ...ATOMICITY_FLAGS].includes(flag),
   );
   if (inapplicable !== undefined && capabilitiesOf(system).runsExperiments)
     throw new UsageError(

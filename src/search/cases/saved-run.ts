@@ -2,7 +2,8 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Interruption, type Race, TRIAL, type Trial } from '../../checkers/atomicity/experiment.ts';
+import type { Interruption, Race } from '../../checkers/atomicity/experiment.ts';
+import { TRIAL, type Trial } from '../../checkers/atomicity/trial.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
 import type { Plan } from '../../definition/plan.ts';

@@ -1,4 +1,4 @@
-import type { Row } from '../../checkers/atomicity/experiment.ts';
+import type { Row } from '../../checkers/atomicity/trial.ts';
 
 /** The connection with which a snapshot works. */
 export interface Session {

@@ -1,7 +1,7 @@
 // Saves and restores the rows of a running server. Checksums find the tables that have changed, since InnoDB fires no
 // triggers for cascading foreign keys.
 import { isUtf8 } from 'node:buffer';
-import type { Row } from '../../checkers/atomicity/experiment.ts';
+import type { Row } from '../../checkers/atomicity/trial.ts';
 import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { footprintsIn } from '../sql/footprint.ts';

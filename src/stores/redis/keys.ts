@@ -1,10 +1,10 @@
 // Saves and restores the keys of a running server, and presents them as rows.
 import { isUtf8 } from 'node:buffer';
-import type { Row, RowChange } from '../../checkers/atomicity/experiment.ts';
-import { roughDays } from '../../checkers/atomicity/values.ts';
+import type { Row, RowChange } from '../../checkers/atomicity/trial.ts';
 import { compareRows, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { patternOf } from './key-pattern.ts';
+import { bullmqQueuesIn, isQueueSetup, withoutBookkeeping } from './queues.ts';
 import { openSession, type Send } from './session.ts';
 import { streamCommands, type StreamEntry } from './stream-commands.ts';
 
@@ -12,6 +12,8 @@ import { streamCommands, type StreamEntry } from './stream-commands.ts';
 const SHORT_TTL_MILLIS = 5_000;
 /** A restored key outlasts the next experiment. */
 const MIN_RESTORED_TTL_MILLIS = 30_000;
+/** A smaller change of a saved key's lifetime cannot be told from the passing of time. */
+const TTL_TOLERANCE_MILLIS = 45_000;
 
 type Words = readonly string[];
 
@@ -104,19 +106,15 @@ export async function saveKeys(host: string, password: string | undefined): Prom
   };
   for (const database of await databases()) saved.set(database, lasting(await readAll(send, database)));
   return {
-    async forgetReleased() {
-      for (const [database, entries] of saved) {
-        const now = await readAll(send, database);
-        saved.set(database, new Map([...entries].filter(([key, { ttlMillis }]) => ttlMillis < 0 || now.has(key))));
-      }
-    },
     async restore() {
       const changes: RowChange[] = [];
       for (const database of await databases()) {
         const [old, now] = [saved.get(database) ?? new Map<string, Entry>(), await readAll(send, database)];
-        const keys = [...new Set([...old.keys(), ...now.keys()])].sort();
-        const kept = lasting(now);
-        changes.push(...keys.flatMap((key) => compareEntries(database, key, old.get(key), kept.get(key))));
+        const all = new Map([...old, ...now]);
+        const keys = [...all].flatMap(([key, { content }]) => (isQueueSetup(key, content) ? [] : [key])).sort();
+        const [kept, queues] = [lasting(now), bullmqQueuesIn(all)];
+        for (const key of keys)
+          changes.push(...withoutBookkeeping(key, compareEntries(database, key, old.get(key), kept.get(key)), queues));
         const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));
         // A client that is blocked on a stream must not see it deleted.
         if (commands.length > 0) await Promise.all([['MULTI'], ...commands, ['EXEC']].map((words) => send(...words)));
@@ -156,13 +154,18 @@ function compareEntries(
 ): readonly RowChange[] {
   if ((old ?? now) === undefined) return [];
   const place = { ...(database > 0 && { '(database)': database }), '(key)': decode(name) };
+  const expiryOf = ({ ttlMillis }: Entry): string | null => {
+    if (ttlMillis < 0) return null;
+    const isAsSaved = old !== undefined && old.ttlMillis >= 0 && Math.abs(ttlMillis - old.ttlMillis) < TTL_TOLERANCE_MILLIS;
+    return isAsSaved ? 'as saved' : new Date(Date.now() + ttlMillis).toISOString();
+  };
   const rowsOf = (entry: Entry | undefined): readonly Row[] =>
     entry === undefined
       ? []
       : (TYPES[entry.type] ?? OTHER_TYPE).rows(entry.content).map((row) => ({
           ...place,
           ...row,
-          '(days to live)': entry.ttlMillis < 0 ? null : roughDays(entry.ttlMillis),
+          '(expires)': expiryOf(entry),
         }));
   const { column } = TYPES[(now ?? old)!.type] ?? OTHER_TYPE;
   const changes = compareRows(

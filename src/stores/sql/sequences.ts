@@ -48,9 +48,20 @@ export class Sequences {
       if ((counter.next - first) / increment <= 0n) continue;
       const ends = [Number(first), Number(counter.next - increment)];
       this.drawn.push([Math.min(...ends), Math.max(...ends)]);
-      if (increment > 0n) counter.room = largest(counter.room, MIN_ROOM, ROOM_PER_DRAW * (counter.next - first));
+      if (increment < 0n) continue;
+      const isFirstUse = counter.room === 0n;
+      counter.room = largest(counter.room, MIN_ROOM, ROOM_PER_DRAW * (counter.next - first));
+      // A counter outside of the database, such as that of a fake, may also have begun at 1.
+      if (isFirstUse) await this.#advance(counter, MIN_ROOM);
     }
     await this.#separate();
+  }
+
+  async #advance(counter: Counter, distance: bigint): Promise<void> {
+    const { id, next, increment, max } = counter;
+    const target = next + ((distance + increment - 1n) / increment) * increment;
+    // The upper half of a narrow type is left to the service.
+    if (target <= max / 2n && (await this.#move(id, target))) counter.next = target;
   }
 
   async #separate(): Promise<void> {
@@ -59,14 +70,9 @@ export class Sequences {
       .sort((a, b) => Number(a.next - b.next || a.max - b.max));
     let below: Counter | undefined;
     for (const counter of used) {
-      const { id, next, increment, max } = counter;
-      if (below !== undefined && next < below.next + below.room) {
-        // With no slack, it would have to move again after each draw from the other.
-        const distance = below.next + below.room + below.room / 2n - next;
-        const target = next + ((distance + increment - 1n) / increment) * increment;
-        // The upper half of a narrow type is left to the service.
-        if (target <= max / 2n && (await this.#move(id, target))) counter.next = target;
-      }
+      // With no slack, it would have to move again after each draw from the other.
+      if (below !== undefined && counter.next < below.next + below.room)
+        await this.#advance(counter, below.next + below.room + below.room / 2n - counter.next);
       if (below === undefined || counter.next + counter.room > below.next + below.room) below = counter;
     }
   }

@@ -1,5 +1,7 @@
+import type { Exchange } from '../../../history/exchange.ts';
 import { Refused } from '../client-errors.ts';
 import { CookieJar } from './cookie-jar.ts';
+import { EXCHANGES } from './exchanges.ts';
 import { HttpError } from './http-error.ts';
 import { encodeBody, headerOf, type HttpHeaders, mergeHeaders, withoutHeaders } from './request-body.ts';
 
@@ -40,6 +42,9 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
   for (let redirects = 0; ; redirects++) {
     // The hosts of a test have no domain. Any other name is an outside service, which gets no cookies.
     const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
+    const isText = typeof body === 'string' || body instanceof URLSearchParams;
+    const exchange: Exchange = { method, url: url.href, ...(body !== null && { body: isText ? String(body) : '(binary)' }) };
+    EXCHANGES.publish(exchange);
     const response = await fetch(url, {
       method,
       headers: withCookies(headers, cookies.pairsFor(url)),
@@ -49,6 +54,7 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     cookies.store(url, response);
     const { status } = response;
     const text = await response.text();
+    exchange.response = { status, body: text };
     const reason = refusals?.[status];
     if (reason !== undefined) throw new Refused(reason);
     if (response.ok) return parseBody(text, response);

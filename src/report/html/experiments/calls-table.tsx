@@ -1,22 +1,23 @@
 import type { VNode } from 'preact';
-import type { Finding } from '../../../checkers/atomicity/analysis.ts';
-import type { TrialCall } from '../../../checkers/atomicity/experiment.ts';
+import type { Finding } from '../../../checkers/atomicity/findings.ts';
+import type { Trial, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
-import { ScrollTable } from '../document.tsx';
-import { FATES, letterOf, shortText, type Step, stepsOf } from './steps.ts';
+import { ScrollTable, ValueCell } from '../document.tsx';
+import { FATES, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, titleOf } from './steps.ts';
 
-/** The calls of a trial in the order of execution, with a column for each request or attempt. */
+/** The calls of a trial in the order of execution, with a column for each request, attempt or job. */
 export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
   const { trial, diagnosis } = finding;
-  const { experiment, replies, calls = [] } = trial;
+  const { calls = [], exchanges = [] } = trial;
+  const actors = shownActors(trial);
   const steps = stepsOf(finding);
-  const transactionsOf = (request: number, part: readonly Step[]): readonly number[] =>
+  const transactionsOf = (actor: number, part: readonly Step[]): readonly number[] =>
     part.flatMap((step) =>
-      step.request === request ? step.calls.flatMap(({ transaction }) => transaction ?? []) : [],
+      step.actor === actor ? step.calls.flatMap(({ transaction }) => transaction ?? []) : [],
     );
-  const isInTransaction = (request: number, at: number): boolean => {
-    const later = new Set(transactionsOf(request, steps.slice(at)));
-    return transactionsOf(request, steps.slice(0, at + 1)).some((transaction) => later.has(transaction));
+  const isInTransaction = (actor: number, at: number): boolean => {
+    const later = new Set(transactionsOf(actor, steps.slice(at)));
+    return transactionsOf(actor, steps.slice(0, at + 1)).some((transaction) => later.has(transaction));
   };
   const caption = [
     'The calls, in the order of execution.',
@@ -29,14 +30,11 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
     <ScrollTable caption={caption.join(' ')} class="calls">
       <thead>
         <tr>
-          {replies.map(({ operation }, request) => (
-            <th key={request} scope="col">
-              <b>
-                {letterOf(request)}: {operation}
-              </b>
-              {experiment.kind === 'interruption' && request > 0 && ', retried'}
+          {actors.map((actor) => (
+            <th key={actor} scope="col">
+<b>{titleOf(trial, actor)}</b>
               {calls
-                .filter((call) => call.request === request)
+                .filter((call) => call.actor === actor)
                 .slice(0, 1)
                 .map(({ from }) => ` on ${from}`)}
             </th>
@@ -44,11 +42,22 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
         </tr>
       </thead>
       <tbody>
+        <tr class="sent">
+          {actors.map((actor) => (
+            <td key={actor}>
+              {exchanges[actor]?.map(({ method, url, body }, i) => (
+                <div key={i}>
+                  <code>{[method, url].join(' ')}</code> {body !== undefined && <ValueCell text={body} />}
+                </div>
+              ))}
+            </td>
+          ))}
+        </tr>
         {steps.map((step, at) => (
           <tr key={at}>
-            {replies.map((_, request) => (
-              <td key={request} class={isInTransaction(request, at) ? 'transaction' : undefined}>
-                {step.request === request && <StepCell step={step} proof={diagnosis.calls} />}
+            {actors.map((actor) => (
+              <td key={actor} class={isInTransaction(actor, at) ? 'transaction' : undefined}>
+                {step.actor === actor && <StepCell step={step} proof={diagnosis.calls} />}
               </td>
             ))}
           </tr>
@@ -56,14 +65,32 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
       </tbody>
       <tfoot>
         <tr>
-          {replies.map(({ outcome, text }, request) => (
-            <td key={request}>
-              <b>{outcome}</b> <code>{text}</code>
+          {actors.map((actor) => (
+            <td key={actor}>
+              <Ending trial={trial} position={actor} />
             </td>
           ))}
         </tr>
       </tfoot>
     </ScrollTable>
+  );
+}
+
+/** The whole responses to a request or, if it did not use HTTP, the result of its operation. */
+function Ending({ trial, position }: { readonly trial: Trial; readonly position: number }): VNode | null {
+  const actor = trial.actors[position]!;
+  if (!('outcome' in actor)) return null;
+  const responses = trial.exchanges?.[position]?.flatMap(({ response }) => response ?? []) ?? [];
+  const texts = responses.map(({ status, body }) => `${status} ${body}`);
+  return (
+    <>
+      <b>{actor.outcome}</b>
+      {(texts.length > 0 ? texts : [JSON.stringify(actor.body)]).map((text, i) => (
+        <div key={i}>
+          <ValueCell text={text} />
+        </div>
+      ))}
+    </>
   );
 }
 
@@ -79,8 +106,7 @@ function StepCell({ step, proof }: { readonly step: Step; readonly proof: readon
 }
 
 function CallCell({ call, isProof }: { readonly call: TrialCall; readonly isProof: boolean }): VNode {
-  const { text, kind, to, reply, fate, source, isGuessed } = call;
-  const isEcho = kind !== 'read' && kind !== 'write' && [text.toUpperCase(), 'OK'].includes(reply?.text ?? '');
+  const { text, to, reply, fate, source, isGuessed } = call;
   return (
     <div class={isProof ? 'call proof' : 'call'}>
       {source !== undefined && (
@@ -90,12 +116,12 @@ function CallCell({ call, isProof }: { readonly call: TrialCall; readonly isProo
       )}
       {fate !== undefined && <span class="fate">{FATES[fate]}</span>}
       <code title={`to ${to}: ${text}`}>{shortText(call)}</code>
-      {reply !== undefined && !isEcho && (
+      {reply !== undefined && !isEcho(call) && (
         <code class={reply.isError ? 'reply bad' : 'reply quiet'} title={reply.text}>
           → {reply.text}
         </code>
       )}
-      {isGuessed && <span class="fate">either request may have sent this</span>}
+      {isGuessed && <span class="fate">{GUESSED}</span>}
     </div>
   );
 }

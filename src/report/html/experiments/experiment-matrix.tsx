@@ -1,11 +1,12 @@
 import type { VNode } from 'preact';
 import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
-import { operationsOf, type Trial } from '../../../checkers/atomicity/experiment.ts';
+import { operationsOf } from '../../../checkers/atomicity/experiment.ts';
+import type { Trial } from '../../../checkers/atomicity/trial.ts';
 import { ScrollTable } from '../document.tsx';
 
 /** The number of trials of each pair and of each interrupted operation, with links to the causes that they show. */
-export function ExperimentMatrix({ analysis: { trials, compared, causes } }: { readonly analysis: Analysis }): VNode {
-  const names = [...new Set(trials.flatMap(({ replies }) => replies.map(({ operation }) => operation)))];
+export function ExperimentMatrix({ analysis: { scope, compared, causes } }: { readonly analysis: Analysis }): VNode {
+  const names = scope.operations;
   const cellOf = (...operations: readonly string[]): VNode => {
     const isOwn = ({ trial }: { readonly trial: Trial }): boolean =>
       operationsOf(trial.experiment).join() === operations.toSorted().join();
@@ -23,7 +24,7 @@ export function ExperimentMatrix({ analysis: { trials, compared, causes } }: { r
     );
   };
   return (
-    <ScrollTable caption="The number of trials. Operations that share no data are not raced." class="heat matrix">
+    <ScrollTable caption="The number of trials, including those with jobs. Schedules that cannot change the outcome are skipped." class="heat matrix">
       <thead>
         <tr>
           {['operation', 'interrupted', ...names].map((name, i) => (

@@ -1,9 +1,9 @@
+import { inspect } from 'node:util';
 import type { VNode } from 'preact';
 import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
-import { ANOMALIES, FIXES } from '../../../checkers/atomicity/classify.ts';
-import { anomaliesOf } from '../../../checkers/atomicity/describe.ts';
-import { tablesOf } from '../../../checkers/atomicity/differences.ts';
-import { nameExperiment, operationsOf } from '../../../checkers/atomicity/experiment.ts';
+import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
+import { entriesFor } from '../../../checkers/atomicity/baseline.ts';
+import { adviceOn, anomaliesOf, headlineOf as headlineOfFinding, otherExperiments } from '../../../checkers/atomicity/describe.ts';
 import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
 import { causeFile } from '../../../search/cases/cause-file.ts';
 import { caseCommand } from '../../command-line.ts';
@@ -13,6 +13,7 @@ import type { CaseView } from '../case/case-view.ts';
 import type { FailureCase } from '../report-view.ts';
 import { CallsTable } from './calls-table.tsx';
 import { ExperimentMatrix } from './experiment-matrix.tsx';
+import { findingAsMarkdown } from './markdown.ts';
 import { RowsTable } from './rows-table.tsx';
 
 interface Props {
@@ -38,10 +39,9 @@ export function ExperimentsPage({ isAlone, ...props }: Props & { readonly isAlon
         </h1>
         {anomalies.length > 1 && (
           <ol>
-            {anomalies.map(({ cause, kind }, i) => (
-              <li key={cause}>
-                <a href={`#cause-${i + 1}`}>{cause}</a>{' '}
-                {kind !== 'not-atomic' && <span class="quiet">{words(kind)}</span>}
+            {analysis.causes.map(([finding], i) => (
+              <li key={i}>
+                <b>{finding!.harm}</b> <a href={`#cause-${i + 1}`}>{headlineOfFinding(finding!)}</a>
               </li>
             ))}
           </ol>
@@ -69,18 +69,10 @@ function Cause({
 }: Props & { readonly title: string; readonly position: number }): VNode {
   const findings = analysis.causes[position]!;
   const finding = findings[0]!;
-  const {
-    diagnosis: { kind },
-    trial,
-    differences,
-    repeats,
-    attempts,
-  } = finding;
-  const [, ...others] = new Set(findings.map((one) => nameExperiment(one.trial.experiment)));
-  const names = operationsOf(trial.experiment).map((name) => `'${name}'`);
-  const entries = tablesOf(differences).map(
-    (table) => `{ operations: [${names.join(', ')}], table: '${table}', reason: '…' }`,
-  );
+  const { diagnosis, repeats, attempts } = finding;
+  const { kind } = diagnosis;
+  const others = otherExperiments(findings);
+  const entries = entriesFor(findings).map((entry) => `${inspect(entry, { breakLength: Infinity, compact: true })},`);
   const id = `cause-${position + 1}`;
   return (
     <section aria-labelledby={id}>
@@ -101,9 +93,10 @@ function Cause({
       <RowsTable finding={finding} specification={analysis.specification} />
       <p class="quiet">
         It happened in {repeats} of {countOf(attempts, 'trial')} of this experiment
-        {others.length > 0 && `, and also in ${others.join(', ')}`}. If it is harmless, add{' '}
-        <code>{entries.join(', ')}</code> to <code>accept</code>.
+        {others.length > 0 && `, and also in ${others.join(', ')}`}. {adviceOn(finding).join(' ')}
       </p>
+      <Snippet title="As Markdown, for a bug report" text={findingAsMarkdown(finding, analysis.specification)} />
+      <Snippet title='If it is harmless: entries for "accept" (or run with --update-baseline)' text={entries.join('\n')} />
       <p class="reproduce">
         <span>Reproduce:</span>{' '}
         <code>
@@ -112,5 +105,16 @@ function Cause({
         </code>
       </p>
     </section>
+  );
+}
+
+function Snippet({ title, text }: { readonly title: string; readonly text: string }): VNode {
+  return (
+    <details class="snippet">
+      <summary>{title}</summary>
+      <p class="reproduce">
+        <code>{text}</code>
+      </p>
+    </details>
   );
 }

@@ -1,10 +1,12 @@
 import type { VNode } from 'preact';
-import type { Finding } from '../../../checkers/atomicity/analysis.ts';
-import { describeRow, valueText } from '../../../checkers/atomicity/describe.ts';
-import { type Difference, rowAfter } from '../../../checkers/atomicity/differences.ts';
-import type { Row, Trial } from '../../../checkers/atomicity/experiment.ts';
-import { ordersOf, type Specification } from '../../../checkers/atomicity/specification.ts';
-import type { State } from '../../../checkers/atomicity/state.ts';
+import { describeRow, nameOutcome, valueOf } from '../../../checkers/atomicity/describe.ts';
+import { type Difference, rowOf, unchanged } from '../../../checkers/atomicity/differences.ts';
+import { type Actor, actorsOf, isJob } from '../../../checkers/atomicity/experiment.ts';
+import type { Finding } from '../../../checkers/atomicity/findings.ts';
+import { ordersOf } from '../../../checkers/atomicity/orders.ts';
+import { isReplyTable, type MaskedRow, type Outcome } from '../../../checkers/atomicity/outcome.ts';
+import type { Specification } from '../../../checkers/atomicity/specification.ts';
+import { repliesOf, type Trial } from '../../../checkers/atomicity/trial.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable, ValueCell } from '../document.tsx';
@@ -12,28 +14,34 @@ import { letterOf } from './steps.ts';
 
 const MAX_LINES = 12;
 const MAX_NEW_ROWS = 6;
-/** Columns in which the states differ are shown in any case. */
+/** Columns in which the outcomes differ are shown in any case. */
 const MAX_COLUMNS = 5;
 
-/** The rows in which a trial differs, beside the same rows before it and after each serial order. */
-export function RowsTable({
-  finding,
-  specification,
-}: {
+interface Props {
   readonly finding: Finding;
   readonly specification: Specification;
-}): VNode {
+}
+
+/** What one outcome has in a line of the table. */
+interface Content {
+  /** Such as `2 new rows`, `deleted` or `409`. */
+  readonly summary: string;
+  readonly rows: readonly MaskedRow[];
+}
+
+/** The rows and replies in which a trial differs, beside the same ones before it and after each serial order. */
+export function RowsTable({ finding, specification }: Props): VNode {
   const { trial } = finding;
-  const serial = ordersOf(trial).map((order) => specification.outcomesOf(order)[0]![0]!);
-  const states = [trial, ...serial].map((one) => specification.stateOf(one, trial.experiment));
-  const lineOf = ({ table, identity }: Difference): string => identity ?? table;
-  const lines = groupBy(finding.differences, lineOf);
+  const serial = ordersOf(trial).flatMap((order) => (order.actors.length > 0 ? specification.runsOf(order).slice(-1) : []));
+  const outcomes = [trial, ...serial].map((one) => specification.outcomeOf(one));
+  const lineOf = (difference: Difference): string => rowOf(difference).identity ?? difference.table;
+  const lines = new Map([...groupBy(finding.differences, lineOf)].map(([line, [first]]) => [line, rowOf(first!)]));
   // Each serial order needs a line that rules it out.
-  for (const differences of serial.map((one) => specification.differences(trial, one)))
-    if (!differences.some((one) => lines.has(lineOf(one)))) lines.set(lineOf(differences[0]!), [differences[0]!]);
+  for (const { differences } of serial.map((one) => specification.compareWith(trial, one)))
+    if (differences[0] && !differences.some((one) => lines.has(lineOf(one)))) lines.set(lineOf(differences[0]), rowOf(differences[0]));
   const omitted = lines.size > MAX_LINES ? ` The history has ${lines.size - MAX_LINES} more.` : '';
   return (
-    <ScrollTable caption={`The rows that differ. Generated values have placeholders.${omitted}`} class="states">
+    <ScrollTable caption={`The rows and replies that differ. Generated values have placeholders.${omitted}`} class="states">
       <thead>
         <tr>
           <th scope="col">row</th>
@@ -49,60 +57,70 @@ export function RowsTable({
         </tr>
       </thead>
       <tbody>
-        {[...lines].slice(0, MAX_LINES).map(([line, differences]) => (
-          <Line key={line} differences={differences} states={states} />
+        {[...lines].slice(0, MAX_LINES).map(([line, row]) => (
+          <Line key={line} trial={trial} example={row} outcomes={outcomes} />
         ))}
       </tbody>
     </ScrollTable>
   );
 }
 
-function nameOrder({ experiment }: Trial, { replies }: Trial): string {
-  if (experiment.kind === 'interruption') return `after ${countOf(replies.length, 'undisturbed request')}`;
-  const letters = replies.map(({ caller, outcome }) => {
-    const letter = letterOf(experiment.requests.findIndex((request) => request.caller === caller));
-    return outcome === 'ok' ? letter : `${letter} (${outcome})`;
+function nameOrder(trial: Trial, run: Trial): string {
+  if (trial.experiment.kind === 'interruption') return `after ${countOf(repliesOf(run).length, 'undisturbed request')}`;
+  const keyOf = (actor: Actor): string => `${actor.caller} ${isJob(actor) ? actor.job : ''}`;
+  const keys = trial.actors.map(keyOf);
+  const letters = actorsOf(run.experiment).map((actor) => {
+    const position = keys.indexOf(keyOf(actor));
+    // Two rounds of one poller have the same key.
+    keys[position] = '';
+    return letterOf(position);
   });
   return `after ${letters.join(', then ')}${letters.length === 1 ? ' alone' : ''}`;
 }
 
-/** One old row, or all new rows of a table. */
-function Line({
-  differences,
-  states,
-}: {
-  readonly differences: readonly Difference[];
-  readonly states: readonly State[];
-}): VNode {
-  const { table, identity, key, actual } = differences[0]!;
-  const areIdsNamed = /<id \w+>/.test(valueText(actual));
-  const changes = states.map(({ rows, linked }) =>
-    (areIdsNamed ? linked : rows).filter((row) => row.change.table === table && row.identity === identity),
-  );
-  const { before } = changes.flat()[0]!.change;
-  const old = before === null ? [] : [before];
-  const cells = changes.map((own) => (own.length === 0 ? old : own.map(rowAfter).filter((row) => row !== null)));
-  const all = [...old, ...cells.flat()];
-  const valuesOf = (rows: readonly Row[], column: string): readonly string[] =>
-    rows.map((row) => valueText(row[column])).sort();
-  const isDifferent = (column: string): boolean => new Set(valuesOf(all, column)).size > 1;
-  const hasContext = before === null || cells.some(({ length }) => length === 0);
-  const columns = [...new Set(all.flatMap((row) => Object.keys(row)))]
-    .filter((column) => all.some((row) => row[column] !== null))
-    .filter((column, i) => isDifferent(column) || (hasContext && i < MAX_COLUMNS));
-  const cellOf = (rows: readonly Row[], isSerial: boolean): VNode => {
-    const hasSameCount = rows.length === cells[0]!.length;
-    const count = before === null ? countOf(rows.length, 'new row') : rows.length === 0 ? 'deleted' : 'present';
+function contentOf({ rows, replies }: Outcome, example: MaskedRow): Content {
+  const { identity, change } = example;
+  if (isReplyTable(change.table)) {
+    const [reply, row] = [...replies].findLast(([, one]) => one.identity === identity) ?? [];
+    return { summary: reply === undefined ? 'not sent' : nameOutcome(reply), rows: reply?.outcome === 'ok' ? [row!] : [] };
+  }
+  const own = rows.filter((row) => row.change.table === change.table && row.identity === identity);
+  if (identity === undefined) return { summary: countOf(own.length, 'new row'), rows: own };
+  const [row = unchanged(example)] = own;
+  return row.cells === null ? { summary: 'deleted', rows: [] } : { summary: 'present', rows: [row] };
+}
+
+interface LineProps {
+  readonly trial: Trial;
+  readonly example: MaskedRow;
+  /** That of the trial comes first. */
+  readonly outcomes: readonly Outcome[];
+}
+
+/** One reply, one old row, or all new rows of a table. */
+function Line({ trial, example, outcomes }: LineProps): VNode {
+  const { table, before, key } = example.change;
+  const old: Content = { summary: 'present', rows: before === null ? [] : [unchanged(example)] };
+  const contents = outcomes.map((outcome) => contentOf(outcome, example));
+  const actual = contents[0]!;
+  const all = [old, ...contents].flatMap(({ rows }) => rows);
+  const valuesOf = (rows: readonly MaskedRow[], column: string): readonly string[] => rows.map((row) => valueOf(row, column)).sort();
+  const hasSummary = contents.some(({ summary }) => summary !== old.summary);
+  const hasContext = hasSummary && !isReplyTable(table);
+  const columns = [...new Set(all.flatMap((row) => row.columns))]
+    .filter((column) => valuesOf(all, column).some((value) => value !== 'null'))
+    .filter((column, i) => new Set(valuesOf(all, column)).size > 1 || (hasContext && i < MAX_COLUMNS));
+  const cellOf = ({ summary, rows }: Content, isSerial: boolean): VNode => {
     const differs = (column: string): boolean =>
-      hasSameCount && valuesOf(rows, column).join() !== valuesOf(cells[0]!, column).join();
+      isSerial && summary === actual.summary && valuesOf(rows, column).join() !== valuesOf(actual.rows, column).join();
     return (
       <>
-        {hasContext && <span class={isSerial && !hasSameCount ? 'differs' : 'quiet'}>{count}</span>}
-        {rows.slice(0, MAX_NEW_ROWS).map((row, i) => (
+        {hasSummary && <span class={isSerial && summary !== actual.summary ? 'differs' : 'quiet'}>{summary}</span>}
+        {rows.slice(0, columns.length > 0 ? MAX_NEW_ROWS : 0).map((row, i) => (
           <div key={i} class="row">
             {columns.map((column) => (
-              <div key={column} class={isSerial && differs(column) ? 'differs' : undefined}>
-                <span class="quiet">{column}</span> <ValueCell text={valueText(row[column])} />
+              <div key={column} class={differs(column) ? 'differs' : undefined}>
+                <span class="quiet">{column}</span> <ValueCell text={valueOf(row, column)} />
               </div>
             ))}
           </div>
@@ -110,15 +128,17 @@ function Line({
       </>
     );
   };
+  const [reply] = [...outcomes[0]!.replies].findLast(([, one]) => one.identity === example.identity) ?? [];
   return (
     <tr>
       <th scope="row">
-        {table} {before !== null && <span class="quiet">{describeRow(before, key)}</span>}
+        {reply === undefined ? table : `reply to ${letterOf(trial.actors.indexOf(reply))}`}{' '}
+        {before !== null && <span class="quiet">{describeRow(unchanged(example), key)}</span>}
       </th>
       <td>{before === null ? '–' : cellOf(old, false)}</td>
-      {cells.map((rows, i) => (
+      {contents.map((content, i) => (
         <td key={i} class={i === 0 ? 'actual' : undefined}>
-          {cellOf(rows, i > 0)}
+          {cellOf(content, i > 0)}
         </td>
       ))}
     </tr>

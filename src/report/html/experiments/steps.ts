@@ -1,13 +1,14 @@
 // The calls of a trial, as pages and the console show them.
-import type { Finding } from '../../../checkers/atomicity/analysis.ts';
+import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import { mainDifferences } from '../../../checkers/atomicity/causes.ts';
-import { tablesOf } from '../../../checkers/atomicity/differences.ts';
-import type { TrialCall } from '../../../checkers/atomicity/experiment.ts';
+import { inData, tablesOf } from '../../../checkers/atomicity/differences.ts';
+import { nameActor } from '../../../checkers/atomicity/experiment.ts';
+import type { Trial, TrialCall } from '../../../checkers/atomicity/trial.ts';
 import { groupBy } from '../../../support/group-by.ts';
 
-/** One call that matters for a finding, or consecutive calls of a request that do not. */
+/** One call that matters for a finding, or consecutive calls of an actor that do not. */
 export interface Step {
-  readonly request: number;
+  readonly actor: number;
   readonly calls: readonly TrialCall[];
   readonly isRelevant: boolean;
 }
@@ -20,11 +21,41 @@ export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   'reply-lost': 'connection lost before this reply',
 };
 
+export const GUESSED = 'its sender is uncertain';
+
 const MAX_UNFOLDED_CALLS = 14;
 
-/** `A` for the first request of a trial. */
-export function letterOf(request: number): string {
-  return String.fromCodePoint(0x41 + request);
+/** `A` for the first actor of a trial. */
+export function letterOf(actor: number): string {
+  return String.fromCodePoint(0x41 + actor);
+}
+
+/** The positions of the actors that a report shows: all but the jobs that never appeared. */
+export function shownActors({ actors, calls = [] }: Trial): readonly number[] {
+  return actors.flatMap((one, i) => ('outcome' in one || calls.some(({ actor }) => actor === i) ? [i] : []));
+}
+
+/** Such as `B: job of pay`, or `B: pay, retried`. */
+export function titleOf({ actors, experiment }: Trial, position: number): string {
+  const actor = actors[position]!;
+  const isRetry = experiment.kind === 'interruption' && position > 0 && 'outcome' in actor;
+  return `${letterOf(position)}: ${nameActor(actor, actors)}${isRetry ? ', retried' : ''}`;
+}
+
+/** The relevant calls as lines of text, each with its actor, its reply and its source. */
+export function callLines(finding: Finding): readonly string[] {
+  return stepsOf(finding).flatMap(({ actor, calls, isRelevant }) =>
+    (isRelevant ? calls : []).map((call) => {
+      const remarks = [call.fate && FATES[call.fate], call.isGuessed && GUESSED, call.source].filter(Boolean);
+      const reply = call.reply && !isEcho(call) ? ` → ${call.reply.text}` : '';
+      return `${letterOf(actor)}  ${shortText(call)}${reply}${remarks.map((text) => ` (${text})`).join('')}`;
+    }),
+  );
+}
+
+/** Whether a reply only repeats its command, as that to COMMIT does. */
+export function isEcho({ kind, text, reply }: TrialCall): boolean {
+  return kind !== 'read' && kind !== 'write' && [text.toUpperCase(), 'OK'].includes(reply?.text ?? '');
 }
 
 /** The calls in the order of execution. */
@@ -34,8 +65,8 @@ export function stepsOf(finding: Finding): readonly Step[] {
   const steps: (Step & { readonly calls: TrialCall[] })[] = [];
   for (const call of calls) {
     const [last, isRelevant] = [steps.at(-1), relevant.has(call)];
-    if (!isRelevant && last?.isRelevant === false && last.request === call.request) last.calls.push(call);
-    else steps.push({ request: call.request, calls: [call], isRelevant });
+    if (!isRelevant && last?.isRelevant === false && last.actor === call.actor) last.calls.push(call);
+    else steps.push({ actor: call.actor, calls: [call], isRelevant });
   }
   return steps;
 }
@@ -47,17 +78,18 @@ function relevantCalls(finding: Finding): readonly TrialCall[] {
     diagnosis,
   } = finding;
   const differing = tablesOf(mainDifferences(finding)).map((table) => table.toLowerCase());
+  const isAboutReplies = inData(finding.differences).length === 0;
   const allWrites = calls.filter(({ kind }) => kind === 'write');
-  const writes = [...groupBy(allWrites, ({ request }) => request).values()].flatMap((own) => {
+  const writes = [...groupBy(allWrites, ({ actor }) => actor).values()].flatMap((own) => {
     const direct = own.filter((call) => call.writes.some((table) => differing.includes(table.toLowerCase())));
     return direct.length > 0 ? direct : own;
   });
-  const leadsToWrite = ({ kind, request, reads }: TrialCall, at: number): boolean =>
+  const leadsToWrite = ({ kind, actor, reads }: TrialCall, at: number): boolean =>
     kind === 'read' &&
-    writes.some((write) => write.request === request && calls.indexOf(write) > at) &&
+    (isAboutReplies || writes.some((write) => write.actor === actor && calls.indexOf(write) > at)) &&
     writes.some((write) => write.writes.some((table) => reads.includes(table)));
   const main = [
-    ...(diagnosis.calls.length > 0 ? diagnosis.calls : [...writes, ...calls.filter(leadsToWrite)]),
+    ...(diagnosis.calls.length > 1 ? diagnosis.calls : [...writes, ...calls.filter(leadsToWrite)]),
     ...calls.filter(({ fate, locks, reply }) => (fate ?? locks ?? reply?.isError) !== undefined),
   ];
   const isBoundary = ({ kind, transaction }: TrialCall): boolean =>

@@ -7,6 +7,8 @@ export const EXPERIMENTS = `
 .calls td { border-bottom: 0; }
 .calls td.transaction { border-left-color: var(--ok); }
 .calls tfoot td { border-top: 1px solid var(--strong-rule); padding-top: .4rem; }
+.calls .sent td { border-bottom: 1px solid var(--strong-rule); padding-block: .4rem; }
+.snippet code { white-space: pre-wrap; }
 .calls summary { padding: 0 .4rem; font-size: .8rem; color: var(--quiet); }
 .call { padding: .15rem .4rem; border: 1px solid transparent; border-radius: 4px; }
 .call > * { display: block; }

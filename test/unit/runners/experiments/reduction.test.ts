@@ -1,64 +1,76 @@
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Race } from '../../../../src/checkers/atomicity/experiment.ts';
-import { intersect, type Profile } from '../../../../src/runners/experiments/profile.ts';
-import { Reduction } from '../../../../src/runners/experiments/reduction.ts';
-import { racesOf } from '../../../../src/runners/experiments/schedules.ts';
-import { Random } from '../../../../src/workloads/random.ts';
-import { race, statement } from '../../../helpers/made-up-trials.ts';
+import type { Race, SerialOrder } from '../../../../src/checkers/atomicity/experiment.ts';
+import { shareData } from '../../../../src/runners/experiments/conflicts.ts';
+import type { Experimenter } from '../../../../src/runners/experiments/experimenter.ts';
+import { racePair } from '../../../../src/runners/experiments/pair-races.ts';
+import { requestOf } from '../../../../src/runners/experiments/pairs.ts';
+import { type GeneratedService, generatedService } from '../../../helpers/generated-services.ts';
+import { ModelDatabase } from '../../../helpers/model-database.ts';
+import { scaled } from '../../../helpers/scale.ts';
 
-/** The other request changes the results of the queries for `shared`. */
-const [SHARED, AGAIN, OWN] = ['SELECT shared FROM t', 'SELECT shared, n FROM t', 'SELECT n FROM t'];
-const [FIRST, SECOND, NESTED] = ['UPDATE t SET n = m', 'UPDATE t SET m = n', 'UPDATE t SET n = (SELECT m FROM t)'];
-const inTransaction = (...statements: string[]) => ['BEGIN', ...statements, 'COMMIT'];
+const MAX_CALLS = 8;
 
-function profile(statements: readonly string[], checksum = 1): Profile {
-  const calls = statements.map((name) => ({
-    ...statement(0, name, { name, reply: { text: '', rows: 1, checksum: name.includes('shared') ? checksum : 1 } }),
-    occurrence: 0,
-    ...(statements[0] === 'BEGIN' && { transaction: 1 }),
-  }));
-  return { calls, changed: ['t'], durationMillis: 1, tailMillis: 0, picksHost: false };
+function runInOrder(service: GeneratedService, first: number): ModelDatabase {
+  const database = new ModelDatabase(service);
+  database.finish(first);
+  return database;
 }
 
-/** The calls at which the first request is held while the other one runs. */
-async function holds(statements: readonly string[], { other = 'b', endAlike = true, blocks = false } = {}) {
-  const alone = profile(statements);
-  const names: string[] = [];
-  const reduction = new Reduction({
-    profileOf: () => alone,
-    observeOrders: async () => ({ asSecond: [0, 1].map(() => profile(statements, 2)), endAlike }),
-    async perform(experiment) {
-      const [first, second] = (experiment as Race).steps;
-      if (first!.request === 0 && !second!.until) names.push(first!.until!.name);
-      return race('a0 b1', [], blocks ? [statement(1, FIRST, { fate: 'blocked' })] : []);
+/** The oracle: every schedule in which each handler is stopped at most once. */
+function hasRace(service: GeneratedService): boolean {
+  const serial = [0, 1].map((first) => runInOrder(service, first).outcome);
+  for (const first of [0, 1])
+    for (let at = 1; at < MAX_CALLS; at++)
+      for (let otherAt = 1; otherAt <= MAX_CALLS; otherAt++) {
+        const database = new ModelDatabase(service);
+        database.run(first, at);
+        database.run(1 - first, otherAt);
+        database.finish(first);
+        if (!serial.includes(database.outcome)) return true;
+      }
+  return false;
+}
+
+async function explore(service: GeneratedService, isExhaustive: boolean) {
+  const serial = [0, 1].map((first) => runInOrder(service, first));
+  const callsOf = (first: number, own: number) => serial[first]!.calls.filter(({ actor }) => actor === own);
+  const differences = [0, 1, 2].flatMap((i) => (serial[0]!.tables[i] === serial[1]!.tables[i] ? [] : [{ table: `t${i}` }]));
+  const found = { hasRace: false, races: 0, skipped: 0 };
+  const experimenter = {
+    specification: { compareData: () => differences },
+    runOrder: ({ actors }: SerialOrder) => ({
+      trial: { actors },
+      profiles: actors.map(({ caller }) => ({ calls: callsOf(actors[0]!.caller, caller) })),
+    }),
+    perform({ steps }: Race) {
+      const database = new ModelDatabase(service);
+      for (const { actor, until } of steps) database.run(actor, until);
+      database.finish(steps[0]!.actor);
+      const differs = serial.every(({ outcome }) => outcome !== database.outcome);
+      found.hasRace ||= differs;
+      found.races++;
+      const profiles = [0, 1].map((own) => ({ calls: database.calls.filter(({ actor }) => actor === own) }));
+      return { differs, profiles, wasQueued: false, trial: { isDisturbed: true, calls: database.calls } };
     },
-  });
-  const [one, two] = race(`a0 ${other}1`, []).experiment.requests;
-  for (const drawn of racesOf([one!, two!], [alone, alone], new Random('1'))) await reduction.perform(drawn);
-  return names;
+  };
+  if (!isExhaustive && !shareData(callsOf(0, 0), callsOf(1, 1))) return found;
+  const pair = { before: [], actors: [requestOf('a', 0), requestOf('b', 1)] } as const;
+  const { skipped } = await racePair(experimenter as unknown as Experimenter, pair, { isExhaustive, usageWrites: new Set() });
+  return { ...found, skipped };
 }
 
-test.for<[string, string[], string[], Parameters<typeof holds>[1]?]>([
-  ['nowhere if they use different rows', inTransaction(OWN, FIRST), []],
-  ['at its commit if the orders end differently', inTransaction(OWN, FIRST), ['COMMIT'], { endAlike: false }],
-  ['at its commit if it races with itself', inTransaction(OWN, FIRST), ['COMMIT'], { other: 'a' }],
-  ['after a subquery', inTransaction(NESTED), ['COMMIT']],
-  ['between writes that commit by themselves', [OWN, FIRST, SECOND], [SECOND]],
-  ['once between two reads of shared data', [SHARED, OWN, AGAIN, FIRST], [AGAIN, FIRST]],
-  ['without locks and with all of them', inTransaction(SHARED, FIRST, SECOND), [FIRST, 'COMMIT']],
-  ['after each read of shared data', inTransaction(FIRST, SHARED, AGAIN, SECOND), [AGAIN, SECOND, 'COMMIT']],
-  ['less often behind a lock', inTransaction(FIRST, SHARED, AGAIN, SECOND), [AGAIN, 'COMMIT'], { blocks: true }],
-])('a request is held %s', async ([, statements, expected, options]) => {
-  expect(await holds(statements, options)).toEqual(expected);
-});
-
-test.for([
-  [FIRST, FIRST, 900],
-  [FIRST, SECOND, 0],
-] as const)('after the late calls %s and %s in two runs, trials wait for %i ms', ([one, other, millis]) => {
-  const late = (name: string): Profile => {
-    const { calls, ...rest } = profile([name]);
-    return { ...rest, calls: [{ ...calls[0]!, isLate: true }], tailMillis: 900 };
-  };
-  expect(intersect(late(one), late(other)).tailMillis).toBe(millis);
+test('the reduction finds a race whenever brute force does, with far fewer schedules', async () => {
+  const totals = { racy: 0, correct: 0, reduced: 0, all: 0 };
+  const property = fc.asyncProperty(generatedService, async (service) => {
+    const [expected, reduced, all] = [hasRace(service), await explore(service, false), await explore(service, true)];
+    expect([reduced.hasRace, all.hasRace]).toEqual([expected, expected]);
+    totals[expected ? 'racy' : 'correct']++;
+    totals.reduced += reduced.races;
+    totals.all += all.races;
+  });
+  await fc.assert(property, { numRuns: scaled(2_000), unbiased: true });
+  console.log(totals);
+  expect(Math.min(totals.racy, totals.correct)).toBeGreaterThan(30);
+  expect(totals.reduced).toBeLessThan(totals.all / 3);
 });

@@ -1,0 +1,78 @@
+// The differences that a user accepts, in the test or in its baseline.
+import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
+import { type Experiment, operationsOf } from './experiment.ts';
+
+/**
+ * The kind of a difference from a serial order. The last four concern replies: an `error`, a `refusal` or a `success` that
+ * the order does not have, and a `failure-with-effect` of a request whose changes remain.
+ */
+export type Damage = 'wrong-value' | 'missing-row' | 'extra-row' | 'error' | 'refusal' | 'success' | 'failure-with-effect';
+
+const DAMAGES: readonly Damage[] = ['wrong-value', 'missing-row', 'extra-row', 'error', 'refusal', 'success', 'failure-with-effect'];
+
+/** A difference that does not fail the test. It applies where all of its fields match. */
+export interface AcceptedDifference<Name extends string = string> {
+  /** Two names, in any order, for the races of a pair. One name for its interruptions, and its races with background work. */
+  readonly operations?: readonly [Name] | readonly [Name, Name];
+  /** As in the finding: a table, a pattern of Redis keys such as `cache:*`, `effect:NAME` or `reply:OPERATION`. */
+  readonly table?: string;
+  /** A column, or a field of one such as `body.total`. Missing and extra rows are then still reported. */
+  readonly column?: string;
+  readonly damage?: Damage;
+  /** Why it is accepted. */
+  readonly reason: string;
+}
+
+/** The accepted differences of a test. */
+export interface Accepted {
+  readonly accept: readonly AcceptedDifference[];
+  /** The absolute path of its baseline, and the entries of that file if it exists. */
+  readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedDifference[] };
+}
+
+export function entriesOf({ accept, baseline }: Accepted): readonly AcceptedDifference[] {
+  return [...accept, ...(baseline?.entries ?? [])];
+}
+
+/** Whether an entry concerns an experiment. One that names operations does not excuse serial runs that differ. */
+export function appliesTo({ operations }: AcceptedDifference, experiment: Experiment): boolean {
+  if (operations === undefined) return true;
+  return experiment.kind !== 'serial' && operations.toSorted().join() === operationsOf(experiment).join();
+}
+
+export function covers(
+  entry: AcceptedDifference,
+  { table, column, damage }: Pick<AcceptedDifference, 'table' | 'column' | 'damage'>,
+): boolean {
+  const hasColumn = entry.column === undefined || `${column}.`.startsWith(`${entry.column}.`);
+  return hasColumn && (entry.table ?? table) === table && (entry.damage ?? damage) === damage;
+}
+
+/** Such as `wrong-value in orders.label for pay + rename`. */
+export function nameEntry({ operations, table, column, damage }: Omit<AcceptedDifference, 'reason'>): string {
+  const place = [damage, [table, column].filter(Boolean).join('.')].filter(Boolean).join(' in ');
+  return [place, operations?.join(' + ')].filter(Boolean).join(' for ');
+}
+
+/**
+ * @param field names the entry in messages
+ * @throws TypeError or UnknownNameError if it is invalid
+ */
+export function checkEntry(field: string, entry: AcceptedDifference): void {
+  if (typeof entry !== 'object' || entry === null)
+    throw new TypeError(`${field} must be like { table: 'visits', reason: 'only statistics' }.`);
+  checkOptionNames(field, entry, ['operations', 'table', 'column', 'damage', 'reason']);
+  const { operations, table, column, damage, reason } = entry;
+  if (!isText(reason)) throw new TypeError(`${field} needs a "reason", which says why the difference is accepted.`);
+  if ((operations ?? table ?? column ?? damage) === undefined)
+    throw new TypeError(`${field} needs "operations", "table", "column" or "damage".`);
+  if (![table, column].every((name) => name === undefined || isText(name)))
+    throw new TypeError(`${field} must have one name in "table", and one in "column".`);
+  if (damage !== undefined) parseName('damage', damage, DAMAGES);
+  if (operations !== undefined && !(Array.isArray(operations) && [1, 2].includes(operations.length)))
+    throw new TypeError(`${field} must list two "operations" for a race, or one for an interruption.`);
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string' && value.trim() !== '';
+}

@@ -1,0 +1,65 @@
+// Decides which trials that differ from all serial orders are findings.
+import { canonicalText } from '../../history/canonical.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { classify, type Diagnosis } from './classify.ts';
+import { type Difference, placesOf, tablesOf } from './differences.ts';
+import { actorsOf, isRequest } from './experiment.ts';
+import { type Harm, harmOf } from './harm.ts';
+import { inOrder, ordersOf } from './orders.ts';
+import type { Comparison, Specification } from './specification.ts';
+
+/** The number of trials of one experiment that must differ from all serial orders, before it fails a test. */
+export const MIN_REPEATS = 3;
+
+/** An experiment that has repeatedly had an outcome which no serial order gives. */
+export interface Finding extends Comparison {
+  readonly diagnosis: Diagnosis;
+  readonly harm: Harm;
+  /** The number of its trials with this difference, and of all. */
+  readonly repeats: number;
+  readonly attempts: number;
+}
+
+/** The trials of each experiment, with and without time for a repair. */
+export function byExperiment(compared: readonly Comparison[]): readonly (readonly Comparison[])[] {
+  return [...groupBy(compared, ({ trial }) => canonicalText({ ...trial.experiment, repairMillis: 0 })).values()];
+}
+
+/** The finding that the trials of one experiment show, if any. */
+export function findingOf(all: readonly Comparison[], specification: Specification): Finding | undefined {
+  const alike = repeatedAmong(all);
+  // Only the last repetition has source lines.
+  const shown = alike.findLast(({ trial }) => trial.calls !== undefined);
+  if (alike.length < MIN_REPEATS || shown === undefined || isRandom(shown, specification)) return undefined;
+  if (!ordersOf(shown.trial).every((order) => specification.repeats(order))) return undefined;
+  const diagnosis = classify(shown, specification);
+  const harm = harmOf(shown, diagnosis, specification);
+  return { ...shown, diagnosis, harm, repeats: alike.length, attempts: all.filter(isImmediate).length };
+}
+
+/** The largest set of an experiment's trials that differ in the same tables; empty if background work repairs those. */
+export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[] {
+  const different = all.filter((one) => isImmediate(one) && one.differences.length > 0);
+  const groups = groupBy(different, ({ differences }) => tablesOf(differences).join());
+  const [alike = []] = [...groups.values()].sort((a, b) => b.length - a.length);
+  // Free background work also changes other tables, by amounts that depend on its timing.
+  const damaged = tablesOf(alike[0]?.differences ?? []);
+  const isRepaired = all.some((one) => !isImmediate(one) && !one.differences.some(({ table }) => damaged.includes(table)));
+  return isRepaired ? [] : alike;
+}
+
+/** Whether equal serial runs differ in all the same places. They may then have further outcomes, which no run has shown. */
+export function isRandom({ trial, differences }: Comparison, specification: Specification): boolean {
+  const alone = actorsOf(trial.experiment).flatMap((actor) => (isRequest(actor) ? [inOrder(actor)] : []));
+  const varying = [...ordersOf(trial), ...alone].flatMap((order): readonly Difference[] => {
+    // The first run often fills a cache.
+    const [latest, ...others] = specification.variantsOf(order).map(([run]) => run!);
+    const later = others.filter((run) => run !== specification.runsOf(order)[0]);
+    return later.flatMap((run) => specification.compareWith(latest!, run).differences);
+  });
+  return placesOf(differences).every((place) => placesOf(varying).includes(place));
+}
+
+function isImmediate({ trial }: Comparison): boolean {
+  return trial.experiment.repairMillis === undefined;
+}

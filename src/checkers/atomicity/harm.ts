@@ -1,0 +1,59 @@
+// Ranks a finding by its evidence. The names of tables play no part.
+import { isEffect } from '../../history/effects.ts';
+import type { Diagnosis } from './classify.ts';
+import { type Difference, inData, rowOf } from './differences.ts';
+import { isJob } from './experiment.ts';
+import { type Cell, isTime } from './masks.ts';
+import { inOrder } from './orders.ts';
+import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
+import type { Comparison, Specification } from './specification.ts';
+import type { Trial } from './trial.ts';
+
+/** The classes of findings, the worst first. */
+export const HARMS = ['lost or repeated', 'wrong data', 'error', 'leftover'] as const;
+
+export type Harm = (typeof HARMS)[number];
+
+export function harmOf(comparison: Comparison, { kind }: Diagnosis, specification: Specification): Harm {
+  const { trial, differences } = comparison;
+  if (kind === 'lost-write' && trial.changes.length === 0) return 'lost or repeated';
+  const serious = differences.filter((one) => !isMinor(one, comparison, specification));
+  if (kind === 'double-success' && writeDifferentData(trial, specification)) return 'lost or repeated';
+  const hasFailedJob = trial.calls?.some(({ actor, reply }) => reply?.isError && isJob(trial.actors[actor]!));
+  if (serious.length === 0) return hasFailedJob ? 'error' : 'leftover';
+  if (serious.every(({ damage }) => damage === 'error' || damage === 'refusal')) return 'error';
+  const isLost = ['lost-update', 'lost-write', 'repeated-write'].includes(kind) && inData(serious).length > 0;
+  const extra = differences.filter(({ damage }) => damage === 'extra-row');
+  const isDoneTwice = extra.length > 0 && kind !== 'duplicate-insert' && serious.some(({ damage }) => damage === 'success');
+  return isLost || isDoneTwice || extra.some(({ table }) => isEffect(table)) ? 'lost or repeated' : 'wrong data';
+}
+
+/** If so, and only one of their changes remains, the other is lost. */
+function writeDifferentData({ experiment }: Trial, specification: Specification): boolean {
+  const [one, other] = experiment.actors.map((actor) => specification.runsOf(inOrder(actor)).at(-1));
+  if (one === undefined || other === undefined || one.changes.length === 0 || other.changes.length === 0) return false;
+  return specification.compareData(one, other).some(({ column }) => column !== undefined);
+}
+
+/** A timestamp, a new row that no query reads and no reply names, or one that the other request would have deleted with its parent. */
+function isMinor(difference: Difference, { trial }: Comparison, specification: Specification): boolean {
+  const { table, column, damage, actual, expected } = difference;
+  if (column !== undefined && [actual!, expected!].every((row) => isTimestamp(cellAfter(row, column)))) return true;
+  if (isEffect(table) || isReplyTable(table) || rowOf(difference).identity !== undefined) return false;
+  const isOrphan =
+    damage === 'extra-row' &&
+    trial.experiment.kind === 'race' &&
+    trial.changes.some((change) => change.after === null && change.table !== table);
+  const returned = [...specification.outcomeOf(trial).replies.values()].flatMap(generatedIn);
+  const isReturned = actual !== undefined && generatedIn(actual).some((value) => returned.includes(value));
+  return isOrphan || !(isReturned || specification.readTables.has(table.toLowerCase()));
+}
+
+function generatedIn({ cells }: MaskedRow): readonly string[] {
+  return [...(cells?.values() ?? [])].flatMap(({ generated }) => generated.map(({ value }) => value));
+}
+
+/** A time that is no deadline, or the lack of one. */
+function isTimestamp(cell: Cell): boolean {
+  return cell.shape === 'null' || (isTime(cell) && cell.measures[0]!.low <= 0);
+}

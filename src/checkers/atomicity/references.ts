@@ -1,0 +1,41 @@
+import CRC32 from 'crc-32';
+import { groupBy } from '../../support/group-by.ts';
+import type { Cell } from './masks.ts';
+import type { MaskedRow } from './outcome.ts';
+
+/** The length of the chains of references that are followed. */
+const MAX_DEPTH = 3;
+
+/**
+ * Adds to the shape of each cell the places at which its generated values also occur, and the values around those again
+ * (colour refinement). So it does not matter which request got the lower id, but it does matter whose row a child refers to.
+ * Rows without generated values are left out.
+ */
+export function withReferences(all: readonly MaskedRow[]): readonly MaskedRow[] {
+  let rows: readonly MaskedRow[] = all.filter((row) => cellsOf(row).some(([, { generated }]) => generated.length > 0));
+  for (let depth = 0; depth < MAX_DEPTH; depth++) {
+    const places = groupBy(rows.flatMap(placesIn), ({ value }) => value);
+    const colours = new Map(
+      [...places].map(([value, own]) => [value, CRC32.str(String(own.map(({ place }) => place).sort()))]),
+    );
+    const refine = (cell: Cell): Cell => {
+      const own = cell.generated.map(({ value }) => colours.get(value)!);
+      return { ...cell, shape: cell.shape + String(cell.isUnordered ? own.sort((a, b) => a - b) : own) };
+    };
+    rows = rows.map((row) => ({ ...row, cells: new Map(cellsOf(row).map(([column, cell]) => [column, refine(cell)])) }));
+    if (new Set(colours.values()).size === colours.size) break;
+  }
+  return rows;
+}
+
+function placesIn(row: MaskedRow): readonly { readonly value: string; readonly place: string }[] {
+  const content = cellsOf(row).map(([column, { shape }]) => `${column} ${shape}`);
+  const name = row.identity ?? CRC32.str(row.change.table + String(content.sort()));
+  return cellsOf(row).flatMap(([column, { generated, isUnordered }]) =>
+    generated.map(({ value }, i) => ({ value, place: `${name} ${column} ${isUnordered ? '' : i}` })),
+  );
+}
+
+function cellsOf({ cells }: MaskedRow): readonly (readonly [string, Cell])[] {
+  return [...(cells ?? [])];
+}

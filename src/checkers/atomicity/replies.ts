@@ -1,0 +1,42 @@
+import type { Damage } from './accept.ts';
+import type { Difference } from './differences.ts';
+import { areDeletions, isConflict } from './exceptions.ts';
+import type { MaskedRow, Outcome } from './outcome.ts';
+import type { Reply, Trial } from './trial.ts';
+
+export interface PairedReplies {
+  /** The requests that have succeeded in only one of the trials, or have failed in different ways. */
+  readonly differences: readonly Difference[];
+  /** The replies of those that have succeeded in both. Their bodies are compared together with the rows. */
+  readonly actual: readonly MaskedRow[];
+  readonly expected: readonly MaskedRow[];
+}
+
+/** Pairs the replies of a trial with those of a serial run. */
+export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): PairedReplies {
+  const paired = { differences: [] as Difference[], actual: [] as MaskedRow[], expected: [] as MaskedRow[] };
+  const { kind } = trial.experiment;
+  const others = [...serial.replies];
+  for (const [i, [reply, actual]] of [...own.replies].entries()) {
+    // An interrupted request may fail, whether or not it has taken effect.
+    if (kind === 'interruption' && reply.outcome !== 'ok') continue;
+    const [twin, expected] = (kind === 'serial' ? others[i] : others.findLast(([one]) => one.caller === reply.caller)) ?? [];
+    if (reply.outcome === 'ok' && twin?.outcome === 'ok') {
+      paired.actual.push(actual);
+      paired.expected.push(expected!);
+      continue;
+    }
+    const damage = damageOf(reply, twin);
+    if (damage === undefined || (damage === 'success' && kind === 'race' && areDeletions(trial))) continue;
+    paired.differences.push({ table: actual.change.table, damage, actual, expected });
+  }
+  return paired;
+}
+
+/** @param twin undefined if the serial order lacks the request */
+function damageOf(reply: Reply, twin: Reply | undefined): Damage | undefined {
+  if (reply.outcome === 'ok') return 'success';
+  if (twin?.outcome === 'ok') return 'failure-with-effect';
+  if (isConflict(reply) || (reply.outcome === twin?.outcome && reply.status === twin.status)) return undefined;
+  return reply.outcome === 'refused' ? 'refusal' : 'error';
+}

@@ -1,0 +1,137 @@
+import { groupBy } from '../../support/group-by.ts';
+import { distanceBetween, splitAtTimes, type Time } from './times.ts';
+import { isNumber, isUuid, type Token, tokenize } from './tokens.ts';
+import type { Row, RowChange, Trial } from './trial.ts';
+import { mapValue } from './values.ts';
+
+/**
+ * `id`: a value of a sequence. `number`: an id from elsewhere. `text`: any other token, such as a random code. `quantity`: a
+ * number that is none of these, and so should repeat.
+ */
+export type TokenKind = 'id' | 'uuid' | 'number' | 'text' | 'quantity';
+
+/** How the values at one path differ between equal runs. A path is a table with a column, and any fields of JSON. */
+export interface PathVariation {
+  readonly generated: Set<TokenKind>;
+  /** The names of tokens that have repeated. A column may refer to a new row in one operation, and to an old row in another. */
+  readonly constants: Set<string>;
+  /** Set if its times move with the clock: the most by which their distance from it has varied. */
+  timeSpreadMillis?: number;
+  /** Set if its quantities never repeat, as an age does: the most by which they have varied. */
+  quantitySpread?: number;
+  /** Set if the order of its list varies, as that of a hash set does. */
+  isUnordered?: true;
+  /** Set if even its punctuation is random, as in binary data. */
+  isOpaque?: true;
+}
+
+/** Two different outcomes may be due to a cold cache or a rare background job. */
+export const MIN_VARIANTS = 3;
+const ID_COLUMN = /(\b|_)(p|tx)?id$|Id$/;
+/** An integer of this length is taken for an id, whatever its column is. */
+const LONG_INTEGER = /^-?\d{9,}$/;
+
+/** The values of one run at one path. */
+interface Sample {
+  readonly tokens: (Token & { readonly kind: TokenKind })[];
+  readonly times: Time[];
+}
+
+type Samples = ReadonlyMap<string, Sample>;
+
+/** Learns which values a service generates anew each time, from repetitions of serial orders. */
+export class Variation {
+  readonly paths: Map<string, PathVariation> = new Map();
+  readonly #samples = new WeakMap<Trial, Samples>();
+
+  at(path: string): PathVariation {
+    if (!this.paths.has(path)) this.paths.set(path, { generated: new Set(), constants: new Set() });
+    return this.paths.get(path)!;
+  }
+
+  /** Compares a run of a serial order with its earlier runs, which must have been added too. */
+  add(run: Trial, rows: readonly RowChange[], earlier: readonly Trial[]): void {
+    const samples = samplesOf(run, rows);
+    this.#samples.set(run, samples);
+    for (const [path, sample] of samples) {
+      const others = earlier.flatMap((other) => this.#samples.get(other)!.get(path) ?? []);
+      for (const other of others) {
+        learnTokens(this.at(path), sample, other);
+        learnTimes(this.at(path), sample, other);
+      }
+      learnQuantities(this.at(path), [sample, ...others]);
+    }
+  }
+}
+
+export function isDrawn(text: string, { drawn }: Pick<Trial, 'drawn'>): boolean {
+  return /^\d+$/.test(text) && drawn.some(([first, last]) => first <= Number(text) && Number(text) <= last);
+}
+
+function learnTokens({ constants, generated }: PathVariation, one: Sample, other: Sample): void {
+  const names = new Set(other.tokens.map(({ name }) => name));
+  for (const { name } of one.tokens) if (names.has(name)) constants.add(name);
+  const [kinds, otherKinds] = [one, other].map(
+    ({ tokens }) => new Set(tokens.flatMap(({ name, kind }) => (constants.has(name) ? [] : [kind]))),
+  );
+  for (const kind of kinds!) if (kind !== 'quantity' && otherKinds!.has(kind)) generated.add(kind);
+}
+
+function learnTimes(variation: PathVariation, one: Sample, other: Sample): void {
+  const onlyIn = (own: Sample, rest: Sample): readonly Time[] => {
+    const texts = new Set(rest.times.map(({ text }) => text));
+    return own.times.filter(({ text }) => !texts.has(text)).sort((a, b) => a.low - b.low);
+  };
+  const [ones, others] = [onlyIn(one, other), onlyIn(other, one)];
+  if (ones.length !== others.length) return;
+  for (const [i, time] of ones.entries())
+    variation.timeSpreadMillis = Math.max(variation.timeSpreadMillis ?? 0, distanceBetween(time, others[i]!));
+}
+
+function learnQuantities(variation: PathVariation, samples: readonly Sample[]): void {
+  const lists = samples.map(({ tokens }) =>
+    tokens.flatMap(({ kind, text }) => (kind === 'quantity' ? [Number(text)] : [])).sort((a, b) => a - b),
+  );
+  // A constant counts as an id in the one run in which a sequence passes it, so only lists of one length are compared.
+  const alike = lists.filter(({ length }) => length === lists[0]!.length);
+  for (const i of lists[0]!.keys()) {
+    const values = new Set(alike.map((list) => list[i]!));
+    if (values.size < MIN_VARIANTS) continue;
+    variation.quantitySpread = Math.max(variation.quantitySpread ?? 0, Math.max(...values) - Math.min(...values));
+  }
+}
+
+function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
+  const leaves = rows.flatMap(({ table, key, before, after }) =>
+    leavesOf(after ?? {}, table).map(({ path, text }) => {
+      const isId = before === null && (ID_COLUMN.test(path) || key.includes(path.slice(table.length + 1)));
+      return { path, text, isId };
+    }),
+  );
+  const ids = new Set(leaves.flatMap(({ text, isId }) => (isId ? [text] : [])));
+  const kindOf = ({ text }: Token, whole: string): TokenKind => {
+    if (isDrawn(text, run)) return 'id';
+    if (!isNumber(whole)) return isUuid(text) ? 'uuid' : 'text';
+    return ids.has(text) || LONG_INTEGER.test(text) ? 'number' : 'quantity';
+  };
+  const samples = new Map<string, Sample>();
+  for (const [path, own] of groupBy(leaves, (leaf) => leaf.path)) {
+    const sample: Sample = { tokens: [], times: [] };
+    for (const { text } of own)
+      for (const part of splitAtTimes(text, run))
+        if (typeof part !== 'string') sample.times.push(part);
+        else for (const token of tokenize(part).flat()) sample.tokens.push({ ...token, kind: kindOf(token, text) });
+    samples.set(path, sample);
+  }
+  return samples;
+}
+
+function leavesOf(row: Row, table: string): readonly { readonly path: string; readonly text: string }[] {
+  return Object.entries(row).flatMap(([column, content]) =>
+    mapValue<ReturnType<typeof leavesOf>>(content, `${table}.${column}`, {
+      leaf: (value, path) => (value === null || typeof value === 'boolean' ? [] : [{ path, text: String(value) }]),
+      list: (items) => items.flat(),
+      record: (fields) => fields.flatMap(([, leaves]) => leaves),
+    }),
+  );
+}

@@ -1,0 +1,54 @@
+import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
+import { describeDifferences, headlineOf } from '../../../checkers/atomicity/describe.ts';
+import type { Finding } from '../../../checkers/atomicity/findings.ts';
+import type { Specification } from '../../../checkers/atomicity/specification.ts';
+import type { Trial } from '../../../checkers/atomicity/trial.ts';
+import { clipped } from '../../../history/text/plain-text.ts';
+import { callLines, shownActors, titleOf } from './steps.ts';
+
+const MAX_BODY_LENGTH = 1_000;
+
+/** A bug report for readers who know the service, but not this tool. */
+export function findingAsMarkdown(finding: Finding, specification: Specification): string {
+  const { trial, diagnosis, repeats, attempts } = finding;
+  const isRace = trial.experiment.kind === 'race';
+  const fix = FIXES[diagnosis.kind];
+  const paragraphs = [
+    `## ${headlineOf(finding)}`,
+    ANOMALIES[diagnosis.kind],
+    '### Requests',
+    fenced(shownActors(trial).flatMap((position) => actorLines(trial, position))),
+    '### Steps to reproduce',
+    isRace
+      ? 'Let them overlap so that their calls run in this order, for example with a breakpoint before the held call:'
+      : 'Close the connection of the service at the marked call:',
+    fenced(callLines(finding)),
+    '### Expected',
+    isRace
+      ? 'The same replies and data as in a serial order, that is, when they run one after the other.'
+      : 'The same data as in a serial order, in which each attempt takes effect completely or not at all.',
+    '### Actual',
+    fenced([describeDifferences(finding, specification).message]),
+    `This happened in ${repeats} of ${attempts} attempts.`,
+    ...(fix === undefined ? [] : ['### Usual fix', fix]),
+  ];
+  return `${paragraphs.join('\n\n')}\n`;
+}
+
+function actorLines(trial: Trial, position: number): readonly string[] {
+  const actor = trial.actors[position]!;
+  const lines = (trial.exchanges?.[position] ?? []).flatMap(({ method, url, body, response }) => [
+    [method, url, body].filter(Boolean).join(' '),
+    response === undefined ? '→ no response' : `→ ${response.status} ${response.body}`.trim(),
+  ]);
+  if (lines.length === 0 && 'outcome' in actor) lines.push(`→ ${actor.outcome} ${JSON.stringify(actor.body)}`);
+  return [titleOf(trial, position), ...lines.map((line) => `   ${clipped(line, MAX_BODY_LENGTH)}`)];
+}
+
+/** The fence is longer than any in the data. */
+function fenced(lines: readonly string[]): string {
+  const text = lines.join('\n');
+  let fence = '```';
+  while (text.includes(fence)) fence += '`';
+  return `${fence}\n${text}\n${fence}`;
+}

@@ -1,0 +1,130 @@
+// The dependency relation of the reduction: the pairs of calls whose order can change the outcome.
+import { isSamePoint, type UsualCall, usesData } from './profile.ts';
+
+type Tables = readonly string[];
+
+/** The calls of an actor in the two serial orders of a pair. */
+export interface Side {
+  readonly asFirst: readonly UsualCall[];
+  readonly asSecond: readonly UsualCall[];
+}
+
+/** A position in `callsOf` each side. */
+export type Conflict = readonly [number, number];
+
+/** What one call means to the other actor. */
+interface Access {
+  /** The tables in which a change by the other actor may alter the call's result. */
+  readonly observes: Tables;
+  /** The tables whose changes become visible with this call. */
+  readonly publishes: Tables;
+  /** The tables that it writes or locks, and those in which it may meet a lock. A commit has those of its transaction. */
+  readonly locks: Tables;
+  readonly waitsFor: Tables;
+  readonly isInTransaction: boolean;
+}
+
+const ANY = '*';
+const ADVISORY_LOCK = '(lock)';
+
+/** The calls that an actor makes first, followed by those that it only makes after the other one. */
+export function callsOf({ asFirst, asSecond }: Side): readonly UsualCall[] {
+  return [...asFirst, ...asSecond.filter((call) => !asFirst.some((one) => isSamePoint(one, call)))];
+}
+
+/** Whether one actor writes or locks a table that the other uses. If not, they behave alike in any schedule. */
+export function shareData(ones: readonly UsualCall[], others: readonly UsualCall[]): boolean {
+  const affects = (own: readonly UsualCall[], rest: readonly UsualCall[]): boolean =>
+    overlap(own.flatMap(locksOf), [...rest.flatMap(readsOf), ...rest.flatMap(writesOf)]);
+  return affects(ones, others) || affects(others, ones);
+}
+
+/** Whether an actor reads a table that the other one writes, and then writes that table itself, as in a lost update. */
+export function readsThenWrites(own: readonly UsualCall[], others: readonly UsualCall[]): boolean {
+  const written = others.flatMap(({ writes }) => writes);
+  return own.some(({ kind, reads, locks }, i) => {
+    const later = own.slice(i + 1).flatMap(({ writes, assigns }) => (assigns ? writes : []));
+    return kind === 'read' && !locks && reads.some((table) => written.includes(table) && later.includes(table));
+  });
+}
+
+/** @param ordered the tables that the two serial orders leave in different states */
+export function conflictsOf(sides: readonly [Side, Side], ordered: Tables): readonly Conflict[] {
+  const [ones, others] = [accessesOf(sides[0], sides[1]), accessesOf(sides[1], sides[0])];
+  const sees = (own: Access, other: Access): boolean => overlap(own.observes, other.publishes);
+  // From its first affected call on, an actor may write values that no serial order has shown.
+  const isDerived = (own: readonly Access[], rest: readonly Access[]): readonly boolean[] => {
+    const first = own.findIndex((access) => rest.some((other) => sees(access, other)));
+    return own.map((_, i) => first >= 0 && i >= first);
+  };
+  const derived = [isDerived(ones, others), isDerived(others, ones)] as const;
+  const conflicts = (one: Access, other: Access, i: number, j: number): boolean => {
+    if (sees(one, other) || sees(other, one)) return true;
+    const mayWait = overlap(one.locks, other.waitsFor) || overlap(other.locks, one.waitsFor);
+    // Even writes that commute can deadlock, or fail to serialize.
+    if (mayWait && (one.isInTransaction || other.isInTransaction)) return true;
+    if (!mayWait && !overlap(one.locks, other.locks)) return false;
+    return derived[0][i]! || derived[1][j]! || overlap(one.locks, ordered) || overlap(other.locks, ordered);
+  };
+  return ones.flatMap((one, i) => others.flatMap((other, j): Conflict[] => (conflicts(one, other, i, j) ? [[i, j]] : [])));
+}
+
+function accessesOf(side: Side, other: Side): readonly Access[] {
+  const calls = callsOf(side);
+  const published = callsOf(other).map((call) => publishedBy(call, other));
+  const observed = (call: UsualCall): Tables => (isAffected(call, side, published) ? readsOf(call) : []);
+  return calls.map((call) => {
+    const unit = transactionOf(call, side);
+    const covered = call.kind === 'commit' ? unit : [call];
+    return {
+      // A transaction may read all its data from a snapshot that its first statement takes.
+      observes: (call === unit[0] ? unit : [call]).flatMap(observed),
+      publishes: publishedBy(call, side),
+      locks: covered.flatMap(locksOf),
+      waitsFor: covered.flatMap((one) => (locksOf(one).length > 0 ? readsOf(one) : [])),
+      isInTransaction: call.transaction !== undefined,
+    };
+  });
+}
+
+/** A call is unaffected if it has the same reply before and after the other actor, and no state in between could change that. */
+function isAffected(call: UsualCall, { asFirst, asSecond }: Side, published: readonly Tables[]): boolean {
+  if (!usesData(call)) return false;
+  const at = asFirst.findIndex((one) => isSamePoint(one, call));
+  const [first, second] = [asFirst[at]?.reply, asSecond.find((one) => isSamePoint(one, call))?.reply];
+  // Only the replies to SQL are known in full, and they do not show what a subquery or a trigger has read.
+  if (first?.rows === undefined || call.isCompound || call.runsCode) return true;
+  if (first.rows !== second?.rows || first.checksum !== second.checksum) return true;
+  // Two changes of the other actor may cancel out, and an own write may have covered one.
+  const reads = readsOf(call);
+  return published.filter((tables) => overlap(tables, reads)).length > 1 || overlap(asFirst.slice(0, at).flatMap(writesOf), reads);
+}
+
+/** The calls of a call's transaction, in either order of the actors. */
+function transactionOf(call: UsualCall, { asFirst, asSecond }: Side): readonly UsualCall[] {
+  if (call.transaction === undefined) return [call];
+  const twin = asSecond.find((one) => isSamePoint(one, call))?.transaction ?? call.transaction;
+  return [...asFirst, ...asSecond].filter(({ transaction }) => transaction === call.transaction || transaction === twin);
+}
+
+function publishedBy(call: UsualCall, side: Side): Tables {
+  if (call.kind === 'commit') return transactionOf(call, side).flatMap(writesOf);
+  return call.transaction === undefined ? writesOf(call) : [];
+}
+
+function readsOf({ kind, reads, writes, runsCode, locks }: UsualCall): Tables {
+  if (runsCode || (kind === 'write' && writes.length === 0)) return [ANY];
+  return reads.length > 0 || kind !== 'read' ? reads : [locks ? ADVISORY_LOCK : ANY];
+}
+
+function writesOf({ kind, writes, runsCode }: UsualCall): Tables {
+  return runsCode || (kind === 'write' && writes.length === 0) ? [ANY] : writes;
+}
+
+function locksOf(call: UsualCall): Tables {
+  return call.locks ? [...readsOf(call), ...writesOf(call)] : writesOf(call);
+}
+
+function overlap(ones: Tables, others: Tables): boolean {
+  return ones.some((one) => others.some((other) => one === other || one === ANY || other === ANY));
+}

@@ -1,0 +1,75 @@
+import type { Limits } from '../../checkers/atomicity/trial.ts';
+import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import type { PairResult } from './pair-races.ts';
+import { requestOf } from './pairs.ts';
+import type { Profile } from './profile.ts';
+import type { ServiceUnderTest } from './service-under-test.ts';
+
+/** What the experiments could not cover. @param results those of all pairs, with their names */
+export async function limitsOf(
+  service: ServiceUnderTest,
+  operations: readonly string[],
+  results: readonly (readonly [string, PairResult])[],
+): Promise<Limits> {
+  const { test, traffic } = service;
+  const profiles = operations.map((name) => service.profiles.of(requestOf(name, 0))!);
+  const namesOf = (fits: (result: PairResult) => unknown): readonly string[] => [
+    ...new Set(results.flatMap(([name, result]) => (fits(result) ? [name] : []))),
+  ];
+  const interleaved = namesOf(({ isSequential }) => isSequential === false);
+  const sequential = namesOf(({ isSequential }) => isSequential).filter((name) => !interleaved.includes(name));
+  // In Node, that takes a deliberate lock. Other servers often have a single thread by default.
+  const isSingleThreaded =
+    sequential.length > 0 &&
+    interleaved.length === 0 &&
+    Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
+  const skipped = results.reduce((sum, [, result]) => sum + result.skipped, 0);
+  const rare = [...traffic.seen].filter((job) => !traffic.jobs.has(job));
+
+  const gaps = [
+    ...(await describeStores(service, profiles)),
+    ...namesOf(({ detached }) => detached).map(
+      (name) => `${name} could not be raced, since the calls of a request could not be told from those of a job`,
+    ),
+  ];
+  const untested = [...describeNodes(service, profiles)];
+  if (isSingleThreaded)
+    gaps.push('the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()');
+  else if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one request at a time`);
+  if (skipped > 0) untested.push(`${countOf(skipped, 'long schedule')} (add --exhaustive)`);
+  if (rare.length > 0) untested.push(`${countOf(rare.length, 'kind')} of rare background work`);
+  return { gaps, untested };
+}
+
+function describeNodes({ test, environment }: ServiceUnderTest, profiles: readonly Profile[]): readonly string[] {
+  return Object.entries(test.nodes).flatMap(([role, node]) => {
+    if (node.save !== undefined) return [];
+    if (node.isStore) return [`the data of ${role} (only postgres(), mariadb() and redis() are compared)`];
+    if (hostsOf(test, role).some((host) => environment.calls.opaqueHosts.includes(host)))
+      return [`the calls to ${role}, whose protocol is unknown`];
+    if (node.count > 1 && !isDependency(node) && !profiles.some(({ picksHost }) => picksHost))
+      return [`requests to different hosts of ${role} (use pick('${role}'))`];
+    return [];
+  });
+}
+
+async function describeStores(service: ServiceUnderTest, profiles: readonly Profile[]): Promise<readonly string[]> {
+  const { test, environment } = service;
+  const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
+  const transactional = profiles.flatMap(({ calls }) => calls.filter(({ transaction }) => transaction !== undefined));
+  return [
+    ...stores
+      .filter((host) => service.hasOneSession(host) && transactional.some(({ to }) => to === host))
+      .map(
+        (host) =>
+          `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``,
+      ),
+    ...stores
+      .filter((host) => environment.calls.opaqueHosts.includes(host))
+      .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),
+    ...(await service.newTables()).map(
+      (table) => `the table ${table} was created during the experiments; let "setup" create it`,
+    ),
+  ];
+}

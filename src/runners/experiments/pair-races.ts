@@ -1,0 +1,200 @@
+import { tablesOf } from '../../checkers/atomicity/differences.ts';
+import { type Actor, isJob, isRequest, type Request, type ScheduleStep } from '../../checkers/atomicity/experiment.ts';
+import { inOrder } from '../../checkers/atomicity/orders.ts';
+import { sameValue } from '../../history/canonical.ts';
+import type { Side } from './conflicts.ts';
+import type { Examined, Experimenter } from './experimenter.ts';
+import { pointOf, type UsualCall, usesData } from './profile.ts';
+import { type Cut, Reduction } from './reduction.ts';
+
+/** A statement in a loop is held and interrupted only this often. */
+export const MAX_OCCURRENCES = 3;
+/** The most schedules of a pair that hold both actors. Their number grows with the square of the conflicts. */
+const MAX_DOUBLE_HOLDS = 16;
+
+/** Two actors to race, after the requests that cause the jobs among them. */
+export interface Pair {
+  readonly before: readonly Request[];
+  readonly actors: readonly [Actor, Actor];
+}
+
+export interface RaceOptions {
+  /** Whether no schedule is skipped. */
+  readonly isExhaustive: boolean;
+  /** See `usageWritesOf`. */
+  readonly usageWrites: ReadonlySet<string>;
+}
+
+export interface PairResult {
+  /** Whether the service has handled the two one after the other in all races; undefined without any. */
+  isSequential?: boolean;
+  /** The number of schedules that were left out, although they are not like another one. */
+  skipped: number;
+  /** Set if the races were abandoned, since this request has an unknown job. */
+  detached?: Request | undefined;
+}
+
+/** Runs two actors in both orders, and then in each schedule that could have another outcome. */
+export async function racePair(experimenter: Experimenter, pair: Pair, options: RaceOptions): Promise<PairResult> {
+  const { before, actors } = pair;
+  const forward = await experimenter.runOrder(inOrder(...before, ...actors));
+  const backward = await experimenter.runOrder(inOrder(...before, ...actors.toReversed()));
+  const [first, second] = [before.length, before.length + 1];
+  const runs = [forward, backward];
+  // A job that changes nothing in either order has no result that could be wrong.
+  const isIdle = (side: number): boolean =>
+    [runs[side]!.trial.actors[first]!, runs[1 - side]!.trial.actors[second]!].every((one) => isJob(one) && !one.hasWritten);
+  if (!options.isExhaustive && (isIdle(0) || isIdle(1))) return { skipped: 0 };
+  const sideOf = (side: number): Side => ({
+    asFirst: withoutUsage(runs[side]!.profiles[first]!.calls, options),
+    asSecond: withoutUsage(runs[1 - side]!.profiles[second]!.calls, options),
+  });
+  const differences = experimenter.specification.compareData(forward.trial, backward.trial);
+  const ordered = tablesOf(differences).map((table) => table.toLowerCase());
+  return new PairRaces(experimenter, pair, new Reduction([sideOf(0), sideOf(1)], ordered), options).run();
+}
+
+/** Such writes can still be held, but conflict with nothing. */
+function withoutUsage(calls: readonly UsualCall[], { usageWrites }: RaceOptions): readonly UsualCall[] {
+  return calls.map((call) => (usageWrites.has(call.name) ? { ...call, kind: 'other', reads: [], writes: [] } : call));
+}
+
+class PairRaces {
+  readonly #experimenter: Experimenter;
+  readonly #pair: Pair;
+  readonly #options: RaceOptions;
+  readonly #reduction: Reduction;
+  readonly #result: PairResult = { skipped: 0 };
+  #differs = false;
+  #wasQueued = false;
+
+  constructor(experimenter: Experimenter, pair: Pair, reduction: Reduction, options: RaceOptions) {
+    this.#experimenter = experimenter;
+    this.#pair = pair;
+    this.#reduction = reduction;
+    this.#options = options;
+  }
+
+  async run(): Promise<PairResult> {
+    const { isExhaustive } = this.#options;
+    const holds = this.#holds();
+    // Without any call to hold, two requests can only start at once.
+    if (holds.length === 0 && this.#pair.actors.every(isRequest)) await this.#perform([]);
+    // A race may show new calls, and so make a hold necessary that was skipped before.
+    const rest = new Set(holds);
+    const isNeeded = (cut: Cut): boolean => isExhaustive || this.#reduction.isNew(cut) || this.#isAlwaysRaced(cut);
+    for (let cut = holds.find(isNeeded); cut !== undefined; cut = [...rest].find(isNeeded)) {
+      rest.delete(cut);
+      if (isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES) await this.#race(cut);
+      else this.#result.skipped++;
+    }
+    if (this.#wasQueued) await this.#holdReplies(holds);
+    if (this.#result.isSequential && !isExhaustive) return this.#result;
+    await this.#overlapStatements();
+    // If one hold has shown a bug, two mostly show the same bug again.
+    if (isExhaustive || !this.#differs) await this.#holdBoth(holds);
+    return this.#result;
+  }
+
+  /** One hold for each call. Two actors that make equal calls need those of only one. */
+  #holds(): readonly Cut[] {
+    const [one, other] = this.#reduction.sides.map(({ asFirst }) => asFirst.map(({ text }) => text));
+    const isSymmetric = this.#isSameOperation && sameValue(one, other) && !this.#options.isExhaustive;
+    return (isSymmetric ? ([0] as const) : ([0, 1] as const)).flatMap((first) =>
+      this.#reduction.sides[first].asFirst.map((_, at) => ({ first, at, otherAt: Infinity })),
+    );
+  }
+
+  get #isSameOperation(): boolean {
+    const [one, other] = this.#pair.actors.map((actor) => (isJob(actor) ? actor.job : actor.operation));
+    return one === other;
+  }
+
+  /** No call shows the variables that requests share, so some schedules run although the calls commute. */
+  #isAlwaysRaced({ first, at }: Cut): boolean {
+    const isReader = (side: number): boolean => this.#reduction.calls[side]!.every(({ kind }) => kind !== 'write');
+    const calls = this.#reduction.sides[first].asFirst;
+    const isLast = at === calls.findLastIndex(usesData);
+    if (!this.#isSameOperation) return isLast && (isReader(0) || isReader(1)) && this.#pair.actors.every(isRequest);
+    return first === 0 && (isReader(0) || at === 0 || isLast || this.#options.usageWrites.has(calls[at]!.name));
+  }
+
+  async #race(cut: Cut): Promise<void> {
+    const { first, otherAt } = cut;
+    const other = 1 - first;
+    const until = this.#reduction.calls[other]![otherAt];
+    const rest = until === undefined ? [{ actor: other }] : [{ actor: other, until: pointOf(until) }, { actor: first }];
+    const result = await this.#perform([{ actor: first, until: pointOf(this.#callAt(cut)) }, ...rest]);
+    if (result === undefined || result.wasQueued || !result.trial.isDisturbed) return;
+    const { length: start } = this.#pair.before;
+    for (const side of [0, 1]) {
+      const calls = withoutUsage(result.profiles[start + side]!.calls, this.#options);
+      this.#reduction.learn(side, calls.filter(({ occurrence }) => occurrence < MAX_OCCURRENCES));
+    }
+    const calls = result.trial.calls!.filter((call) => call.actor === start + other && (usesData(call) || call.kind === 'commit'));
+    const at = calls.findIndex(({ fate }) => fate === 'blocked');
+    const hasErrors = result.trial.calls!.some(({ reply }) => reply?.isError);
+    const isLock = at >= 0 && calls[at]!.name === this.#reduction.calls[other]![at]?.name && !hasErrors;
+    this.#reduction.add(cut, isLock ? at : undefined);
+  }
+
+  /** On a shared connection, as most Redis clients in Node have, a held call stops the other actor too. A held reply does not. */
+  async #holdReplies(holds: readonly Cut[]): Promise<void> {
+    for (const first of [0, 1]) {
+      const own = holds.filter((cut) => cut.first === first && this.#callAt(cut).occurrence < MAX_OCCURRENCES);
+      for (const cut of own.slice(0, Math.max(1, own.length - 1))) {
+        await this.#perform([{ actor: first, until: pointOf(this.#callAt(cut)), holdsReply: true }, { actor: 1 - first }]);
+        if (this.#result.isSequential) break;
+      }
+    }
+  }
+
+  /** A statement that commits by itself cannot be held halfway, so two of them are released together. */
+  async #overlapStatements(): Promise<void> {
+    const { isExhaustive } = this.#options;
+    const isWhole = (call: UsualCall): boolean =>
+      (call.kind === 'write' || call.runsCode) && call.transaction === undefined && (isExhaustive || call.occurrence === 0);
+    const hasSteps = (call: UsualCall): boolean => call.isCompound === true || call.runsCode;
+    for (const [i, one] of this.#reduction.sides[0].asFirst.entries())
+      for (const [j, other] of this.#reduction.sides[1].asFirst.entries()) {
+        if (!isWhole(one) || !isWhole(other) || one.to !== other.to) continue;
+        const conflicts = this.#reduction.conflicts.some((calls) => sameValue(calls, [i, j]));
+        if (isExhaustive || (conflicts && (hasSteps(one) || hasSteps(other))))
+          await this.#perform([one, other].map((call, actor) => ({ actor, until: pointOf(call) })));
+      }
+  }
+
+  async #holdBoth(holds: readonly Cut[]): Promise<void> {
+    const { isExhaustive } = this.#options;
+    const all = holds.flatMap((cut) => this.#reduction.calls[1 - cut.first]!.map((_, otherAt) => ({ ...cut, otherAt })));
+    const distinct = this.#reduction.distinctAmong(all);
+    const stride = Math.ceil(distinct.length / MAX_DOUBLE_HOLDS);
+    const chosen = isExhaustive ? all.filter(({ at, otherAt }) => at > 0 && otherAt > 0) : distinct.filter((_, i) => i % stride === 0);
+    if (!isExhaustive) this.#result.skipped += distinct.length - chosen.length;
+    for (const cut of chosen) await this.#race(cut);
+  }
+
+  async #perform(steps: readonly ScheduleStep[]): Promise<Examined | undefined> {
+    if (this.#result.detached !== undefined) return undefined;
+    const result = await this.#experimenter.perform({ kind: 'race', ...this.#pair, steps });
+    this.#result.detached = result.detached;
+    this.#differs ||= result.differs;
+    this.#wasQueued ||= result.wasQueued;
+    // An actor with one call cannot be interleaved in any service.
+    if (result.trial.isDisturbed && steps.length > 0 && this.#reduction.calls[steps[0]!.actor]!.length > 1)
+      this.#result.isSequential = (this.#result.isSequential ?? true) && this.#ranInTurn(result, steps[0]!.actor);
+    return result;
+  }
+
+  /** Whether the second actor made its first call only after the first one was released and had made all of its own. */
+  #ranInTurn({ trial, wasQueued }: Examined, first: number): boolean {
+    const calls = trial.calls!.filter((call) => usesData(call) && call.actor >= this.#pair.before.length);
+    // After the release, senders are guessed, so only the order of names counts.
+    const alone = this.#reduction.sides[first]!.asFirst.filter(({ kind }) => kind !== 'commit');
+    return wasQueued && alone.every(({ name }, i) => calls[i]?.name === name);
+  }
+
+  #callAt({ first, at }: Cut): UsualCall {
+    return this.#reduction.calls[first]![at]!;
+  }
+}
