@@ -43,6 +43,11 @@ export interface Call {
   readonly functions?: readonly string[];
   /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
   readonly transaction?: number;
+  /**
+   * Set if it is in a transaction that no call of its own begins or ends, so that it may lack `transaction`: the text
+   * `begin; …; commit`, and on PostgreSQL a text of several statements, or a batch before one Sync.
+   */
+  readonly isBatched?: true;
   /** The file and line that sent it, if they are known. The path is relative to the test file. */
   readonly source?: string;
 }

@@ -4,7 +4,7 @@ import type { DefinedFault, FaultContext, HostContext, LiveHost } from '../defin
 import { READY_MILLIS } from '../definition/nodes/role-life.ts';
 import { findDefinition } from '../definition/tests/defined-faults.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
-import { allHosts, isSupervised, roleOf, type TestContent } from '../definition/tests/test.ts';
+import { allHosts, isSupervised, roleOf, type TestContent, whyUntouchable } from '../definition/tests/test.ts';
 import type { CustomFault } from '../nemesis/faults/custom.ts';
 import { within } from '../support/within.ts';
 import { Random } from '../workloads/random.ts';
@@ -166,6 +166,8 @@ class Injection {
       if (isOver()) throw new Error('the call has already ended');
       if (!allHosts(test).includes(host?.name))
         throw new ServiceError(`expected "host" or one of "hosts", not ${JSON.stringify(host)}.`);
+      const untouchable = whyUntouchable(test, roleOf(test, host.name));
+      if (untouchable !== undefined) throw new ServiceError(`${untouchable}.`);
       if (needsCommand && !isSupervised(test.nodes[roleOf(test, host.name)]!))
         throw new ServiceError(`${host.name} does not run as a command, so it can neither be wiped nor have a mode.`);
       return host.name;

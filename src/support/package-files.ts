@@ -17,6 +17,7 @@ export const PROGRAMS = {
   typescriptRegister: 'runners/live/typescript/register',
   typescriptHooks: 'runners/live/typescript/hooks',
   postgresFront: 'stores/postgres/front',
+  storeGateway: 'stores/gateway/main',
   tlsFront: 'runners/live/tls-front',
   libraryServer: 'hosts/guest/library-server',
   paymentProvider: 'hosts/guest/payment-provider',

@@ -67,9 +67,16 @@ export class CallConnection {
 
   /** @param source the file and line that wrote them */
   fromClient(bytes: Buffer, source?: string): void {
+    this.fromClientWrites([[bytes, source]]);
+  }
+
+  /** For writes that have arrived together. They also leave together, as an Execute must with its Sync. */
+  fromClientWrites(writes: readonly Readonly<Parameters<CallConnection['fromClient']>>[]): void {
     if (this.#isClosed) return;
-    this.#splitter.client.push(bytes);
-    this.#sources.push({ source, end: this.#readBytes + this.#splitter.client.length });
+    for (const [bytes, source] of writes) {
+      this.#splitter.client.push(bytes);
+      this.#sources.push({ source, end: this.#readBytes + this.#splitter.client.length });
+    }
     this.#advance();
   }
 

@@ -7,7 +7,9 @@ import type { CallSource, HeldCall } from './interceptor.ts';
 
 /** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
 export class CallLayer implements CallSource {
-  findsSources = false;
+  /** Called when `findsSources` changes. */
+  onFindsSources: ((isOn: boolean) => void) | undefined = undefined;
+  #findsSources = false;
   readonly #directory: string;
   readonly #nodes: Test['nodes'];
   /** By host. */
@@ -21,6 +23,15 @@ export class CallLayer implements CallSource {
     this.#directory = dirname(test.file ?? '.');
     this.#nodes = test.nodes;
     this.#roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
+  }
+
+  get findsSources(): boolean {
+    return this.#findsSources;
+  }
+
+  set findsSources(isOn: boolean) {
+    if (isOn !== this.#findsSources) this.onFindsSources?.(isOn);
+    this.#findsSources = isOn;
   }
 
   get opaqueHosts(): readonly string[] {

@@ -113,6 +113,15 @@ export interface Front {
   accept(client: { write(bytes: Uint8Array): void; close(): void }): { receive(bytes: Buffer): void; close(): void };
 }
 
+/** A server that runs without capcheck. A process, the gateway, confines the test to a database of its own there. */
+export interface RunningServer {
+  readonly store: 'postgres' | 'mariadb' | 'redis';
+  readonly url: string;
+}
+
+/** A message from a gateway: the port of 127.0.0.1 on which it serves, or an error that must end the run. */
+export type GatewayReport = { readonly port: number } | { readonly error: string };
+
 /** The steps in the life of a role's hosts. The order is `prepare`, `migrate`, start, `ready`, `afterReady`; then the next role begins. */
 export interface RoleHooks {
   /** Programs and packages that must be installed, including those that the clients import. */
@@ -151,6 +160,8 @@ export interface LiveRole extends RoleHooks {
   readonly storePort?: number;
   /** For a store that is reached through a front. That is a process in a host's own network, and else a part of the proxy. */
   readonly front?: { readonly port: number; readonly argv: Argv; open(dataFolder: string): Front };
+  /** For a store that has no processes, since its server already runs. */
+  readonly server?: RunningServer;
   /** For a store: the programs that it starts by name, apart from the system's basic ones. */
   readonly tools?: readonly string[];
   /** For a store: further arguments of its first process, in a run in which no disk fails. */

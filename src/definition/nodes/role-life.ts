@@ -3,13 +3,22 @@ import { describeError, isClientBug } from '../clients/client-errors.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { isDependency, type Test } from '../tests/test.ts';
 
-/** Timeout for a host to become ready, and for `prepare`, `afterReady` and `promote`. */
+/** The default of `startTimeoutMillis`. */
 export const READY_MILLIS = 120_000;
 /** Timeout for one call of `ready` or `leader`. */
 export const PROBE_MILLIS = 5_000;
 export const POLL_MILLIS = 100;
 /** A host that exits this often while it is awaited will not become ready. */
 export const MAX_EXITS = 3;
+
+/** Timeout for a host to become ready, and for `prepare`, `afterReady` and `promote`. */
+export function startTimeoutOf({ startTimeoutMillis = READY_MILLIS }: Pick<Test, 'startTimeoutMillis'>): number {
+  return startTimeoutMillis;
+}
+
+export function describeSlowStart(test: Pick<Test, 'startTimeoutMillis'>, reason: string | undefined): string {
+  return `is not ready after ${startTimeoutOf(test) / 1000} s: ${reason}. If it needs longer, raise "startTimeoutMillis" in the test`;
+}
 
 /** The roles in the order of their start: stores and fakes first, otherwise as in the test. */
 export function startOrderOf({ nodes }: Pick<Test, 'nodes'>): readonly string[] {

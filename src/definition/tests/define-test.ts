@@ -12,7 +12,15 @@ import { linearizableModel } from '../model/linearizable-model.ts';
 import type { ClientCalls } from './call-types.ts';
 import { definedKindsOf, faultNamesOf, ownFaultsOf } from './defined-faults.ts';
 import { finalQueriesOf } from './final-queries.ts';
-import { allHosts, hasPrograms, isAtomic, isDependency, librariesOf, type TestContent } from './test.ts';
+import {
+  allHosts,
+  hasPrograms,
+  isAtomic,
+  isDependency,
+  librariesOf,
+  type TestContent,
+  whyUntouchable,
+} from './test.ts';
 import type { ClientFunctions, GuaranteeFactories, TestDefinition } from './test-definition.ts';
 import { hasUpgrade } from './test-faults.ts';
 
@@ -31,7 +39,15 @@ export interface DefinedTest<
   };
 }
 
-const MINIMA = { clients: 1, operations: 1, timeLimitMillis: 1, faultMillis: 1, timeoutMillis: 1, recoveryMillis: 0 };
+const MINIMA = {
+  clients: 1,
+  operations: 1,
+  timeLimitMillis: 1,
+  faultMillis: 1,
+  timeoutMillis: 1,
+  startTimeoutMillis: 1,
+  recoveryMillis: 0,
+};
 const LIVE_MINIMA = { timeLimitMillis: 1, faultMillis: 1, paceMillis: 0 };
 const LIMIT_MINIMA = { powerLossHosts: 1, damagedHosts: 1 };
 const SERVICE_OPTIONS: readonly string[] = [
@@ -42,6 +58,7 @@ const SERVICE_OPTIONS: readonly string[] = [
   'faultLimits',
   'fileSystem',
   'timeoutMillis',
+  'startTimeoutMillis',
   'live',
 ];
 const PROGRAM_OPTIONS: readonly string[] = ['messages', 'maelstrom'];
@@ -57,6 +74,7 @@ const ATOMIC_OPTIONS: readonly string[] = [
   'setup',
   'workload',
   'timeoutMillis',
+  'startTimeoutMillis',
 ];
 const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 const ALIAS = /^[a-z0-9-]+(?:\.[a-z0-9-]+)*$/i;
@@ -128,7 +146,10 @@ export function isDefinedTest(value: unknown): value is DefinedTest {
 function checkNodes(definition: TestContent): void {
   const { nodes, targets = [] } = definition;
   const roles = Object.keys(Object(nodes));
-  if (roles.length === 0) throw new TypeError(`"nodes" must have a role, as in { api: node('./server.js') }.`);
+  if (roles.length === 0)
+    throw new TypeError(
+      `"nodes" must have a role, as in { api: node('./server.js') }. capcheck must start the service itself, to see its traffic. Only its database may already run, as in postgres({ url }).`,
+    );
   for (const role of roles) {
     if (!HOST_NAME.test(role))
       throw new TypeError(`invalid role "${role}": a role is a host name; use lowercase letters, digits and hyphens.`);
@@ -146,6 +167,10 @@ function checkNodes(definition: TestContent): void {
   const taken = hosts.find((host, i) => hosts.indexOf(host) < i || /^(c\d+|clients|nemesis|localhost)$/.test(host));
   if (taken !== undefined) throw new TypeError(`the host name "${taken}" is already in use; rename it or its role.`);
   for (const role of targets) requireKnown('role', role, roles);
+  const [untouchable] = targets.flatMap((role) => whyUntouchable(definition, role) ?? []);
+  if (untouchable !== undefined) throw new TypeError(`${untouchable}; remove it from "targets".`);
+  if (definition.live?.proxies === false && roles.some((role) => nodes[role]!.live?.server))
+    throw new TypeError('a store with a "url" is reached through proxies; remove "live.proxies".');
   const spared = roles.find(
     (role) =>
       nodes[role]!.upgrade !== undefined && !(definition.targets?.includes(role) ?? !isDependency(nodes[role]!)),

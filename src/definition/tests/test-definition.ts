@@ -141,6 +141,8 @@ export interface TestDefinition<
   readonly fileSystem?: FileSystemName;
   /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */
   readonly timeoutMillis?: number;
+  /** Timeout for each host to become ready, and for the hooks of its start. Default: 120,000. */
+  readonly startTimeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
   readonly recoveryMillis?: number;
   readonly live?: LiveSettings<NoInfer<Role>>;

@@ -19,6 +19,8 @@ export interface Environment {
   takeEffects(): readonly Pick<Operation, 'f' | 'value'>[];
   /** Waits for services that have exited, and are being restarted. */
   awaitReady(): Promise<void>;
+  /** The hosts of services that have an SQLite file open, or have written one. It searches their files, so call it once. */
+  sqliteHosts(): readonly string[];
   progress(message: string): void;
 }
 

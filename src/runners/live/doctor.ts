@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Requirement } from '../../definition/nodes/live-role.ts';
 import { describeMissing, missingRequirements } from '../../definition/nodes/requirements.ts';
-import { isAtomic, type Test } from '../../definition/tests/test.ts';
+import { isAtomic, type Test, whyUntouchable } from '../../definition/tests/test.ts';
 import { type FaultKind, needsDefinition, NOT_DEFINED } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { failureInNamespaces, rights, whyNoNamespaces } from '../../support/machine.ts';
@@ -58,7 +58,8 @@ type Settings = Pick<Test, 'nodes' | 'live'> & Partial<Pick<Test, 'workload'>>;
 
 /** Whether hosts are connected by loopback proxies instead of network namespaces. Only proxies see calls. */
 export function usesProxies(test: Settings): boolean {
-  return isAtomic(test) || (test.live.proxies ?? whyNoNamespaces() !== undefined);
+  const leavesNamespaces = Object.values(test.nodes).some(({ live }) => live?.server !== undefined);
+  return isAtomic(test) || leavesNamespaces || (test.live.proxies ?? whyNoNamespaces() !== undefined);
 }
 
 /** Why a kind of fault cannot be injected into this test on this machine; undefined if it can. */
@@ -75,6 +76,8 @@ export function whyNotLive(kind: FaultKind, test: Settings): string | undefined 
   // A packet filter can drop a segment, but not shorten it.
   if (kind === 'broken-reply' && !proxies) return 'requires --proxies';
   const stores = Object.values(test.nodes).filter(({ hasSessions }) => hasSessions === true);
+  const [untouchable] = Object.keys(test.nodes).flatMap((role) => whyUntouchable(test, role) ?? []);
+  if ((kind === 'read-only' || kind === 'terminated-session') && stores.length === 0 && untouchable) return untouchable;
   if (kind === 'read-only' && stores.some(({ live }) => live?.demote === undefined))
     return 'requires stores without replicas; use fail-over or crash for those';
   if (kind === 'power-loss' && (rights() !== 'root' || !existsSync('/dev/loop-control')))

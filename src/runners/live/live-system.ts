@@ -3,7 +3,7 @@ import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { Runner, System } from '../../definition/systems/system.ts';
 import { whyUndefinedFor } from '../../definition/tests/defined-faults.ts';
 import { describeTest, withAllGuarantees } from '../../definition/tests/describe-test.ts';
-import { hostsOf, isAtomic, type ServiceTest } from '../../definition/tests/test.ts';
+import { hostsOf, isAtomic, roleOf, type ServiceTest, whyUntouchable } from '../../definition/tests/test.ts';
 import { mayOverlap, rolesHitBy } from '../../definition/tests/test-faults.ts';
 import { choosePartitions } from '../../definition/tests/test-partitions.ts';
 import { type FaultKind, isNetworkFault } from '../../nemesis/faults/catalogue.ts';
@@ -35,7 +35,7 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
   const roles = Object.keys(test.nodes);
   // Replies come from the second role of a link.
   const callees = links?.map(([, to]) => to);
-  const targets = test.targets.length > 0 ? test.targets : roles;
+  const targets = test.targets.length > 0 ? test.targets : roles.filter((role) => !whyUntouchable(test, role));
   const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
   const faultsMicros = (timeLimitMillis ?? DEFAULTS.timeLimitMillis) * MICROS_PER_MILLI;
   const leading = leadingRoleOf(test);
@@ -50,7 +50,12 @@ export function liveSystem(test: ServiceTest, run: typeof runLive = runLive): Sy
     faultTargets: (kind) =>
       hostsOfAll(callees !== undefined && isNetworkFault(kind) ? callees : rolesHitBy(kind, { ...test, targets })),
     primaries: hostsOf(test, leading),
-    whyImmune: (kind, host) => (isCustomKind(kind) ? whyUndefinedFor(test, kind, host) : undefined),
+    whyImmune(kind, host) {
+      if (isCustomKind(kind)) return whyUndefinedFor(test, kind, host);
+      return isNetworkFault(kind) || !hostsOfAll(roles).includes(host)
+        ? undefined
+        : whyUntouchable(test, roleOf(test, host));
+    },
     faultStyle: { scopes: ['node'], gapMicros: 0, ...choosePartitions(test, links) },
     turns: {
       faultMicros: faultMillis * MICROS_PER_MILLI,

@@ -15,6 +15,7 @@ import { usesProxies } from './doctor.ts';
 import { monotonicNanos, type Report, type Request } from './driver/messages.ts';
 import { Evidence } from './evidence.ts';
 import { withClientView } from './fault-effects.ts';
+import { Gateways } from './gateways.ts';
 
 /** Time that the driver has to obey a request to stop or exit. A client function may be blocking it. */
 const GRACE_MILLIS = 5_000;
@@ -71,8 +72,12 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
       receive({ type: 'output', line: { nanos: monotonicNanos(), node: CLIENTS, stream, text } }),
     );
   signal?.addEventListener('abort', stop);
+  const gateways = new Gateways(test, (message) => interrupt({ type: 'failed', message }));
   try {
-    send({ type: 'run', origin: { file, exportName, overrides }, plan, proxies });
+    const origin = { file, exportName, overrides };
+    void gateways.ports.then(
+      (gatewayPorts) => interruption ?? send({ type: 'run', origin, plan, proxies, gatewayPorts }),
+    );
     const reported = await Promise.race([
       new Promise<Ending | undefined>((done) =>
         driver.once('ended', ({ ending }: { ending?: Ending }) => done(ending)),
@@ -94,6 +99,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
   } finally {
     demand({ type: 'exit' });
     await closed;
+    await gateways.close();
     clearTimeout(killer);
   }
 }

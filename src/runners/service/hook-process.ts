@@ -1,6 +1,6 @@
 import type { HostContext, LiveHost } from '../../definition/nodes/live-role.ts';
 import type { Machine } from '../../definition/nodes/node-implementation.ts';
-import { PROBE_MILLIS, READY_MILLIS } from '../../definition/nodes/role-life.ts';
+import { PROBE_MILLIS, startTimeoutOf } from '../../definition/nodes/role-life.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { runningProcess } from '../../hosts/node/process/context.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -9,8 +9,6 @@ import { describeHost, roleContext } from './commands/role-context.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
 
 type Hook = 'ready' | 'leader' | 'afterReady' | 'promote';
-
-const TIMEOUT_MILLIS = { ready: PROBE_MILLIS, leader: PROBE_MILLIS, afterReady: READY_MILLIS, promote: READY_MILLIS };
 
 /** Calls the hooks of supervised roles, in a simulated process that loads the test file. */
 export class HookProcess {
@@ -32,7 +30,7 @@ export class HookProcess {
     const context = this.contextOf(role, `"${hook}" of ${role}`, host);
     const { process, load } = this.caller;
     const call = process.call(async () => (await load()).nodes[role]!.live![hook]!(context));
-    const millis = TIMEOUT_MILLIS[hook];
+    const millis = hook === 'ready' || hook === 'leader' ? PROBE_MILLIS : startTimeoutOf(this.#test);
     const outcome = yield* this.#machine.host.wait(call, millis * MICROS_PER_MILLI, `${hook} to return`);
     return outcome ?? { status: 'rejected', reason: new Error(`no response within ${millis} ms`) };
   }

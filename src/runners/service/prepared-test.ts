@@ -98,6 +98,7 @@ export class PreparedTest {
           plan,
           calls,
           onProgress,
+          supervised: this.#deployment.supervised,
           sharedModules: this.#deployment.sharedModules,
         });
       });

@@ -1,5 +1,7 @@
+import type { Test } from '../../definition/tests/test.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Cluster } from './cluster.ts';
 
 const POLL_MICROS = 5_000;
@@ -20,19 +22,21 @@ export interface Start {
 }
 
 /**
- * Waits until the hosts listen and the network has fallen silent, but at most for a minute. This needs no knowledge of a
+ * Waits until the hosts listen and the network has fallen silent, by default at most for a minute. This needs no knowledge of a
  * service, and also covers migrations that run after it listens.
  *
  * @param mayBeWorkers whether some of the hosts may never listen
  * @param watched the only hosts whose traffic counts, since a cluster of real servers never falls silent
  */
 export function* awaitStart(
+  { startTimeoutMillis }: Pick<Test, 'startTimeoutMillis'>,
   host: Host,
   cluster: Cluster,
   hosts: readonly string[],
   mayBeWorkers: boolean,
   watched?: readonly string[],
 ): Task<Start> {
+  const limit = startTimeoutMillis && startTimeoutMillis * MICROS_PER_MILLI;
   let [traffic, listening] = [0, 0];
   let [trafficMicros, listenedMicros] = [0, 0];
   let readyMicros: number | undefined;
@@ -47,8 +51,8 @@ export function* awaitStart(
     if (micros - activeMicros >= SILENCE_MICROS) readyMicros ??= activeMicros;
     const doAllListen = hosts.every((name) => listeners.includes(name));
     if (doAllListen && micros - listenedMicros >= MAX_BUSY_MICROS) readyMicros ??= listenedMicros;
-    const isComplete = doAllListen || (mayBeWorkers && micros >= MAX_SILENT_START_MICROS);
-    if ((isComplete && readyMicros !== undefined) || micros >= MAX_START_MICROS)
+    const isComplete = doAllListen || (mayBeWorkers && micros >= (limit ?? MAX_SILENT_START_MICROS));
+    if ((isComplete && readyMicros !== undefined) || micros >= (limit ?? MAX_START_MICROS))
       return { listeners, micros: readyMicros ?? listenedMicros };
   }
 }

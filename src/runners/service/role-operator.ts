@@ -3,12 +3,14 @@ import { describeFailedMigration, describeMigration, MIGRATION_MILLIS } from '..
 import {
   describeExits,
   describeReadyError,
+  describeSlowStart,
   hookFailure,
   leadingRoleOf,
   MAX_EXITS,
   POLL_MILLIS,
   READY_MILLIS,
   startOrderOf,
+  startTimeoutOf,
 } from '../../definition/nodes/role-life.ts';
 import type { Ending } from '../../definition/run.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
@@ -199,7 +201,7 @@ export class RoleOperator implements Operator {
     const hosts = hostsOf(this.#test, role);
     if (!isSupervised(this.#test.nodes[role]!)) {
       const awaited = hosts.filter((name) => listeners?.includes(name) ?? true);
-      return (yield* awaitStart(this.#host, this.#cluster, awaited, listeners === undefined, hosts)).micros;
+      return (yield* awaitStart(this.#test, this.#host, this.#cluster, awaited, listeners === undefined, hosts)).micros;
     }
     const startedAt = this.#host.now();
     const failure = yield* this.#awaitRole(role);
@@ -241,7 +243,7 @@ export class RoleOperator implements Operator {
   *#awaitRole(role: string): Task<Failure | undefined> {
     const { operations } = this.#simulation.recorder;
     const since = operations.length;
-    const deadline = this.#host.now() + READY_MILLIS * MICROS_PER_MILLI;
+    const deadline = this.#host.now() + startTimeoutOf(this.#test) * MICROS_PER_MILLI;
     const failure = (host: string, problem: string, isTimeout: boolean): Failure => ({
       ...{ host, isTimeout },
       message: [`${host} ${problem}.`, ...this.#cluster.describeWrongPorts()].join(' ') + this.#output.of(host),
@@ -259,8 +261,7 @@ export class RoleOperator implements Operator {
         const { code } = exits.at(-1)!.value as Exit;
         return failure(name, describeExits(exits.length, code), false);
       }
-      if (this.#host.now() >= deadline)
-        return failure(waiting[0]!, `is not ready after ${READY_MILLIS / 1000} s: ${reason}`, true);
+      if (this.#host.now() >= deadline) return failure(waiting[0]!, describeSlowStart(this.#test, reason), true);
       yield* this.#host.sleep(POLL_MICROS);
     }
     return undefined;

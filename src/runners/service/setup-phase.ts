@@ -69,7 +69,7 @@ export class SetupPhase {
 
   *#perform(host: Host, isAfterFaults: boolean): Task<void> {
     const { test, sharedModules, listeners } = this.#options;
-    if (listeners !== undefined) yield* awaitStart(host, this.#cluster, listeners, false);
+    if (listeners !== undefined) yield* awaitStart(test, host, this.#cluster, listeners, false);
     if (test.setup === undefined) return;
     const caller = spawnTestProcess(this.#cluster.machineOf(host), test, sharedModules);
     let outcome = yield* this.#call(host, caller);

@@ -14,6 +14,7 @@ import { runExperiments } from '../experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../experiments/service-under-test.ts';
 import { runSetup } from '../run-setup.ts';
 import type { Cluster } from './cluster.ts';
+import type { SupervisedHosts } from './commands/supervised-role.ts';
 import { awaitStart } from './readiness.ts';
 import { runTask } from './setup-phase.ts';
 import { spawnTestProcess } from './test-process.ts';
@@ -23,6 +24,7 @@ interface Options {
   readonly plan: Plan;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly calls: CallSource;
+  readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   readonly onProgress: RunOptions['onProgress'];
 }
 
@@ -35,12 +37,12 @@ interface Options {
 export function simulateExperiments(
   simulation: Simulation,
   cluster: Cluster,
-  { test, plan, sharedModules, calls, onProgress }: Options,
+  { test, plan, sharedModules, calls, supervised, onProgress }: Options,
 ): void {
   const { kernel, recorder } = simulation;
   let seen = 0;
   const perform = function* (host: Host): Task<PromiseSettledResult<void>> {
-    if (supervisedRolesOf(test).length === 0) yield* awaitStart(host, cluster, allHosts(test), true);
+    if (supervisedRolesOf(test).length === 0) yield* awaitStart(test, host, cluster, allHosts(test), true);
     const listeners = cluster.listeners();
     const { process, load } = spawnTestProcess(cluster.machineOf(host), test, sharedModules);
     const enter = (action: () => void): void => outside(() => void process.call(action));
@@ -55,10 +57,11 @@ export function simulateExperiments(
         if (listeners.every((name) => cluster.listeners().includes(name))) return;
         await new Promise<void>((resolve) =>
           outside(() =>
-            host.spawn('restart', awaitStart(host, cluster, listeners, false)).onResolved(() => enter(resolve)),
+            host.spawn('restart', awaitStart(test, host, cluster, listeners, false)).onResolved(() => enter(resolve)),
           ),
         );
       },
+      sqliteHosts: () => outside(() => [...supervised.values()].flatMap((hosts) => hosts.sqliteHosts())),
       progress: (message) => outside(() => onProgress?.(message)),
     };
     const done = process.call(async () => {

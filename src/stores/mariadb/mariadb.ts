@@ -5,15 +5,17 @@ import { defineNode, implementationOf, type NodeDefinition } from '../../definit
 import { execute } from '../../support/processes.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
+import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { readSqlFiles } from '../sql/files.ts';
 import { query } from './connection.ts';
 import { mysqlProtocol } from './protocol.ts';
-import { loadSchema } from './schema.ts';
+import { loadSchema, sendSchema } from './schema.ts';
 import { saveTables } from './tables.ts';
 
+const DRIVER: Requirement = { package: 'mysql2', install: 'npm install mysql2' };
 export const REQUIREMENTS: readonly Requirement[] = [
   { program: 'mariadbd', install: 'apt-get install mariadb-server' },
-  { package: 'mysql2', install: 'npm install mysql2' },
+  DRIVER,
 ];
 
 /** The default of 96 MiB slows down every copy of the data. */
@@ -38,7 +40,7 @@ export async function createData({ hosts: [first, ...others] }: RoleContext): Pr
   for (const { data } of others) cpSync(db, join(data, 'db'), { recursive: true });
 }
 
-export interface MariadbOptions extends Pick<StoreOptions, 'settings'> {
+export interface MariadbOptions extends Pick<StoreOptions, 'settings'>, UrlOption {
   /**
    * SQL files, dumps of `mariadb-dump` or `mysqldump`, or folders of migrations, relative to the test file. They are applied
    * to the database `test`, in order. Each run begins with the result.
@@ -58,8 +60,18 @@ export interface MariadbOptions extends Pick<StoreOptions, 'settings'> {
  * ```
  */
 export function mariadb(options: MariadbOptions = {}): NodeDefinition {
-  checkOptions('mariadb', options, { settings: undefined, schema: undefined });
+  checkOptions('mariadb', options, { settings: undefined, schema: undefined, url: undefined });
   const { schema = [], settings = {} } = options;
+  if (options.url !== undefined) {
+    const afterReady = ({ hosts, directory }: RoleContext): Promise<void> =>
+      sendSchema(readSqlFiles('mariadb', [schema].flat(), directory), hosts[0]!.name);
+    return runningStore(
+      'mariadb',
+      options,
+      { protocol: mysqlProtocol, save: saveTables },
+      { requires: [DRIVER], afterReady },
+    );
+  }
   const storePort = Number(options.settings?.['port'] ?? 3306);
   const store = commandStore(
     'mariadb',

@@ -14,28 +14,21 @@ import {
   STATUS,
 } from './responses.ts';
 import { hasBit, showBinary } from './values.ts';
-import { HEADER, type Packet, readPacket } from './wire.ts';
+import { CAPABILITY, COMMAND, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
 
-const COMMAND = {
-  ...{ quit: 1, query: 3, fieldList: 4, changeUser: 17, prepare: 22, execute: 23, longData: 24, close: 25 },
-  ...{ fetch: 28, bulkExecute: 250 },
-} as const;
 /** Such as a change of the database, a ping and the resets. */
 const SIMPLE_COMMANDS = new Set([2, 7, 8, 9, 12, 13, 14, 26, 27, 31]);
-const CAPABILITY = {
-  compress: 1 << 5,
-  tls: 1 << 11,
-  omitsEof: 1 << 24,
-  zstd: 1 << 26,
-  queryAttributes: 1 << 27,
-} as const;
-const UNREADABLE = CAPABILITY.compress | CAPABILITY.tls | CAPABILITY.zstd | CAPABILITY.queryAttributes;
 /** Among the further capabilities of MariaDB. */
 const CACHES_METADATA = 1 << 4;
 /** The id with which a pipeline executes the statement that it has just prepared. */
 const LAST_STATEMENT = 0xff_ff_ff_ff;
 /** The code of an error packet that only reports progress. */
 const PROGRESS = 0xff_ff;
+/** Among the flags of a bulk command. */
+const SENDS_TYPES = 128;
+/** In a bulk command, a byte before each parameter says whether one of these replaces its value. */
+const INDICATORS = [undefined, 'NULL', 'DEFAULT', 'IGNORE'];
+const MAX_BULK_ROWS = 5;
 const PROTOCOL_VERSION = 10;
 
 /** The protocol of MySQL, as a MariaDB server speaks it. */
@@ -100,7 +93,7 @@ class MysqlConversation implements Conversation {
       case COMMAND.execute:
       case COMMAND.bulkExecute: {
         const statement = this.#readStatement(packet);
-        const values = command === COMMAND.execute ? readParameters(packet, statement) : [];
+        const values = command === COMMAND.execute ? readParameters(packet, statement) : readBulk(packet, statement);
         return this.#call(statement.sql, values, (reply) => readResults(features, reply, statement));
       }
       case COMMAND.fetch: {
@@ -209,4 +202,15 @@ function readParameters(packet: Packet, statement: Statement): string[] {
     if (longData.delete(i)) return '<long data>';
     return hasBit(nulls, i) ? 'NULL' : showBinary(packet, type, "'");
   });
+}
+
+/** Shows each parameter with its values in all executions, as `{1 | 2}`. */
+function readBulk(packet: Packet, statement: Statement): string[] {
+  if (packet.integer(2) & SENDS_TYPES) statement.parameters = statement.parameters.map(() => packet.integer(2));
+  const { parameters } = statement;
+  const rows: string[][] = [];
+  while (!packet.isAtEnd && rows.length < MAX_BULK_ROWS)
+    rows.push(parameters.map((type) => INDICATORS[packet.integer(1)] ?? showBinary(packet, type, "'")));
+  if (!packet.isAtEnd) rows.push(parameters.map(() => '…'));
+  return rows.length === 1 ? rows[0]! : parameters.map((_, i) => `{${rows.map((row) => row[i]).join(' | ')}}`);
 }

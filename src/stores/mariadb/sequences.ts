@@ -1,8 +1,5 @@
-import type * as Mysql from 'mysql2/promise';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
-import { type Named, pathOf, type Session } from './session.ts';
-
-const LOCK_WAIT_TIMEOUT = 1205;
+import { ERROR, type Named, pathOf, type Session, unlessRefused } from './session.ts';
 
 /** Follows sequences and AUTO_INCREMENT columns. The result updates them, and returns what was drawn since its last call. */
 export async function followSequences({ query, isTested }: Session): Promise<() => Promise<Sequences['drawn']>> {
@@ -37,15 +34,11 @@ export async function followSequences({ query, isTested }: Session): Promise<() 
   const locked = new Set<string>();
   const move = async (id: string, next: bigint): Promise<boolean> => {
     if (locked.has(id)) return false;
-    try {
-      await query(
-        objects.includes(id) ? `do setval(${id}, ${next}, false)` : `alter table ${id} auto_increment = ${next}`,
-      );
-    } catch (error) {
-      // A session that never ends its transaction prevents this.
-      if ((error as Mysql.QueryError).errno !== LOCK_WAIT_TIMEOUT) throw error;
-      locked.add(id);
-    }
+    const sql = objects.includes(id)
+      ? `do setval(${id}, ${next}, false)`
+      : `alter table ${id} auto_increment = ${next}`;
+    // A session that never ends its transaction prevents this.
+    if ((await unlessRefused(query(sql), ERROR.lockWaitTimeout)) === undefined) locked.add(id);
     return !locked.has(id);
   };
   const start = await readPositions();

@@ -5,6 +5,8 @@ export interface Session {
   readonly query: <Result = Row>(sql: string) => Promise<Result[]>;
   /** The end of a condition that holds for the names of the databases under test. */
   readonly isTested: string;
+  /** The database for the snapshot's own tables. Its name is also that of the lock which stalls writes. */
+  readonly own: string;
 }
 
 /** A table, sequence or trigger. */
@@ -15,3 +17,24 @@ export interface Named {
 
 export const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 export const pathOf = ({ db, name }: Named): string => `${quote(db)}.${quote(name)}`;
+
+/** On a server that capcheck has not started: the database with the copies of another one's tables. */
+export const companionOf = (database: string): string => `${database}_saved`;
+
+/** The codes of errors. */
+export const ERROR = { lockWaitTimeout: 1205, lacksPrivilege: 1227, triggerNeedsSuper: 1419 } as const;
+
+/** Returns undefined if an action fails with one of these errors. */
+export async function unlessRefused<T>(action: Promise<T>, ...codes: readonly number[]): Promise<T | undefined> {
+  try {
+    return await action;
+  } catch (error) {
+    if (codes.includes((error as { errno: number }).errno)) return undefined;
+    throw error;
+  }
+}
+
+/** The value of an aggregate over some rows; 0 for NULL. */
+export async function aggregate({ query }: Session, expression: string, from: string): Promise<number> {
+  return Number((await query(`select ${expression} as result from ${from}`))[0]!['result']);
+}

@@ -7,6 +7,39 @@ const INTEGER_BYTES: Readonly<Record<number, number>> = { 0xfc: 2, 0xfd: 3, 0xfe
 /** The first byte of some packets of a server. `null` is also a request for a local file. */
 export const HEADER = { ok: 0, null: 0xfb, eof: 0xfe, error: 0xff } as const;
 
+export const COMMAND = {
+  quit: 1,
+  useDatabase: 2,
+  query: 3,
+  fieldList: 4,
+  statistics: 9,
+  ping: 14,
+  changeUser: 17,
+  prepare: 22,
+  execute: 23,
+  longData: 24,
+  close: 25,
+  resetStatement: 26,
+  setOption: 27,
+  fetch: 28,
+  resetConnection: 31,
+  bulkExecute: 250,
+} as const;
+
+export const CAPABILITY = {
+  database: 0x8,
+  compress: 0x20,
+  protocol41: 0x2_00,
+  tls: 0x8_00,
+  secureLogin: 0x80_00,
+  plugins: 0x8_00_00,
+  attributes: 0x10_00_00,
+  omitsEof: 0x1_00_00_00,
+  zstd: 0x4_00_00_00,
+  queryAttributes: 0x8_00_00_00,
+} as const;
+export const UNREADABLE: number = CAPABILITY.compress | CAPABILITY.tls | CAPABILITY.zstd | CAPABILITY.queryAttributes;
+
 /** A message, and a position in its payload. */
 export class Packet {
   readonly payload: Buffer;
@@ -22,6 +55,17 @@ export class Packet {
   /** A row begins with the same byte only if it is huge. */
   get isEof(): boolean {
     return this.payload[0] === HEADER.eof && this.payload.length < MAX_PAYLOAD_BYTES;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#offset >= this.payload.length;
+  }
+
+  /** A text that ends with a zero byte. */
+  word(): string {
+    const word = this.bytes(this.payload.indexOf(0, this.#offset) - this.#offset);
+    this.skip(1);
+    return word.toString();
   }
 
   /** By default, all that remain. */
@@ -61,4 +105,11 @@ export function readPacket(input: Buffer): Packet | undefined {
     if (size < MAX_PAYLOAD_BYTES) return new Packet(pieces.length === 1 ? pieces[0]! : Buffer.concat(pieces), offset);
   }
   return undefined;
+}
+
+/** For a payload that fits into one packet. */
+export function encodePacket(sequence: number, ...parts: readonly Buffer[]): Buffer {
+  const packet = Buffer.concat([Buffer.of(0, 0, 0, sequence), ...parts]);
+  packet.writeUIntLE(packet.length - HEADER_BYTES, 0, 3);
+  return packet;
 }

@@ -18,7 +18,8 @@ export const queryPostgres: Querier = (connect, sql, done) => runQueries(connect
 
 function* withTables(sql: string): Queries {
   // Within a transaction, the counters are not reset. Parallel workers would have their own.
-  const settings = 'set local track_counts = on; set local max_parallel_workers_per_gather = 0';
+  const settings = `set local max_parallel_workers_per_gather = 0;
+    do $$ begin set local track_counts = on; exception when insufficient_privilege then end $$`;
   const before = (yield `begin; ${settings}; ${SCANS}`) as Scans;
   const rows = yield sql;
   const after = (yield SCANS) as Scans;

@@ -9,7 +9,7 @@ import { findHost, waitUntil } from '../requests.ts';
 import { readSqlFiles } from '../sql/files.ts';
 import { openSession, query } from './connection.ts';
 import { PORT, POSTGRES } from './engine.ts';
-import { initdb, pathOf } from './programs.ts';
+import { initdb, initdbFromCache, pathOf } from './programs.ts';
 import { sendSchema } from './schema.ts';
 import { relayToSocket } from './socket-relay.ts';
 import { serveFront } from './supervised-front.ts';
@@ -86,7 +86,9 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     requires: [{ program: pathOf('postgres'), install: 'apt-get install postgresql' }],
     prepare({ hosts: [primary, ...standbys], directory }) {
       readSqlFiles('postgres', schema, directory);
-      initdb(join(primary!.data, 'postgres'));
+      // The simulation needs the same bytes on each machine, so only a run with proxies takes a copy.
+      const create = primary!.address === primary!.bind ? initdb : initdbFromCache;
+      create(join(primary!.data, 'postgres'));
       appendFileSync(join(primary!.data, 'postgres', 'pg_hba.conf'), TRUST_FRONT);
       // A copy of the new, stopped primary replaces a base backup.
       for (const standby of standbys) {
@@ -104,11 +106,7 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     },
     noSyncFlags: formatFlags({ fsync: 'off', full_page_writes: 'off' }),
     ready: async ({ host }) => (await isPrimary(host.address)) || (await query(host.address, RECEIVER)) === 'streaming',
-    async afterReady({ hosts, directory }) {
-      if (schema.length === 0) return;
-      const session = await openSession(hosts[0]!.address);
-      await sendSchema(readSqlFiles('postgres', schema, directory), session).finally(session.close);
-    },
+    afterReady: (context) => loadSchema(schema, context),
     terminateSessions: ({ data }, probability) =>
       query(
         data,
@@ -117,4 +115,10 @@ export function livePostgres(schema: readonly string[], options: StoreOptions): 
     ...(count === 1 && { demote, storePort: PORT }),
     ...(count > 1 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPrimary) }),
   };
+}
+
+export async function loadSchema(schema: readonly string[], { hosts, directory }: RoleContext): Promise<void> {
+  if (schema.length === 0) return;
+  const session = await openSession(hosts[0]!.address);
+  await sendSchema(readSqlFiles('postgres', schema, directory), session).finally(session.close);
 }

@@ -1,11 +1,12 @@
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
+import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
 import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
 import type { PostgresEngine, Query } from './engine.ts';
 import { queryPostgres } from './final-query.ts';
-import { livePostgres, supervisedPostgres } from './live.ts';
+import { livePostgres, loadSchema, supervisedPostgres } from './live.ts';
 import { embeddedPostgres } from './pglite.ts';
 import { postgresProtocol } from './protocol.ts';
 import { applySchema } from './schema.ts';
@@ -16,7 +17,7 @@ import { saveTables } from './tables.ts';
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
 
-export interface PostgresOptions extends StoreOptions {
+export interface PostgresOptions extends StoreOptions, UrlOption {
   /**
    * SQL files, dumps of `pg_dump`, or folders of migrations, relative to the test file. They are applied once, in order.
    * Each run begins with the result.
@@ -52,17 +53,23 @@ export interface PostgresOptions extends StoreOptions {
  * ```
  */
 export function postgres(options: PostgresOptions = {}): NodeDefinition {
-  checkStoreOptions('postgres', options, { schema: undefined, engine: ENGINES, keepMigrated: undefined });
+  checkStoreOptions('postgres', options, {
+    schema: undefined,
+    engine: ENGINES,
+    keepMigrated: undefined,
+    url: undefined,
+  });
   const { keepMigrated = true } = options;
   if (typeof keepMigrated !== 'boolean')
     throw new TypeError(`postgres(): keepMigrated must be true or false, not ${JSON.stringify(keepMigrated)}`);
   const schema = [options.schema ?? []].flat();
+  const access = { query: queryPostgres, protocol: postgresProtocol, save: saveTables };
+  if (options.url !== undefined)
+    return runningStore('postgres', options, access, { afterReady: (context) => loadSchema(schema, context) });
   const store: NodeImplementation = {
     count: options.count ?? 1,
     isStore: true,
-    query: queryPostgres,
-    protocol: postgresProtocol,
-    save: saveTables,
+    ...access,
     uncacheable:
       /copy\s[^;]{0,2000}?\sfrom\s+(?:program\b|e?'|%L)|\b(?:pg_read_\w*file|pg_ls_dir|lo_import)\s*\(|\bfile_fdw\b/i,
     hasSessions: true,

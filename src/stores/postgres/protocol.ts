@@ -1,8 +1,17 @@
 import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
 import { SqlReply } from '../sql/reply.ts';
-import { sqlRequest } from '../sql/statement.ts';
+import { sqlRequest, touchesData } from '../sql/statement.ts';
 import { readList, showValues } from './values.ts';
-import { asksForEncryption, encode, type Message, messageAt, parametersOf, readerOf, sizeOf } from './wire.ts';
+import {
+  asksForEncryption,
+  encode,
+  endsRequest,
+  type Message,
+  messageAt,
+  parametersOf,
+  readerOf,
+  sizeOf,
+} from './wire.ts';
 
 const FLUSH = encode({ type: 'H', body: Buffer.alloc(0) });
 /** Parse, Bind, Describe and Close. The server keeps its answers to them until another message follows. */
@@ -42,6 +51,8 @@ class PostgresConversation implements Conversation {
   #isSkipping = false;
   /** While it receives the data of a COPY, it ignores each Sync. */
   #isCopying = false;
+  /** Whether the last Execute has touched data, and no Sync has committed it yet. */
+  #isInBatch = false;
 
   readClient(input: Buffer): ClientPart | undefined {
     if (this.#phase !== 'session') return this.#phase === 'startup' ? this.#readStartup(input) : undefined;
@@ -49,8 +60,11 @@ class PostgresConversation implements Conversation {
     for (let length = 0, message; (message = messageAt(input, length)) !== undefined; preparations.push(message)) {
       length += sizeOf(message);
       if (PREPARATIONS.includes(message.type)) continue;
+      // The next message says whether an Execute is part of a batch. Without one, the server would not answer either.
+      const next = input.toString('latin1', length, length + 1);
+      if (message.type === 'E' && next === '') return undefined;
       const sql = preparations.map((one) => this.#prepare(one)).find((one) => one !== undefined);
-      const request = this.#readRequest(message);
+      const request = this.#readRequest(message, next);
       if (request !== undefined) return { length, request, ...(message.type === 'E' && { flush: FLUSH }) };
       return {
         length,
@@ -112,7 +126,9 @@ class PostgresConversation implements Conversation {
     );
   }
 
-  #readRequest(message: Message): Request | undefined {
+  /** @param next the type of the following message */
+  #readRequest(message: Message, next: string): Request | undefined {
+    if (endsRequest(message)) this.#isInBatch = false;
     switch (message.type) {
       case 'Q':
         return this.#expect(
@@ -123,9 +139,12 @@ class PostgresConversation implements Conversation {
         return this.#expect({ type: 'sync' }, sqlRequest(`CALL ${message.body.readUInt32BE()}`, 'postgres'));
       case 'E': {
         const { statement, values, resultFormats } = this.#portalNamed(readerOf(message).cstring());
+        const request = sqlRequest(statement.sql, 'postgres', values);
+        const isBatched = touchesData(request) && (this.#isInBatch || 'PBE'.includes(next));
+        this.#isInBatch = touchesData(request);
         return this.#expect(
           { type: 'execute', statement, resultFormats },
-          sqlRequest(statement.sql, 'postgres', values),
+          { ...request, ...(isBatched && { isBatched }) },
         );
       }
       case 'S':

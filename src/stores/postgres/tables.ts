@@ -6,6 +6,7 @@ import { type Catalogue, footprintsIn } from '../sql/footprint.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { openSession } from './connection.ts';
+import { CREATE_SUSPEND } from './suspend.ts';
 
 /** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
 const MAX_REWRITTEN_ROWS = 100;
@@ -16,8 +17,9 @@ const USER_TABLES = `
 
 const SAVE = `
 set local lock_timeout = '10s';
-set local session_replication_role = replica;
+do $$ begin set local session_replication_role = replica; exception when insufficient_privilege then end $$;
 create schema capcheck;
+${CREATE_SUSPEND};
 create unlogged table capcheck.dirty (id oid, place text);
 create function capcheck.mark() returns trigger language plpgsql security definer as
 $$ begin
@@ -38,10 +40,11 @@ select t.oid as id, nspname as schema, true as is_small,
     where indrelid = t.oid and indisprimary and atttypid = any('{int4, int8, uuid, text, varchar}'::regtype[])) as locator
 from (${USER_TABLES}) t;
 
-do $$ declare t regclass; size bigint; always name; indexed name; begin
+do $$ declare t regclass; size bigint; always name; indexed name; resume text; begin
   for t, always in select tgrelid, tgname from pg_trigger where tgenabled = 'A' loop
     execute format('alter table %s enable trigger %I', t, always);
   end loop;
+  resume := capcheck.suspend(array(select oid from pg_class where relforcerowsecurity));
   for t in select id from capcheck.tables loop
     execute format('create trigger capcheck_truncate after truncate on %s execute function capcheck.mark()', t);
     execute format('select count(*) from only %s', t) into size;
@@ -52,15 +55,18 @@ do $$ declare t regclass; size bigint; always name; indexed name; begin
     execute format('create trigger capcheck_row after insert or update or delete on %s for each row execute function capcheck.mark(%s)',
       t, quote_literal(indexed));
   end loop;
+  execute resume;
 end $$;
 
-create function capcheck.restore() returns setof json language plpgsql
-set session_replication_role = replica set lock_timeout = '10s' as $$
-declare t record; touched text; texts text[]; old json; new json;
+create function capcheck.restore() returns setof json language plpgsql set lock_timeout = '10s' as $$
+declare t record; touched text; texts text[]; old json; new json; marks capcheck.dirty[]; resume text;
 begin
-  for t in with marked as (delete from capcheck.dirty returning *)
+  with marked as (delete from capcheck.dirty d returning d) select array_agg(d) into marks from marked;
+  if marks is null then return; end if;
+  resume := capcheck.suspend(array(select distinct id from unnest(marks)));
+  for t in
     select * from capcheck.tables
-    join (select id, case when every(place is not null) then array_agg(place) end as places from marked group by id) m using (id)
+    join (select id, case when every(place is not null) then array_agg(place) end as places from unnest(marks) group by id) m using (id)
     order by name, id
   loop
     touched := case when t.places is null then 'true' else format('r.%I = any(%L)', t.locator, t.places) end;
@@ -76,6 +82,7 @@ begin
     return next json_build_object('table', t.name, 'key', t.key, 'old', old, 'now', new, 'schema',
       (select t.schema from capcheck.tables o where o.name = t.name and o.schema <> t.schema limit 1));
   end loop;
+  execute resume;
 end $$;
 
 create unlogged table capcheck.sequences (id oid, next text, increment text, max text);
@@ -95,7 +102,9 @@ const RESTORE = `select json_build_array(array(select capcheck.restore()), (
 
 const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid not in (select id from capcheck.tables)`;
 
-const HAS_LOCK_WAIT = 'select exists (select from pg_locks where not granted)';
+/** The wait for a row names no database, but the lock on its table does. */
+const HAS_LOCK_WAIT = `select exists (select from pg_locks group by pid
+  having bool_or(not granted) and bool_or(database = (select oid from pg_database where datname = current_database())))`;
 
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);

@@ -63,7 +63,7 @@ class RedisConversation implements Conversation {
 }
 
 /** A command is an array, or a line of words. */
-function readCommand(input: Buffer): { readonly length: number; readonly words: readonly Buffer[] } | undefined {
+export function readCommand(input: Buffer): { readonly length: number; readonly words: readonly Buffer[] } | undefined {
   const start = input.toString('latin1', 0, 1);
   if (start === '*') {
     const value = parseValue(input, 0);

@@ -4,10 +4,11 @@ import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
 import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
+import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { ENGINES, usesServer } from '../simulated/choose-engine.ts';
 import { SessionTable } from '../simulated/session-table.ts';
 import { AppendOnlyFile } from './append-only-file.ts';
-import { PORT } from './connection.ts';
+import { PORT, SNAPSHOT_PASSWORD } from './connection.ts';
 import { embeddedRedis } from './embedded.ts';
 import type { RedisEngine } from './engine.ts';
 import { saveKeys } from './keys.ts';
@@ -16,7 +17,7 @@ import { redisProtocol } from './protocol.ts';
 import { bootReplica, replicationProtocol, ReplicaLink } from './replication.ts';
 import { hasRealRedis, realRedis } from './server.ts';
 
-export interface RedisOptions extends StoreOptions {
+export interface RedisOptions extends StoreOptions, UrlOption {
   /**
    * `server` is the installed Redis, version 7 or later, on Linux. `embedded` is the package js-redis-server, which lacks
    * some commands. Default: the variable `CAPCHECK_REDIS`, or `server` if it is available.
@@ -60,7 +61,13 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     password: undefined,
     persistence: ['none', 'everysec', 'always'],
     replica: undefined,
+    url: undefined,
   });
+  if (options.url !== undefined)
+    return runningStore('redis', options, {
+      protocol: redisProtocol,
+      save: (host) => saveKeys(host, SNAPSHOT_PASSWORD),
+    });
   const { count = 1, replica, password, persistence = 'none' } = options;
   if (replica !== undefined && persistence !== 'none')
     throw new Error('redis() takes `replica` or `persistence`, not both: a failover discards the data of the primary');

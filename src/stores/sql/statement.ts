@@ -3,7 +3,7 @@ import type { CallKind } from '../../history/call.ts';
 import { assignedColumns } from './assignments.ts';
 import { functionsOf, HIDDEN_CODE, isBuiltIn } from './functions.ts';
 import { isVerbAt, tablesOf } from './tables.ts';
-import { type Dialect, keywords, type Token, tokenize } from './tokens.ts';
+import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
 import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
 
 /** Drivers that put values into the SQL send ever new texts. */
@@ -50,11 +50,7 @@ export function sqlRequest(sql: string, dialect: Dialect, values: readonly strin
 
 function analyze(sql: string, dialect: Dialect): Analysis {
   const { tokens, comments } = tokenize(sql, dialect);
-  const groups: Token[][] = [[]];
-  for (const token of tokens)
-    if (token.key === ';') groups.push([]);
-    else groups.at(-1)!.push(token);
-  const statements = groups.filter(({ length }) => length > 0).map((group) => describeStatement(group, dialect));
+  const statements = statementsOf(tokens).map((group) => describeStatement(group, dialect));
   const bounds = statements.filter(({ kind }) => kind === 'begin' || kind === 'commit' || kind === 'rollback');
   const [first, last] = [bounds[0], bounds.at(-1)];
   const leavesTransactionOpen = last && (last.kind === 'begin' || / and chain/i.test(last.name));
@@ -64,7 +60,15 @@ function analyze(sql: string, dialect: Dialect): Analysis {
   const all = (list: keyof Lists): string[] => [...new Set(statements.flatMap((one) => one[list] ?? []))];
   const [assigns, functions] = [all('assigns'), all('functions')];
   const flags = FLAGS.filter((flag) => statements.some((one) => one[flag]));
-  if (statements.filter(({ kind }) => kind === 'read' || kind === 'write').length > 1) flags.push('isCompound');
+  const hasSeveral = statements.filter(touchesData).length > 1;
+  if (hasSeveral) flags.push('isCompound');
+  const isEnclosed =
+    bounds.length === 2 &&
+    first!.kind === 'begin' &&
+    last!.kind === 'commit' &&
+    statements.indexOf(first!) < statements.findIndex(touchesData) &&
+    statements.indexOf(last!) > statements.findLastIndex(touchesData);
+  const isBatched = isEnclosed || (dialect === 'postgres' && hasSeveral && bounds.length === 0);
   return {
     facts: {
       name: [...new Set(statements.map(({ name }) => name))].join('; ') || '(empty query)',
@@ -72,6 +76,7 @@ function analyze(sql: string, dialect: Dialect): Analysis {
       reads: all('reads'),
       writes: all('writes'),
       ...Object.fromEntries(flags.map((flag) => [flag, true])),
+      ...(isBatched && { isBatched }),
       ...(assigns.length > 0 && { assigns }),
       ...(functions.length > 0 && { functions }),
       ...(leavesTransactionOpen !== undefined && { leavesTransactionOpen }),
@@ -79,6 +84,10 @@ function analyze(sql: string, dialect: Dialect): Analysis {
     },
     show: templateOf(tokens),
   };
+}
+
+export function touchesData({ kind }: Pick<Request, 'kind'>): boolean {
+  return kind === 'read' || kind === 'write';
 }
 
 function describeStatement(tokens: readonly Token[], dialect: Dialect): Statement {
@@ -99,7 +108,7 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
   const runsCode = !functions.every(isBuiltIn);
   const isWrite = !isQuery || runsCode || writes.length > 0 || functions.includes('pg_notify');
   const isSilent = SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
-  const hasSteps = runsCode || mentions > 1 || verb === 'WITH' || verb === 'MERGE';
+  const hasSteps = runsCode || mentions.length > 1 || verb === 'WITH' || verb === 'MERGE';
   return {
     name,
     kind: isWrite ? 'write' : reads.length > 0 || locks ? 'read' : 'other',

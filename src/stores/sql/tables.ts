@@ -17,8 +17,8 @@ interface Scope {
 interface Tables {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** A table that is joined with itself counts twice. */
-  readonly mentions: number;
+  /** The positions of their names. A table that is joined with itself has two. */
+  readonly mentions: readonly number[];
 }
 
 const VERBS = keywords('select insert replace update delete merge');
@@ -34,7 +34,7 @@ const BEFORE_ACTIONS = keywords('for key do on');
 
 /** The tables in some statements. It may also return other names, such as those of variables. */
 export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
-  let mentions = 0;
+  const mentions: number[] = [];
   const [reads, writes] = [new Set<string>(), new Set<string>()];
   const scopes: Scope[] = [{}];
   const isUpsert = tokens.some(
@@ -59,7 +59,7 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
       const isName = type === 'word' || type === 'quoted' || token.text.startsWith('"');
       if (!isName || scope.use === undefined || (scope.use === 'read' && next === '(' && scope.verb)) continue;
       const name = identifierOf(token, dialect);
-      mentions++;
+      mentions.push(i);
       const isCommon = tokens[i - 1]?.key !== '.' && scopes.some(({ common }) => (common?.get(name) ?? i) < i);
       if (isCommon && scope.use === 'read') continue;
       if (scope.use !== 'insert' || isUpsert) reads.add(name);

@@ -9,6 +9,8 @@ export interface Token {
   /** A symbol, or a word in upper case. Empty for other types, and for a word after a dot, which is never a keyword. */
   readonly key: string;
   readonly followsSpace: boolean;
+  /** The position after it in the text. */
+  readonly end: number;
 }
 
 const NUMBER = /(?:0x[\da-f]+|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)(?!\w)/;
@@ -51,7 +53,7 @@ export function tokenize(sql: string, dialect: Dialect): { readonly tokens: Toke
     const isSpace = type === 'space' || type === 'comment';
     const key = type === 'symbol' ? text : type === 'word' && tokens.at(-1)?.key !== '.' ? text.toUpperCase() : '';
     if (type === 'comment') comments.push(text);
-    if (!isSpace) tokens.push({ type, text, key, followsSpace });
+    if (!isSpace) tokens.push({ type, text, key, followsSpace, end: offset });
     followsSpace = isSpace;
   }
   return { tokens, comments };
@@ -89,4 +91,13 @@ export function closingOf(tokens: readonly Token[], start: number): number {
 
 export function keywords(list: string): ReadonlySet<string | undefined> {
   return new Set(list.trim().toUpperCase().split(/\s+/));
+}
+
+/** Splits at semicolons, and omits empty statements. */
+export function statementsOf(tokens: readonly Token[]): Token[][] {
+  const groups: Token[][] = [[]];
+  for (const token of tokens)
+    if (token.key === ';') groups.push([]);
+    else groups.at(-1)!.push(token);
+  return groups.filter(({ length }) => length > 0);
 }

@@ -20,7 +20,7 @@ export function withShortColumnLists(tokens: readonly Token[]): readonly Token[]
     const token = tokens[i]!;
     kept.push(token);
     if (cuts.has(i)) {
-      kept.push({ type: 'symbol', text: '…', key: '…', followsSpace: true });
+      kept.push({ type: 'symbol', text: '…', key: '…', followsSpace: true, end: token.end });
       i = cuts.get(i)! - 1;
     } else if (token.key === 'SELECT' || token.key === 'RETURNING') {
       let [end, comma] = [i + 1, 0];

@@ -1,7 +1,7 @@
 import { type AsyncHook, AsyncResource, createHook } from 'node:async_hooks';
 import { clearImmediate, clearInterval } from 'node:timers';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { applicationFrames, recordSource } from '../process/call-stack.ts';
+import { applicationFrames, sources } from '../process/call-stack.ts';
 import { currentProcess } from '../process/context.ts';
 
 /** Resources that never wait for the real event loop. */
@@ -24,7 +24,7 @@ export const realResourceHook: AsyncHook = createHook({
     const process = currentProcess();
     if (process === undefined) return;
     const { machine } = process;
-    if (machine.findsSources()) recordSource(resource);
+    if (machine.findsSources()) sources.record(resource);
     if (SYNCHRONOUS.has(type) || resource instanceof AsyncResource) return;
     if (type === 'Immediate') return queueMicrotask(() => runNow(resource as RealImmediate));
     // The timer is not in Node's list yet. Left running, it would keep the whole run in memory.

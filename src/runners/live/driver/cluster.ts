@@ -19,13 +19,14 @@ import {
 import {
   describeExits,
   describeReadyError,
+  describeSlowStart,
   hookFailure,
   leadingRoleOf,
   MAX_EXITS,
   POLL_MILLIS,
   PROBE_MILLIS,
-  READY_MILLIS,
   startOrderOf,
+  startTimeoutOf,
 } from '../../../definition/nodes/role-life.ts';
 import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import type { Plan } from '../../../definition/plan.ts';
@@ -41,7 +42,7 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { within } from '../../../support/within.ts';
 import { trustFor } from '../aliases.ts';
 import { Clocks } from '../clocks.ts';
-import { adviceFor } from '../proxies/advice.ts';
+import { adviceFor, describeForeign } from '../proxies/advice.ts';
 import { HOST_FILES } from '../proxies/host-files.ts';
 import { ProxyNetwork } from '../proxies/proxy-network.ts';
 import { Disks } from './disks.ts';
@@ -57,6 +58,8 @@ const QUICK_RESTART_MILLIS = 10;
 
 interface ClusterOptions {
   readonly proxies: boolean;
+  /** See `Gateways.ports`. */
+  readonly gatewayPorts: Readonly<Record<string, number>>;
   readonly journal: Journal;
   /** Called with an error that must end the run. */
   readonly onFailure: (error: unknown) => void;
@@ -95,7 +98,7 @@ export class Cluster {
   readonly #disturbances = new Set<Disturbance>();
   #disturbing: Promise<void> = Promise.resolve();
 
-  constructor(test: ServiceTest, plan: Plan, { proxies, journal, onFailure }: ClusterOptions) {
+  constructor(test: ServiceTest, plan: Plan, { proxies, gatewayPorts, journal, onFailure }: ClusterOptions) {
     this.test = test;
     this.proxies = proxies;
     this.#journal = journal;
@@ -111,8 +114,18 @@ export class Cluster {
     this.calls = new CallLayer(test);
     const calls = isAtomic(this.test) ? this.calls : undefined;
     const onUnknown = (name: string): void => journal.caveat(describeUnresolved(name));
+    const onForeign = (host: string, address: string): void => journal.addAdvice(host, describeForeign(host, address));
     this.network = proxies
-      ? new ProxyNetwork({ test, hosts: this.hosts, disks: this.disks, calls, onUnknown, onFailure })
+      ? new ProxyNetwork({
+          test,
+          hosts: this.hosts,
+          disks: this.disks,
+          calls,
+          gatewayPorts,
+          onUnknown,
+          onForeign,
+          onFailure,
+        })
       : new NamespaceNetwork(test, this.disks.root, onUnknown);
     if (proxies) journal.advise = adviceFor;
   }
@@ -205,7 +218,7 @@ export class Cluster {
   async awaitHost(host: Host): Promise<void> {
     const { name, role } = host;
     const live = this.#liveOf(role);
-    const deadline = performance.now() + READY_MILLIS;
+    const deadline = performance.now() + startTimeoutOf(this.test);
     const exitsBefore = host.exits.length;
     const failure = (problem: string): Error =>
       new NotReadyError(name, `${problem}.${this.#journal.lastOutputOf(name)}`);
@@ -235,15 +248,14 @@ export class Cluster {
       // After a migration has failed halfway, later starts fail with another error.
       const first = exits[0]?.stderr === undefined ? '' : `. It first exited${describeExit(exits[0])}`;
       if (exits.length >= MAX_EXITS) throw failure(describeExits(MAX_EXITS, exits.at(-1)!.code) + first);
-      if (performance.now() >= deadline)
-        throw failure(`is not ready after ${READY_MILLIS / 1000} s: ${reason}${first}`);
+      if (performance.now() >= deadline) throw failure(describeSlowStart(this.test, reason) + first);
     }
     if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
   }
 
   async #call(role: string, hook: 'prepare' | 'afterReady' | 'promote'): Promise<void> {
     try {
-      await within(READY_MILLIS, Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))));
+      await within(startTimeoutOf(this.test), Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))));
     } catch (error) {
       throw hookFailure(role, hook, error, this.#journal.lastOutputOf(...hostsOf(this.test, role)));
     }

@@ -84,11 +84,14 @@ export class Journal {
   output(node: string, stream: OutputLine['stream'], text: string): void {
     this.#lastOutput.add(node, text);
     const advice = this.#advice.has(node) ? undefined : this.advise?.(text);
-    if (advice !== undefined) {
-      this.#advice.set(node, `${node} printed "${text.trim().slice(0, MAX_QUOTE)}". ${advice}`);
-      this.caveat(this.#advice.get(node)!);
-    }
+    if (advice !== undefined) this.addAdvice(node, `${node} printed "${text.trim().slice(0, MAX_QUOTE)}". ${advice}`);
     this.#send({ type: 'output', line: { nanos: monotonicNanos(), node, stream, text } });
+  }
+
+  /** Adds a note to the result, and to errors that quote the output of the node. */
+  addAdvice(node: string, text: string): void {
+    this.#advice.set(node, text);
+    this.caveat(text);
   }
 
   lastOutputOf(...nodes: readonly string[]): string {

@@ -14,12 +14,17 @@ const journal = new Journal(send);
 let cluster: Cluster | undefined;
 let hasEnded = false;
 
-async function run({ origin, plan, proxies }: Extract<Request, { type: 'run' }>): Promise<Ending | undefined> {
+async function run({
+  origin,
+  plan,
+  proxies,
+  gatewayPorts,
+}: Extract<Request, { type: 'run' }>): Promise<Ending | undefined> {
   try {
     const test = await loadTest(origin);
     forgetForeignStores(process.env);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
-    cluster = new Cluster(test, plan, { proxies, journal, onFailure });
+    cluster = new Cluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
     await cluster.start();
     return await runPhases(test, plan, cluster, journal);
   } catch (error) {

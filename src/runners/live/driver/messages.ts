@@ -6,7 +6,13 @@ import type { OutputLine } from '../../../history/text/output-lines.ts';
 
 /** A message to the driver. */
 export type Request =
-  | { readonly type: 'run'; readonly origin: TestOrigin; readonly plan: Plan; readonly proxies: boolean }
+  | {
+      readonly type: 'run';
+      readonly origin: TestOrigin;
+      readonly plan: Plan;
+      readonly proxies: boolean;
+      readonly gatewayPorts: Readonly<Record<string, number>>;
+    }
   | { readonly type: 'archive'; readonly path: string }
   | { readonly type: 'stop' }
   | { readonly type: 'exit' };

@@ -1,10 +1,12 @@
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { declarationsFor } from '../../../checkers/core/claims/declare.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import type { Ending } from '../../../definition/run.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import type { ServiceTest } from '../../../definition/tests/test.ts';
+import { isDependency, type ServiceTest } from '../../../definition/tests/test.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
+import { hasSqliteFile } from '../../../support/sqlite-files.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
 import type { Environment } from '../../experiments/environment.ts';
 import { runExperiments } from '../../experiments/run-experiments.ts';
@@ -103,6 +105,17 @@ function environmentOf(cluster: Cluster, journal: Journal): Environment {
     record: (...entry) => journal.record(...entry),
     takeEffects: () => effects.splice(0),
     awaitReady: () => cluster.awaitReady(),
+    sqliteHosts: () => sqliteHostsOf(cluster),
     progress: (message) => journal.progress(message),
   };
+}
+
+function sqliteHostsOf({ test, hosts, disks }: Cluster): readonly string[] {
+  const services = hosts.filter(({ role }) => !isDependency(test.nodes[role]!));
+  const owners = services.filter(({ name, pids }) =>
+    [disks.dataOf(name), ...pids.map((pid) => `/proc/${pid}/fd`)].some((folder) => hasSqliteFile(folder)),
+  );
+  // A service may open its file anew for each request, in the folder that all hosts share.
+  const isShared = owners.length === 0 && hasSqliteFile(dirname(test.file), performance.timeOrigin);
+  return (isShared ? services : owners).map(({ name }) => name);
 }

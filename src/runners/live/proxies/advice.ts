@@ -4,6 +4,13 @@ export const PORT_ADVICE =
 export const ADDRESS_ADVICE =
   'With proxies, only Node programs resolve the names of hosts. Give others each address in "env" or as an argument: a URL, or a host with its port, such as DB_HOST and DB_PORT. See docs/reference/proxies.md.';
 
+export const SERVER_ADVICE =
+  "To use a database server that already runs, add a node such as db: postgres({ url }), mariadb({ url }) or redis({ url }), and give the service the node's name as its host. See docs/how-to/running-database.md.";
+
+export function describeForeign(host: string, address: string): string {
+  return `${host} is kept from connecting to ${address}, which is not a part of the test. ${SERVER_ADVICE}`;
+}
+
 const PORT_IN_USE = /already in use|connection in use|EADDRINUSE/i;
 const UNRESOLVED =
   /could not translate host|(failed to|could not) resolve|name or service not known|failure in name resolution|nodename nor servname|no address associated|no such host|unknown ?(mysql )?(server )?host|getaddrinfo(?! ENOTFOUND)|lookup \S+ on /i;

@@ -8,6 +8,8 @@ export const HOST_FILES = 'CAPCHECK_HOST_FILES';
 /** From the driver to the Node processes of a host. */
 export interface RouteTable extends Pick<Routing, 'folder' | 'addresses'> {
   readonly address: string;
+  /** Whether the driver may ask for the sources of writes. */
+  readonly hasCalls: boolean;
   /** Real ports by `ADDRESS:PORT` of a host. */
   readonly routes: Readonly<Record<string, number>>;
   /** The real ports that its command lines may name. They need no further translation. */
@@ -20,7 +22,7 @@ export interface RouteTable extends Pick<Routing, 'folder' | 'addresses'> {
 export type Notice =
   | { readonly type: 'listening'; readonly port: number; readonly realPort: number }
   | { readonly type: 'idle' }
-  | { readonly type: 'unresolved'; readonly name: string };
+  | { readonly type: 'unresolved' | 'foreign'; readonly name: string };
 
 export class HostFiles {
   readonly path: string;
@@ -51,7 +53,7 @@ export class HostFiles {
     const lines = readFileSync(this.noticesPath, 'utf8').split('\n').slice(0, -1);
     return lines
       .map((line) => JSON.parse(line) as Notice & { readonly pid: number })
-      .filter(({ type, pid }) => type === 'unresolved' || isRunning(pid));
+      .filter(({ type, pid }) => type === 'unresolved' || type === 'foreign' || isRunning(pid));
   }
 
   /** The real port of each port on which a Node process of the host listens. */

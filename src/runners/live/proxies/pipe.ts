@@ -7,6 +7,7 @@ import type { Front } from '../../../definition/nodes/live-role.ts';
 import { amountFor, type Disturbance } from '../driver/network.ts';
 import type { Endpoint } from '../driver/sockets.ts';
 import { connectDirectly } from './redirect.ts';
+import type { WriteSources } from './write-sources.ts';
 
 const CUT_POLL_MILLIS = 10;
 
@@ -18,6 +19,7 @@ interface PipeOptions {
   /** Set if the client speaks TLS, and the server does not. */
   readonly secureContext: SecureContext | undefined;
   readonly calls: CallLayer | undefined;
+  readonly sources: WriteSources;
   readonly disturbances: () => readonly Disturbance[];
   readonly onFailure: (error: unknown) => void;
 }
@@ -39,11 +41,14 @@ export class Pipe {
   readonly #calls: CallConnection | undefined;
   /** The bytes that wait for a disturbance. Null is the end of the stream. */
   readonly #queues: Record<Direction, (Buffer | null)[]> = { request: [], reply: [] };
+  readonly #socket: Socket;
+  #requestBytes = 0;
   #isClosed = false;
 
   constructor(socket: Socket, options: PipeOptions) {
     const { from, to, server, secureContext, calls } = options;
     this.#options = options;
+    this.#socket = socket;
     const stream = secureContext ? new TLSSocket(socket, { isServer: true, secureContext }) : socket;
     this.#client = this.#attach(stream, 'request', socket);
     this.#server =
@@ -101,7 +106,11 @@ export class Pipe {
     try {
       if (this.#calls === undefined) this.#send(direction, bytes);
       else if (bytes === null) this.#calls[isRequest ? 'endFromClient' : 'endFromServer']();
-      else this.#calls[isRequest ? 'fromClient' : 'fromServer'](bytes);
+      else if (isRequest) {
+        const writes = this.#options.sources.split(this.#socket, this.#requestBytes, bytes);
+        this.#requestBytes += bytes.length;
+        this.#calls.fromClientWrites(writes);
+      } else this.#calls.fromServer(bytes);
     } catch (error) {
       this.#options.onFailure(error);
     }

@@ -5,6 +5,7 @@ import { isMainThread } from 'node:worker_threads';
 import { HOST_FILES, HostFiles } from './host-files.ts';
 import { LOOPBACK } from './ports.ts';
 import { redirectConnections } from './redirect.ts';
+import { reportSources } from './write-sources.ts';
 
 const TICK_MILLIS = 100;
 /** A program that has mostly waited for this many ticks has started. */
@@ -20,16 +21,18 @@ function redirectClients(files: HostFiles): void {
     const { realPorts, routes } = files.readTable();
     return realPorts.includes(port) ? port : (files.readPorts().get(port) ?? routes[`${own}:${port}`]);
   };
-  const unknown = new Set<string>();
+  const reported = new Set<string>();
+  const report = (type: 'unresolved' | 'foreign', name: string): void => {
+    if (!reported.has(name)) files.notify({ type, name });
+    reported.add(name);
+  };
   redirectConnections({
     folder,
     addresses,
     localPort,
     remotePort: (address, port) => (address === own ? localPort(port) : files.readTable().routes[`${address}:${port}`]),
-    onUnknown(name) {
-      if (!unknown.has(name)) files.notify({ type: 'unresolved', name });
-      unknown.add(name);
-    },
+    onUnknown: (name) => report('unresolved', name),
+    onForeign: (address) => report('foreign', address),
   });
 }
 
@@ -71,5 +74,7 @@ if (path !== undefined) {
   const files = new HostFiles(path);
   redirectClients(files);
   redirectServers(files);
+  const { hasCalls, folder } = files.readTable();
+  if (hasCalls) reportSources(folder, __filename);
   if (isMainThread) reportIdleness(files);
 }

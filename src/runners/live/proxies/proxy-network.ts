@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CallLayer } from '../../../definition/calls/call-layer.ts';
 import type { Front, LiveHost, ProcessCommand } from '../../../definition/nodes/live-role.ts';
 import type { NodeImplementation } from '../../../definition/nodes/node-implementation.ts';
-import { POLL_MILLIS, READY_MILLIS } from '../../../definition/nodes/role-life.ts';
+import { POLL_MILLIS, startTimeoutOf } from '../../../definition/nodes/role-life.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { aliasesOf, type ServiceTest } from '../../../definition/tests/test.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
@@ -17,7 +17,7 @@ import type { Host } from '../driver/host.ts';
 import type { Disturbance, Network } from '../driver/network.ts';
 import type { Endpoint } from '../driver/sockets.ts';
 import { deadDefaults, STORE_PORTS } from '../foreign-stores.ts';
-import { ADDRESS_ADVICE } from './advice.ts';
+import { ADDRESS_ADVICE, SERVER_ADVICE } from './advice.ts';
 import { HOST_FILES, HostFiles, type RouteTable } from './host-files.ts';
 import { HostPorts } from './host-ports.ts';
 import { layOut, needsOwnAddress } from './layout.ts';
@@ -27,6 +27,7 @@ import { redirectConnections } from './redirect.ts';
 import { listSockets, type OwnedSocket, socketsFromProc } from './socket-table.ts';
 import { type AddressBook, translateArguments, translateEnvironment, translateStoreUrls } from './translate.ts';
 import { openWebProxy } from './web-proxy.ts';
+import { WriteSources } from './write-sources.ts';
 
 const WATCH_MILLIS = 200;
 /** Listing the machine's sockets takes at most one part in this many of the time, unless something waits for it. */
@@ -38,6 +39,10 @@ interface Options {
   readonly hosts: readonly Host[];
   readonly disks: Pick<Disks, 'root' | 'dataOf'>;
   readonly calls: CallLayer | undefined;
+  /** See `Gateways.ports`. */
+  readonly gatewayPorts: Readonly<Record<string, number>>;
+  /** Called for each address outside the test from which a host is kept. */
+  readonly onForeign: (host: string, address: string) => void;
   /** Called for each name that a Node process fails to resolve. */
   readonly onUnknown: (name: string) => void;
   /** Called with an error that must end the run. */
@@ -66,6 +71,7 @@ export class ProxyNetwork implements Network {
   readonly #named = new Map<string, Member>();
   /** For each caller, the ports of its proxies by `ADDRESS:PORT`. */
   readonly #routes = new Map<string, Record<string, number>>([[CLIENTS, {}]]);
+  readonly #sources: WriteSources;
   readonly #pipes = new Set<Pipe>();
   readonly #secureContext: ReturnType<typeof secureContextFor>;
   /** A proxy must not inherit the context of the client that first used it, whose sockets are counted. */
@@ -79,6 +85,8 @@ export class ProxyNetwork implements Network {
     const layout = layOut(test);
     const defaults = deadDefaults(reservePort());
     this.#options = options;
+    this.#sources = new WriteSources(disks.root);
+    if (options.calls) options.calls.onFindsSources = (isOn) => this.#sources.request(isOn);
     this.#secureContext = secureContextFor(test);
     this.#members = hosts.map((host) => {
       const { name, role } = host;
@@ -201,6 +209,7 @@ export class ProxyNetwork implements Network {
       },
       remotePort: (name, port) => this.#route(member.name, this.#member(name), port),
       localPort: this.addressesOf(member.name).port,
+      onForeign: (address) => this.#options.onForeign(member.name, address),
     };
     // The preload does not reach native drivers, such as Prisma's.
     if (keepsPorts || program === process.execPath || basename(program) === 'node')
@@ -211,7 +220,14 @@ export class ProxyNetwork implements Network {
   #writeTable(member: Member): void {
     const { name, address, files, guards } = member;
     const [routes, realPorts] = [this.#routes.get(name)!, this.#realPortsOf(member)];
-    files.writeTable({ ...this.#names, address, routes, realPorts, guards });
+    files.writeTable({
+      ...this.#names,
+      address,
+      routes,
+      realPorts,
+      guards,
+      hasCalls: this.#options.calls !== undefined,
+    });
   }
 
   /** Servers may open further ports at any time. */
@@ -245,7 +261,7 @@ export class ProxyNetwork implements Network {
     const { node, ports } = this.#member(host);
     if (node.isStore === true || this.#named.has(address) || ports.endpointOf(port)?.port === port) return;
     throw new ServiceError(
-      `${host} has connected to ${address}:${port}, which is not a store of this test, so the run was stopped. ${ADDRESS_ADVICE}`,
+      `${host} has connected to ${address}:${port}, which is not a store of this test, so the run was stopped. ${ADDRESS_ADVICE} ${SERVER_ADVICE}`,
     );
   }
 
@@ -254,8 +270,11 @@ export class ProxyNetwork implements Network {
     const callers = this.#members.filter(({ node }) => node.isStore !== true);
     for (const member of this.#members) {
       const { node, ports, files, published } = member;
-      for (const notice of files.readNotices()) if (notice.type === 'unresolved') this.#options.onUnknown(notice.name);
-      const all = new Set([ports.known, node.live?.front?.port ?? [], node.aliases ? HTTPS : []].flat());
+      for (const notice of files.readNotices())
+        if (notice.type === 'unresolved') this.#options.onUnknown(notice.name);
+        else if (notice.type === 'foreign') this.#options.onForeign(member.name, notice.name);
+      const served = node.live?.server ? node.live.storePort : node.live?.front?.port;
+      const all = new Set([ports.known, served ?? [], node.aliases ? HTTPS : []].flat());
       for (const port of [...all].filter((one) => !published.has(one))) {
         published.add(port);
         if (member.bind !== LOOPBACK) this.#openSharedProxy(member, port);
@@ -304,7 +323,16 @@ export class ProxyNetwork implements Network {
       let sender: string | undefined;
       const from = (): string => (sender ??= findSender(socket));
       const disturbances = (): readonly Disturbance[] => this.#disturbances;
-      const pipe = new Pipe(socket, { from, to: to.name, server, secureContext, calls, disturbances, onFailure });
+      const pipe = new Pipe(socket, {
+        from,
+        to: to.name,
+        server,
+        secureContext,
+        calls,
+        sources: this.#sources,
+        disturbances,
+        onFailure,
+      });
       this.#pipes.add(pipe);
       socket.on('close', () => this.#pipes.delete(pipe));
     };
@@ -316,9 +344,12 @@ export class ProxyNetwork implements Network {
     port: number,
   ): Promise<Endpoint | Front | undefined> {
     if (port === node.live?.front?.port) return front;
+    if (node.live?.server && port === node.live.storePort)
+      return { address: LOOPBACK, port: this.#options.gatewayPorts[name]! };
     // A program that waits for its migrations has been taken for a worker that never listens.
     const isLate = (): boolean => node.live?.mayNotListen === true && published.size === 0 && ports.known.length === 0;
-    for (const end = performance.now() + READY_MILLIS; isLate() && performance.now() < end;) await sleep(POLL_MILLIS);
+    const end = performance.now() + startTimeoutOf(this.#options.test);
+    while (isLate() && performance.now() < end) await sleep(POLL_MILLIS);
     const host = this.#options.hosts.find((one) => one.name === name)!;
     if (host.groups.length === 0) return undefined;
     return ports.endpointOf(port) ?? this.#scan().then(() => ports.endpointOf(port));

@@ -19,6 +19,8 @@ export interface Routing {
   /** The same for a port of `localhost`. */
   localPort(port: number): number | undefined;
   onUnknown(name: string): void;
+  /** Called for each connection that is refused since it would leave the test. */
+  onForeign?(address: string): void;
 }
 
 interface Options {
@@ -52,6 +54,11 @@ export function redirectConnections(routing: Routing): void {
     );
   syncBuiltinESMExports();
 
+  function foreign(destination: string): object {
+    routing.onForeign?.(destination);
+    return refused(`${destination} (not a part of the test; use the name of a node as the host)`);
+  }
+
   function destinationOf({ host, port: given, path }: Options): object {
     if (path) return STORE_SOCKET.test(path) && !resolve(path).startsWith(routing.folder) ? foreign(path) : {};
     const [name, port] = [host ? host.toLowerCase() : 'localhost', Number(given)];
@@ -82,10 +89,6 @@ function optionsOf([first, second]: readonly unknown[]): Options {
 
 function via(port: number | undefined): object | undefined {
   return port === undefined ? undefined : { host: LOOPBACK, port, localAddress: undefined };
-}
-
-function foreign(destination: string): object {
-  return refused(`${destination} (not a part of the test; use the name of a node as the host)`);
 }
 
 function refused(destination: string): object {

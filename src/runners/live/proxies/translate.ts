@@ -13,6 +13,8 @@ export interface AddressBook {
   remotePort(name: string, port: number): number;
   /** The real port for one of its own. A port that is real already stays as it is. */
   localPort(port: number): number;
+  /** Called for the URL of a store that is no host of the test. */
+  onForeign?(address: string): void;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -103,6 +105,9 @@ function translateAddresses(text: string, book: AddressBook): string {
     if (scheme.startsWith('http') && (name === book.self || (port === undefined && LOCAL.test(name)))) return authority;
     const usual = DEFAULT_PORTS.get(scheme) ?? book.find(name)?.port;
     const real = translate(name, port === undefined ? usual : Number(port));
+    const isOwn = book.find(name) !== undefined || name === book.self || real === authority;
+    if (STORE_PORTS.has(scheme) && !isOwn && (real !== undefined || !name.startsWith('127.')))
+      book.onForeign?.(`${scheme}://${authority}`);
     const isForeign = STORE_PORTS.has(scheme) && !name.startsWith('127.');
     return real ?? (isForeign ? authority.replace(name, `${name}.invalid`) : authority);
   };

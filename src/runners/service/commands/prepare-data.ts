@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DISK_MEBIBYTES } from '../../../definition/nodes/live-role.ts';
-import { READY_MILLIS, startOrderOf } from '../../../definition/nodes/role-life.ts';
+import { startOrderOf, startTimeoutOf } from '../../../definition/nodes/role-life.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import { hostsOf, type Test } from '../../../definition/tests/test.ts';
 import { excerptOf } from '../../../history/text/last-output.ts';
@@ -16,8 +16,6 @@ import { openHost, withAdvice } from './open-host.ts';
 import { describeHost } from './role-context.ts';
 import { storePreparation } from './store-launch.ts';
 
-/** The hooks begin this long before the runs, so that their timestamps lie in the past. */
-const TIMEOUT_MICROS = READY_MILLIS * MICROS_PER_MILLI;
 const LOAD_MICROS = MICROS_PER_SECOND;
 const ENVIRONMENT_FILE = `${HOST_FOLDER}/environment.json`;
 const CACHES = ['__pycache__', 'node_modules'];
@@ -62,7 +60,7 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
       for (const { data } of hosts) mkdirSync(join(root, data), { recursive: true });
       writeFileSync(join(root, ENVIRONMENT_FILE), JSON.stringify(process.env));
       session.spawn(0, launch);
-      runToExit(session, who);
+      runToExit(session, who, startTimeoutOf(test) * MICROS_PER_MILLI);
       const [stray] = readdirSync(join(root, HOST_FOLDER, 'changes')).filter((name) => !CACHES.includes(name));
       if (stray !== undefined)
         throw new ServiceError(`${who}: "prepare" wrote to ${stray}, but only the hosts' data folders are kept.`);
@@ -73,7 +71,8 @@ export function prepareData(test: Test, roles: readonly string[]): ReadonlyMap<s
   });
 }
 
-function runToExit(session: Session, who: string): void {
+/** The hooks begin as long before the runs as they may take, so that their timestamps lie in the past. */
+function runToExit(session: Session, who: string, timeoutMicros: number): void {
   const state = { output: '', hasExited: false };
   const failure = (problem: string): Error =>
     new ServiceError(`${who}: ${problem}.\n${excerptOf(state.output).join('\n')}`.trimEnd());
@@ -88,10 +87,10 @@ function runToExit(session: Session, who: string): void {
   const run = (fromMicros: number, untilMicros: number): void => {
     session.send({ type: 'seed', values: [fromMicros] });
     for (let micros = fromMicros; !state.hasExited && micros < untilMicros;)
-      micros = session.step(micros, EPOCH_MICROS - TIMEOUT_MICROS + micros, listener);
+      micros = session.step(micros, EPOCH_MICROS - timeoutMicros + micros, listener);
   };
   run(0, LOAD_MICROS);
   session.send({ type: 'terminate' });
-  run(LOAD_MICROS, TIMEOUT_MICROS);
-  if (!state.hasExited) throw failure(`"prepare" timed out after ${TIMEOUT_MICROS / MICROS_PER_SECOND} s`);
+  run(LOAD_MICROS, timeoutMicros);
+  if (!state.hasExited) throw failure(`"prepare" timed out after ${timeoutMicros / MICROS_PER_SECOND} s`);
 }

@@ -7,12 +7,13 @@ import { migratingRolesOf } from '../../../definition/nodes/migrations.ts';
 import type { PathListener, PreparedNode } from '../../../definition/nodes/node-implementation.ts';
 import { missingRequirements } from '../../../definition/nodes/requirements.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { hostsOf, isSupervised, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
+import { hostsOf, isDependency, isSupervised, supervisedRolesOf, type Test } from '../../../definition/tests/test.ts';
 import { whyNoHosts } from '../../../hosts/linux/availability.ts';
 import { buildExtension } from '../../../hosts/linux/build-supervisor.ts';
 import { HOST_FOLDER, type Launch } from '../../../hosts/linux/session.ts';
 import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
+import { hasSqliteFile, isSqliteFile } from '../../../support/sqlite-files.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { BootedHost } from './booted-host.ts';
 import { describeLaunches, describePrograms } from './describe-launches.ts';
@@ -131,6 +132,15 @@ export class SupervisedHosts implements PreparedNode {
   /** The bytecode that each running host has compiled. */
   bytecode(): readonly { readonly host: string; readonly changes: readonly Change[] }[] {
     return [...this.#sessions].map(([host, { root }]) => ({ host, changes: readBytecode(root) }));
+  }
+
+  /** See `Environment.sqliteHosts`. A file counts as changed once it is opened for writing. */
+  sqliteHosts(): readonly string[] {
+    if (isDependency(this.#test.nodes[this.#role]!)) return [];
+    const usesSqlite = (name: string, root: string): boolean =>
+      hasSqliteFile(join(root, describeHost(this.#test, name).data)) ||
+      readChanges(root, (file) => isSqliteFile(root + file)).some(([, image]) => image && 'bytes' in image);
+    return [...this.#sessions].flatMap(([name, { root }]) => (usesSqlite(name, root) ? name : []));
   }
 
   /** Only for hosts that were down at the end of the run. */

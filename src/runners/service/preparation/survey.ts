@@ -112,6 +112,8 @@ function startNodes(
   const { cluster } = deployment.assemble(simulation, state);
   for (const node of recorded) node.record?.();
   const hosts = allHosts(deployment.test);
-  const start = cluster.run(() => runTask(simulation, (host) => awaitStart(host, cluster, hosts, true)));
+  const start = cluster.run(() =>
+    runTask(simulation, (host) => awaitStart(deployment.test, host, cluster, hosts, true)),
+  );
   return { ...start, work: cluster.work() };
 }

@@ -7,7 +7,7 @@ import { ANY_IPV4, isIpv6 } from '../../../tcp/addresses.ts';
 import { ByteQueue } from '../../../tcp/byte-queue.ts';
 import type { Endpoint, EndpointHandler } from '../../../tcp/endpoint.ts';
 import { DEFAULT_OPTIONS, SEND_BUFFER_BYTES } from '../../../tcp/options.ts';
-import { currentSource } from '../../process/call-stack.ts';
+import { sources } from '../../process/call-stack.ts';
 import { IMMEDIATE_MICROS } from '../timers.ts';
 import { stopIdleTimer } from './idle-timer.ts';
 import { canonical, Handle, hiddenField, setReadResult, statusOf } from './internals.ts';
@@ -131,7 +131,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     this.process.sockets.writes++;
     this.bytesWritten += bytes.length;
     this.#output.push(bytes);
-    this.#fillSendBuffer(this.#endpoint, this.process.machine.findsSources() ? currentSource() : undefined);
+    this.#fillSendBuffer(this.#endpoint, this.process.machine.findsSources() ? sources.current() : undefined);
     if (this.#output.length === 0) return done(undefined);
     this.process.machine.noteLimit('send-buffer');
     this.#completeWrite = AsyncResource.bind(done);

@@ -2,7 +2,7 @@ import type * as Dgram from 'node:dgram';
 import type { Datagram, SocketAddress } from '../../../../simulation/operating-system.ts';
 import { isGroup, isIpv6 } from '../../../tcp/addresses.ts';
 import type { UdpSocket } from '../../../tcp/udp.ts';
-import { currentSource } from '../../process/call-stack.ts';
+import { sources } from '../../process/call-stack.ts';
 import { outside, type ProcessContext } from '../../process/context.ts';
 import { stepForWrite } from '../../process/steps.ts';
 import { copyModule } from '../patch.ts';
@@ -85,7 +85,7 @@ class DatagramHandle extends Handle {
     const error = machine.tcp.checkRoute(socket, to);
     if (error !== undefined) return statusOf(error);
     this.process.sockets.writes++;
-    const source = machine.findsSources() ? currentSource() : undefined;
+    const source = machine.findsSources() ? sources.current() : undefined;
     machine.tcp.udp.send({ kind: 'datagram', ...machine.tcp.route(socket, to), data, ...(source && { source }) });
     return data.length + 1;
   }

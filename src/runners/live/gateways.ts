@@ -1,0 +1,46 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import type { GatewayReport } from '../../definition/nodes/live-role.ts';
+import type { Test } from '../../definition/tests/test.ts';
+import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+
+/**
+ * The processes that lead to the running servers of a test. Each removes its database when its channel to this process
+ * closes, so also if this process is killed.
+ */
+export class Gateways {
+  /** By role. It stays pending if a gateway fails. */
+  readonly ports: Promise<Readonly<Record<string, number>>>;
+  readonly #children: ChildProcess[] = [];
+  readonly #exits: Promise<unknown>[] = [];
+  #isClosing = false;
+
+  constructor({ nodes }: Pick<Test, 'nodes'>, onFailure: (message: string) => void) {
+    const entries = Object.entries(nodes).flatMap(([role, { live }]) => {
+      if (live?.server === undefined) return [];
+      // Ctrl-C must reach only this process.
+      const child = fork(entryFile(PROGRAMS.storeGateway), {
+        detached: true,
+        execArgv: [],
+        stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      });
+      this.#children.push(child);
+      this.#exits.push(new Promise((resolve) => child.on('exit', resolve).on('error', resolve)));
+      child.on('disconnect', () => this.#isClosing || onFailure(`${role}: the gateway to its server has exited.`));
+      // Other users could read an argument, with its password.
+      child.send(live.server);
+      return new Promise<[string, number]>((resolve) => {
+        child.on('message', (report: GatewayReport) =>
+          'port' in report ? resolve([role, report.port]) : onFailure(`${role}: ${report.error}`),
+        );
+      });
+    });
+    this.ports = Promise.all(entries).then((ports) => Object.fromEntries(ports));
+  }
+
+  /** Waits until the databases are removed. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    for (const child of this.#children) if (child.connected) child.disconnect();
+    await Promise.all(this.#exits);
+  }
+}

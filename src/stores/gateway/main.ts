@@ -1,0 +1,56 @@
+// Entry point of the process between a live run and a server that already runs. See `Gateways`.
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { GatewayReport, RunningServer } from '../../definition/nodes/live-role.ts';
+import { within } from '../../support/within.ts';
+import { openMariadb } from '../mariadb/gateway.ts';
+import { openPostgres } from '../postgres/gateway.ts';
+import { openRedis } from '../redis/gateway.ts';
+import { ConnectionClosed, type Gateway, Link } from './gateway.ts';
+import { addressOf } from './node.ts';
+
+const OPENERS = { postgres: openPostgres, mariadb: openMariadb, redis: openRedis };
+const TIMEOUT_MILLIS = 120_000;
+
+const report = (message: GatewayReport): void => void process.send!(message, () => undefined);
+const ended = new Promise((resolve) => {
+  for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) process.on(event, resolve);
+});
+
+async function serve(gateway: Gateway): Promise<void> {
+  const clients = new Set<Socket>();
+  const listener = createServer({ noDelay: true }, (socket) => {
+    clients.add(socket.on('close', () => clients.delete(socket)));
+    gateway.serve(new Link(socket)).then(
+      () => socket.end(),
+      // The client gets no answer, so that the run ends with this error, and not with a consequence.
+      (error: Error) => (error instanceof ConnectionClosed ? socket.end() : report({ error: error.message })),
+    );
+  });
+  await once(listener.listen(0, '127.0.0.1'), 'listening');
+  report({ port: (listener.address() as AddressInfo).port });
+  await ended;
+  listener.close();
+  for (const socket of clients) socket.destroy();
+}
+
+async function run(server: RunningServer): Promise<void> {
+  const address = addressOf(server);
+  const place = `${address.host}:${address.port}`;
+  let gateway: Gateway | undefined;
+  try {
+    gateway = await within(TIMEOUT_MILLIS, OPENERS[server.store](address));
+    await serve(gateway);
+  } catch (error) {
+    report({ error: `cannot use the server at ${place}: ${(error as Error).message}` });
+    await ended;
+  }
+  try {
+    if (gateway !== undefined) await within(TIMEOUT_MILLIS, gateway.close());
+  } catch (error) {
+    console.error(`cannot remove the database ${gateway!.database} at ${place}: ${(error as Error).message}`);
+  }
+  process.exit();
+}
+
+process.once('message', (server: RunningServer) => void run(server));

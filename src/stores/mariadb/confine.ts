@@ -1,0 +1,70 @@
+// A session of MySQL reaches every database by its name, so the names in its statements are checked and replaced.
+import { RefusedRequest } from '../gateway/gateway.ts';
+import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
+import { identifierOf, tablesOf } from '../sql/tables.ts';
+import { keywords, statementsOf, type Token, tokenize } from '../sql/tokens.ts';
+import { nameOf } from '../sql/wording.ts';
+import { companionOf } from './session.ts';
+
+const BEFORE_TABLES = keywords(
+  'join into table tables exists references truncate call view trigger procedure function event sequence to',
+);
+const CATALOGUES = /^(information_schema|performance_schema|mysql|sys)$/i;
+
+export interface DatabaseNames {
+  /** The real name of the test's database. */
+  readonly database: string;
+  /** The names that stand for it. */
+  readonly aliases: ReadonlySet<string>;
+  /** The other databases of the server, in lower case. */
+  readonly others: ReadonlySet<string>;
+}
+
+const identifier = (token: Token): string => identifierOf(token, 'mysql');
+
+/** Gives the test's database its real name. @throws RefusedRequest if the SQL reaches beyond that database */
+export function confine(sql: string, { database, aliases, others }: DatabaseNames): string {
+  const isAlias = (token: Token): boolean => aliases.has(identifier(token));
+  const renamed = statementsOf(tokenize(sql, 'mysql').tokens).flatMap((tokens) => {
+    const isLookup = tokens.some(({ text }) => /^`?information_schema`?$/i.test(text));
+    const isLookedUp = (i: number): boolean =>
+      isLookup && tokens[i]!.type === 'literal' && /schema(_name)?`?$/i.test(tokens[i - 2]?.text ?? '');
+    return tokens.filter((token, i) => isAlias(token) && (isLookedUp(i) || namesDatabase(tokens, i)));
+  });
+  const result = renamed.reduceRight(
+    (whole, token) =>
+      whole.slice(0, token.end - token.text.length) +
+      token.text.replace(identifier(token), database) +
+      whole.slice(token.end),
+    sql,
+  );
+  for (const tokens of nestedStatements(result, 'mysql')) {
+    if (isServerWide(tokens, 'mysql')) throw new RefusedRequest(nameOf(tokens));
+    const isQuery = /^(SELECT|SHOW|\()$/.test(tokens[0]!.key);
+    const foreign = tokens.map(identifier).find((name, i) => {
+      if (name === database || name === companionOf(database)) return false;
+      if (i === 1 && tokens[0]!.key === 'USE') return true;
+      if (/^information_schema$/i.test(name) || (isQuery && CATALOGUES.test(name))) return false;
+      return others.has(name.toLowerCase()) && namesDatabase(tokens, i);
+    });
+    if (foreign !== undefined) throw new RefusedRequest(nameOf(tokens), `names the database ${foreign}`);
+  }
+  return result;
+}
+
+/** In `a.b`, the first part is a database, unless the statement has a table of that name whose column it may be. */
+function namesDatabase(tokens: readonly Token[], i: number): boolean {
+  const keyAt = (index: number): string => tokens[index]?.key ?? '';
+  const [verb, before] = [keyAt(0), keyAt(i - 1)];
+  if (verb === 'USE') return i === 1;
+  if (verb === 'SHOW' && /^(TABLES|STATUS|TRIGGERS) (FROM|IN)$/.test(`${keyAt(i - 2)} ${before}`)) return true;
+  if (keyAt(i + 1) !== '.' || before === '.' || before === '@') return false;
+  if (keyAt(i + 3) === '.' || keyAt(i + 3) === '(' || BEFORE_TABLES.has(before)) return true;
+  const isChange =
+    /^(CREATE|ALTER|DROP|RENAME|LOCK)$/.test(verb) && !tokens.some(({ key }) => /^(SELECT|WHERE|SET)$/.test(key));
+  if (isChange || tablesOf(tokens, 'mysql').mentions.includes(i + 2)) return true;
+  const name = identifier(tokens[i]!);
+  return (
+    !tokens.some((token, other) => identifier(token) === name && keyAt(other + 1) !== '.') && !/^(old|new)$/i.test(name)
+  );
+}

@@ -1,0 +1,73 @@
+import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
+import type { ServerAddress } from '../gateway/node.ts';
+import { confine } from './confine.ts';
+import { logIn, readAnswer } from './login.ts';
+import { companionOf } from './session.ts';
+import { COMMAND, encodePacket, HEADER, readPacket } from './wire.ts';
+
+/** The database of a `mariadb()` node. */
+const DEFAULT_ALIAS = 'test';
+const ALLOWED = new Set<number>(Object.values(COMMAND).filter((command) => command !== COMMAND.changeUser));
+const LAST_SEQUENCE = 255;
+
+export async function openMariadb(address: ServerAddress): Promise<Gateway> {
+  const database = newDatabaseName();
+  const own = [database, companionOf(database)];
+  const others = new Set((await query(address, 'show databases')).map((name) => name.toLowerCase()));
+  const aliases = new Set([DEFAULT_ALIAS]);
+  const use = oneDatabase();
+  const addAlias = (alias: string | undefined): void => {
+    if (!alias || alias === database) return;
+    use(alias);
+    aliases.add(alias);
+  };
+  const translate = (command: number, text: string): string => {
+    if (!ALLOWED.has(command)) throw new RefusedRequest(`command ${command} of the protocol`);
+    if (command === COMMAND.query || command === COMMAND.prepare) return confine(text, { database, aliases, others });
+    if (command !== COMMAND.useDatabase) return text;
+    addAlias(text);
+    return database;
+  };
+  for (const name of own) await query(address, `create database ${name}`);
+  return {
+    database: own.join(' and '),
+    async serve(client) {
+      const server = await Link.open(address, async (link) =>
+        addAlias(await logIn(link, { ...address, database }, client)),
+      );
+      let isUploading = false;
+      await server.relay(client, async () => {
+        const { raw, payload } = await client.read(readPacket);
+        // Each command has the sequence number 0, to which those of a long file also return.
+        const isCommand = raw[3] === 0 && !isUploading;
+        isUploading = raw[3] === LAST_SEQUENCE && payload.length > 0;
+        if (!isCommand) return raw;
+        // Statements may have binary values.
+        const text = payload.toString('latin1', 1);
+        const translated = translate(payload[0]!, text);
+        return translated === text ? raw : encodePacket(0, payload.subarray(0, 1), Buffer.from(translated, 'latin1'));
+      });
+    },
+    async close() {
+      // A session that waits for a lock does not notice that its client has gone. Others may end before they are killed.
+      for (const id of await query(address, `select id from information_schema.processlist where db = '${database}'`))
+        await query(address, `kill ${id}`).catch(() => undefined);
+      for (const name of own) await query(address, `drop database ${name}`);
+    },
+  };
+}
+
+/** Runs a statement outside any database, and returns its first column. */
+async function query(address: ServerAddress, sql: string): Promise<string[]> {
+  const server = await Link.open(address, async (link) => void (await logIn(link, { ...address, database: '' })));
+  try {
+    server.write(encodePacket(0, Buffer.of(COMMAND.query), Buffer.from(sql)));
+    if ((await readAnswer(server)).payload[0] === HEADER.ok) return [];
+    while (!(await readAnswer(server)).isEof);
+    const values: string[] = [];
+    for (let row; !(row = await readAnswer(server)).isEof;) values.push(row.string()!.toString('latin1'));
+    return values;
+  } finally {
+    server.socket.end(encodePacket(0, Buffer.of(COMMAND.quit)));
+  }
+}

@@ -1,0 +1,131 @@
+import { isUtf8 } from 'node:buffer';
+import type { Row } from '../../checkers/atomicity/experiment.ts';
+import type { TableVersions } from '../../definition/nodes/snapshot.ts';
+import { groupBy } from '../../support/group-by.ts';
+import type { Reference } from './catalogue.ts';
+import { aggregate, type Named, pathOf, quote, type Session } from './session.ts';
+
+/** The place of all rows of a table. Any other place is an SQL tuple with values of the table's locator. */
+export const EVERYWHERE = '';
+/** An index has room for three columns of this size. */
+const MAX_LOCATOR = { columns: 3, bytes: 1_020 };
+/** A smaller table without a key is rewritten whole, which also restores the order of its rows. */
+const MAX_REWRITTEN_ROWS = 100;
+
+type Table = Named & { readonly engine: string; readonly isPartitioned: number };
+type Column = Named & Readonly<Record<'field' | 'type', string> & Record<'isKey' | 'isComputed' | 'canLocate', number>>;
+
+/** A table, and the SQL that compares it with its copy. */
+export interface SavedTable extends Table {
+  readonly path: string;
+  /** Absent if the table was empty. */
+  readonly copy: string | undefined;
+  /** An aggregate over all rows. */
+  readonly checksum: string;
+  /** An expression for the place of a row, given its name in a query or trigger. */
+  placeOf(row: string): string;
+  /** A condition for the rows at some places. */
+  isAt(places: ReadonlySet<string>): string;
+  read(places: ReadonlySet<string>): Promise<TableVersions>;
+  undo(places: ReadonlySet<string>): readonly string[];
+}
+
+export function listTables({ query, isTested }: Session): Promise<Table[]> {
+  return query(`select table_schema as db, table_name as name, engine as engine,
+      create_options like '%partitioned%' as isPartitioned from information_schema.tables
+    where table_schema ${isTested} and table_type in ('BASE TABLE', 'SYSTEM VERSIONED') order by 1, 2`);
+}
+
+/** @param cascades the foreign keys along which the copies will be searched */
+export async function copyTables(session: Session, cascades: readonly Reference[]): Promise<SavedTable[]> {
+  const { query, isTested, own } = session;
+  const columnsOf = groupBy(
+    await query<Column>(`select table_schema as db, table_name as name, column_name as field, data_type as type,
+        column_key = 'PRI' as isKey, extra regexp '(VIRTUAL|STORED) GENERATED' as isComputed,
+        column_key <> '' and is_nullable = 'NO' and coalesce(character_octet_length, 0) <= ${MAX_LOCATOR.bytes}
+          and data_type regexp '^((tiny|small|medium|big)?int|decimal|(var)?(char|binary)|uuid|date|datetime)$' as canLocate
+      from information_schema.columns where table_schema ${isTested} order by ordinal_position`),
+    pathOf,
+  );
+  const tables = await listTables(session);
+  const saved: SavedTable[] = [];
+  for (const [i, table] of tables.entries()) {
+    const path = pathOf(table);
+    const columns = columnsOf.get(path)!;
+    const rowCount = await aggregate(session, 'count(*)', path);
+    const locator = chooseLocator(columns, rowCount);
+    const copy = rowCount === 0 ? undefined : `${own}.t${i}`;
+    const references = cascades.filter(({ child }) => pathOf(child) === path);
+    const indexes = [namesOf(locator), ...references.map((key) => key.columns.map(([name]) => quote(name)).join())]
+      .flatMap((names) => (names === '' ? [] : `index (${names})`))
+      .join();
+    if (copy) await query(`create table ${copy} ${indexes && `(${indexes})`} select ${namesOf(columns)} from ${path}`);
+    const schema = tables.some(({ db, name }) => name === table.name && db !== table.db) ? table.db : null;
+    saved.push(describe(session, { ...table, path, copy, schema }, columns, locator));
+  }
+  return saved;
+}
+
+/** The indexed columns by which changed rows are found. They need not be unique. */
+function chooseLocator(columns: readonly Column[], rowCount: number): readonly Column[] {
+  const usable = columns.filter(({ canLocate }) => canLocate && rowCount > 0);
+  const key = usable.filter(({ isKey }) => isKey);
+  return (key.length > 0 || rowCount <= MAX_REWRITTEN_ROWS ? key : usable).slice(0, MAX_LOCATOR.columns);
+}
+
+function describe(
+  { query }: Session,
+  table: Table & Pick<SavedTable, 'path' | 'copy'> & Pick<TableVersions, 'schema'>,
+  columns: readonly Column[],
+  locator: readonly Column[],
+): SavedTable {
+  const { name, schema, path, copy } = table;
+  const key = columns.flatMap(({ isKey, field }) => (isKey ? [field] : []));
+  const stored = columns.filter(({ isComputed }) => !isComputed);
+  const names = namesOf(stored);
+  const values = stored.map((column) => `${valueOf(column)} as ${quote(column.field)}`).join();
+  const isAt: SavedTable['isAt'] = (places) =>
+    places.has(EVERYWHERE) ? 'true' : `(${namesOf(locator)}) in (${[...places].join()})`;
+  return {
+    ...table,
+    isAt,
+    // CHECKSUM TABLE ignores the boundaries of columns, and so misses a text that moves to the next one.
+    checksum: `sum(crc32(sha2(concat(${stored.map((column) => `quote(binary ${valueOf(column)})`).join()}), 256)))`,
+    placeOf: (row) =>
+      locator.length === 0
+        ? `'${EVERYWHERE}'`
+        : `concat('(', ${locator.map((column) => literalOf(row, column)).join(", ',', ")}, ')')`,
+    async read(places) {
+      const rowsOf = async (from: string): Promise<readonly Row[]> =>
+        (await query(`select ${values} from ${from} where ${isAt(places)}`)).map(toData);
+      return { table: name, schema, key, old: copy ? await rowsOf(copy) : [], now: await rowsOf(path) };
+    },
+    undo: (places) => [
+      `delete from ${path} where ${isAt(places)}`,
+      ...(copy ? [`insert into ${path} (${names}) select ${names} from ${copy} where ${isAt(places)}`] : []),
+    ],
+  };
+}
+
+function namesOf(columns: readonly Column[]): string {
+  return columns.map(({ field }) => quote(field)).join();
+}
+
+/** The text of a FLOAT has only six digits. */
+function valueOf({ field, type }: Column): string {
+  return type === 'float' ? `(${quote(field)} + 0e0)` : quote(field);
+}
+
+/** An expression that gives a literal for the value of a column. */
+function literalOf(row: string, { field, type }: Column): string {
+  const value = `${row}.${quote(field)}`;
+  if (/int|decimal/.test(type)) return value;
+  if (type.endsWith('binary')) return `concat("x'", hex(${value}), "'")`;
+  return `concat("_utf8mb4 x'", hex(convert(${value} using utf8mb4)), "'")`;
+}
+
+function toData(row: Row): Row {
+  const convert = (value: unknown): unknown =>
+    Buffer.isBuffer(value) ? value.toString(isUtf8(value) ? 'utf8' : 'hex') : value;
+  return Object.fromEntries(Object.entries(row).map(([column, value]) => [column, convert(value)]));
+}

@@ -1,0 +1,49 @@
+import { serialize } from 'pg-protocol';
+import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
+import type { ServerAddress } from '../gateway/node.ts';
+import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
+import { nameOf } from '../sql/wording.ts';
+import { POSTGRES } from './engine.ts';
+import { logIn, readAnswer, readMessage } from './login.ts';
+import { asksForEncryption, encode, parametersOf, REQUEST, sqlOf } from './wire.ts';
+
+const AUTHENTICATED = encode({ type: 'R', body: Buffer.alloc(4) });
+
+export async function openPostgres(address: ServerAddress): Promise<Gateway> {
+  const database = newDatabaseName();
+  const use = oneDatabase();
+  // Copying `template1` fails while another session is connected to it.
+  await execute(address, `create database ${database} template template0`);
+  return {
+    database,
+    async serve(client) {
+      let startup;
+      while (asksForEncryption((startup = await readMessage(client, 0)))) client.write(Buffer.from('N'));
+      const { raw, body } = startup;
+      if (body.readInt32BE() === REQUEST.cancel)
+        return void (await Link.open(address, async ({ socket }) => void socket.end(raw)));
+      const { user = POSTGRES, database: alias = user, ...settings } = parametersOf(startup);
+      if ('replication' in settings) throw new RefusedRequest('a connection for replication');
+      if (alias !== POSTGRES && alias !== database) use(alias);
+      const server = await logIn(address, { ...settings, database });
+      client.write(AUTHENTICATED);
+      await server.relay(client, async () => {
+        const message = await readMessage(client);
+        for (const tokens of nestedStatements(sqlOf(message) ?? '', 'postgres'))
+          if (isServerWide(tokens, 'postgres')) throw new RefusedRequest(nameOf(tokens));
+        return message.raw;
+      });
+    },
+    close: () => execute(address, `drop database ${database} with (force)`),
+  };
+}
+
+async function execute(address: ServerAddress, sql: string): Promise<void> {
+  const server = await logIn(address, { database: address.database || POSTGRES });
+  try {
+    server.write(serialize.query(sql));
+    while ((await readAnswer(server)).type !== 'C');
+  } finally {
+    server.socket.end(serialize.end());
+  }
+}

@@ -1,0 +1,107 @@
+import { exists, hasFlag } from '@ioredis/commands';
+import { type Gateway, Link, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
+import type { ServerAddress } from '../gateway/node.ts';
+import { SNAPSHOT_PASSWORD } from './connection.ts';
+import { readCommand } from './protocol.ts';
+import { parseValue } from './resp.ts';
+
+/** Each character stands for one byte. */
+type Words = readonly string[];
+
+/** Beside the commands with the flag `admin`. RESET would select the database 0. */
+const SERVER_WIDE = [
+  /^(swapdb|move|migrate|reset) /,
+  /^(config|acl|function|module|cluster|slowlog|latency) (?!(get|whoami|list|info|slots|shards|nodes) )/,
+  /^(client (kill|pause|unpause|unblock)|script (flush|kill|debug)) /,
+];
+const SERVER_WIDE_SCRIPT = /\.p?call\s*\(\s*['"](select|flushall|swapdb|move|migrate)['"]/i;
+/** The last commands of clients that only watch the server. */
+const WATCHES = / cmd=(NULL|auth|hello|select|ping|info|dbsize|command\S*|client\S*) /;
+
+export async function openRedis(address: ServerAddress): Promise<Gateway> {
+  const database = String(Number(address.database));
+  const { user, password } = address;
+  const connect = (): Promise<Link> =>
+    Link.open(address, async (server) => {
+      const credentials = [user || [], password].flat().map((text) => Buffer.from(text).toString('latin1'));
+      if (password) await call(server, 'AUTH', ...credentials);
+      await call(server, 'SELECT', database);
+    });
+  await claim(await connect(), database);
+  const use = oneDatabase();
+  const sessions = new Set<Promise<unknown>>();
+  return {
+    database,
+    async serve(client) {
+      const server = await connect();
+      const closed: Promise<unknown> = new Promise((resolve) =>
+        server.socket.on('close', () => resolve(sessions.delete(closed))),
+      );
+      sessions.add(closed);
+      const translate = translatorFor(database, use);
+      await server.relay(client, async () =>
+        encode(translate((await client.read(readCommand)).words.map((word) => word.toString('latin1')))),
+      );
+    },
+    async close() {
+      // Their last commands may still be on their way.
+      await Promise.all(sessions);
+      await call(await connect(), 'FLUSHDB');
+    },
+  };
+}
+
+/** The connection stays open, and its name keeps other runs away. */
+async function claim(server: Link, database: string): Promise<void> {
+  const name = newDatabaseName();
+  await call(server, 'CLIENT', 'SETNAME', name);
+  const isUsed = (await call(server, 'CLIENT', 'LIST', 'TYPE', 'normal'))
+    .split('\n')
+    .filter((line) => line.includes(` db=${database} `) && !line.includes(name))
+    .some((line) => line.includes(' name=capcheck_') || !WATCHES.test(line));
+  const advice = 'end the URL with the number of an empty and unused one, as in redis://localhost/9';
+  if ((await call(server, 'DBSIZE')) !== '0') throw new Error(`its database ${database} is not empty; ${advice}`);
+  if (isUsed) throw new Error(`another client uses its database ${database}; ${advice}`);
+}
+
+/** Returns a function that keeps the commands of one connection within the database. */
+function translatorFor(database: string, use: (name: string) => void): (words: Words) => Words {
+  let selected = '0';
+  let isSnapshot = false;
+  return (words) => {
+    const [name = '', first = ''] = words.slice(0, 2).map((word) => word.toLowerCase());
+    const has = (flag: string): boolean => exists(name) && hasFlag(name, flag);
+    const script = name === 'script' ? words[2] : name.startsWith('eval') ? words[1] : undefined;
+    const copiesOut = name === 'copy' && words.slice(3).some((word) => /^db$/i.test(word));
+    if (
+      has('admin') ||
+      copiesOut ||
+      SERVER_WIDE.some((start) => start.test(`${name} ${first} `)) ||
+      SERVER_WIDE_SCRIPT.test(script ?? '')
+    )
+      throw new RefusedRequest(words.slice(0, 2).join(' '));
+    if (name === 'select') selected = first;
+    isSnapshot ||= name === 'auth' && first === SNAPSHOT_PASSWORD;
+    if (!isSnapshot && (has('write') || has('readonly') || name.startsWith('eval'))) use(selected);
+    // Both are answered with OK.
+    if (name === 'select' || name === 'auth') return ['SELECT', database];
+    if (name === 'flushall') return ['FLUSHDB'];
+    if (name === 'info' && isSnapshot) return ['ECHO', ''];
+    const credentials = name === 'hello' ? words.findIndex((word) => /^auth$/i.test(word)) : -1;
+    return credentials < 0 ? words : words.toSpliced(credentials, 3);
+  };
+}
+
+function encode(words: Words): Buffer {
+  return Buffer.from(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`, 'latin1');
+}
+
+async function call(server: Link, ...words: Words): Promise<string> {
+  server.write(encode(words));
+  const { type, bytes } = await server.read((input) => {
+    const value = parseValue(input, 0);
+    return value && { ...value, length: value.end };
+  });
+  if (type === '-') throw new Error(String(bytes));
+  return String(bytes);
+}

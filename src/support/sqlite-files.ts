@@ -1,0 +1,32 @@
+import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { unlessExited } from './processes.ts';
+
+const HEADER = Buffer.from('SQLite format 3\0');
+const MAX_DEPTH = 3;
+const DEPENDENCIES = /^(\.git|\.?venv|node_modules|vendor)$/;
+
+/** False also for a file that has just been removed. */
+export function isSqliteFile(path: string, changedSinceMillis: number = 0): boolean {
+  const start = Buffer.alloc(HEADER.length);
+  unlessExited(() => {
+    const status = statSync(path);
+    if (!status.isFile() || status.mtimeMs < changedSinceMillis) return;
+    const file = openSync(path, 'r');
+    try {
+      readSync(file, start);
+    } finally {
+      closeSync(file);
+    }
+  });
+  return start.equals(HEADER);
+}
+
+/** Searches the upper levels of a folder, and the files to which links there lead. */
+export function hasSqliteFile(folder: string, changedSinceMillis: number = 0, depth: number = MAX_DEPTH): boolean {
+  return (unlessExited(() => readdirSync(folder, { withFileTypes: true })) ?? []).some((entry) => {
+    const path = join(folder, entry.name);
+    if (!entry.isDirectory()) return isSqliteFile(path, changedSinceMillis);
+    return depth > 0 && !DEPENDENCIES.test(entry.name) && hasSqliteFile(path, changedSinceMillis, depth - 1);
+  });
+}
