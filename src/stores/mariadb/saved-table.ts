@@ -90,7 +90,7 @@ function describe(
     ...table,
     isAt,
     // CHECKSUM TABLE ignores the boundaries of columns, and so misses a text that moves to the next one.
-    checksum: `sum(crc32(sha2(concat(${stored.map((column) => `quote(binary ${valueOf(column)})`).join()}), 256)))`,
+    checksum: `sum(crc32(sha2(concat(${stored.map((column) => `quote(hex(binary ${valueOf(column)}))`).join()}), 256)))`,
     placeOf: (row) =>
       locator.length === 0
         ? `'${EVERYWHERE}'`

@@ -59,6 +59,7 @@ export async function bypassTriggers({ query, isTested }: Session): Promise<void
     const [row] = await query<Record<string, string>>(`show create trigger ${pathOf(trigger)}`);
     const original = row!['SQL Original Statement']!;
     const start = original
+      .replace(/;\s*$/, '')
       .replace(/^.*?\strigger\b/is, 'create trigger')
       .replace(/\bfor\s+each\s+row\b/i, '$& if @capcheck is null then ');
     await query(`use ${quote(trigger.db)}; set sql_mode = '${row!['sql_mode']}'; drop trigger ${pathOf(trigger)}`);

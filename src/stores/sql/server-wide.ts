@@ -21,7 +21,7 @@ const STATEMENTS = {
 const FUNCTIONS =
   /^"?(pg_((terminate|cancel)_backend|reload_conf|promote|switch_wal|rotate_logfile|stat_\w*reset\w*|\w+_replication_slot)|dblink\w*|lo_export)"?$/i;
 /** In the body of a routine, a statement may begin after these. */
-const BEFORE_STATEMENTS = keywords('begin atomic then else loop do repeat');
+const BEFORE_STATEMENTS = keywords('begin atomic then else loop do repeat )');
 /** After these, a text is SQL. */
 const BEFORE_CODE = keywords('do execute immediate');
 

@@ -66,7 +66,9 @@ describe('PostgreSQL', () => {
     expect(send(serialize.startup({ user: 'app', database: 'shop' }))).toEqual(['connect to shop as app']);
     expect(send(serialize.query('begin'))).toEqual(['begin']);
     expect(send(serialize.parse({ name: 'find', text }), serialize.flush())).toEqual([`prepare ${shown}`]);
-    expect(send(serialize.parse({ text: 'select 1' }), serialize.bind(), serialize.execute())).toEqual(['select 1']);
+    expect(
+      send(serialize.parse({ text: 'select 1' }), serialize.bind(), serialize.execute(), serialize.flush()),
+    ).toEqual(['select 1']);
     expect(
       send(serialize.bind({ statement: 'find', values: ['7', null] }), serialize.execute(), serialize.sync()),
     ).toEqual(["select * from accounts where id = '7' and name = NULL"]);

@@ -1,0 +1,140 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { afterAll, afterEach, beforeAll, describe, expect, test, type TestContext } from 'vitest';
+import { pathOf } from '../../src/stores/postgres/programs.ts';
+import { hasProgram } from '../../src/support/machine.ts';
+import { type RunningServer, startMysql, startPostgres, startRedis } from '../helpers/live/running-servers.ts';
+import { runVariant } from '../helpers/run-variant.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const TESTS = 'test/fixtures/services/running/tests.ts';
+const SNAPSHOTS = 'test/fixtures/services/snapshots/sql.ts';
+const VIOLATED = /atomicity +violated.*exit 1$/s;
+const HOLDS = /atomicity +holds.*exit 0$/s;
+const MYSQL = {
+  correct: 'update shop.counters set n = n + 1',
+  harmful: 'set global max_connections = 99',
+  snapshots: 'mariadb-server',
+};
+/** MariaDB installs a `mysqld` too. */
+const hasMysql = /Ver [89]\./.test(String(spawnSync('mysqld', ['--version']).stdout));
+
+describe.for([
+  {
+    name: 'PostgreSQL',
+    isInstalled: hasProgram(pathOf('postgres')),
+    start: startPostgres,
+    correct: 'update counters set n = n + 1',
+    harmful: 'drop database shop with (force)',
+    snapshots: 'postgres-running',
+  },
+  {
+    name: 'MariaDB',
+    isInstalled: hasProgram('mariadbd'),
+    start: (folder: string) => startMysql(folder, 'mariadbd'),
+    ...MYSQL,
+  },
+  { name: 'MySQL', isInstalled: hasMysql, start: (folder: string) => startMysql(folder, 'mysqld'), ...MYSQL },
+  {
+    name: 'Redis',
+    isInstalled: hasProgram('redis-server'),
+    start: startRedis,
+    correct: 'incr count',
+    harmful: 'swapdb 0 1',
+    snapshots: undefined,
+  },
+])('$name', ({ name, isInstalled, start, correct, harmful, snapshots }) => {
+  describe.skipIf(!isInstalled)('stays as it was', () => {
+    const folder = isInstalled ? temporaryFolder(afterAll) : '';
+    let server: RunningServer;
+    let before: unknown;
+    const run = (
+      context: TestContext,
+      variant: string,
+      SERVER: string,
+      TEXT = '',
+      flags: string[] = [],
+    ): Promise<string> => runVariant(context, TESTS, variant, { command: 'live', env: { SERVER, TEXT }, flags });
+
+    beforeAll(async () => {
+      server = await start(folder);
+      before = await server.describe();
+    });
+    afterAll(() => server.stop());
+    // The gateway shares the command's error output, so even a killed command is only over when that has cleaned up.
+    afterEach(async () => expect(await server.describe()).toEqual(before));
+
+    test('when a lost update is found, with its line', async (context) => {
+      expect(await run(context, 'lost-update', server.urls.plain, '', ['--out', folder])).toMatch(VIOLATED);
+      const history = readFileSync(`${folder}/runs/tests-lost-update/seed-1/history.jsonl`, 'utf8');
+      expect(history.match(/service\.js:\d+/g)).toContain(`service.js:${name === 'Redis' ? 11 : 22}`);
+    });
+
+    test('when a correct service holds', async (context) => {
+      expect(await run(context, 'given', server.urls.admin, correct)).toMatch(HOLDS);
+    });
+
+    test('when the service tries to change it', async (context) => {
+      expect(await run(context, 'given', server.urls.admin, harmful)).toMatch(/was not sent.*exit 254$/s);
+    });
+
+    test.for(['SIGINT', 'SIGKILL'])('after %s', async (signal, context) => {
+      expect(await run(context, 'interrupted', server.urls.plain, signal)).toMatch(/exit (130|null)$/);
+    });
+
+    test('after a wrong password, which is not shown', async (context) => {
+      const output = await run(context, 'lost-update', server.urls.admin.replace('s%40cret', 'hunter2'));
+      expect(output).toMatch(/db: cannot use the server at localhost:\d+: .*password/);
+      expect(output).not.toContain('hunter2');
+    });
+
+    if (snapshots === undefined) {
+      test('when its database is not empty', async (context) => {
+        expect(await run(context, 'lost-update', server.urls.admin.replace(/9$/, '0'))).toContain(
+          'database 0 is not empty',
+        );
+      });
+
+      test('under faults', async (context) => {
+        const inject = (faults: string) =>
+          run(context, 'faults', server.urls.admin, '', ['--faults', faults, '--time-limit', '5s']);
+        expect(await inject('reset')).toMatch(/exit 0$/);
+        expect(await inject('terminated-session')).toMatch(/only network faults.*exit 254$/s);
+      });
+      return;
+    }
+
+    test('when a race within a procedure is found', async (context) => {
+      expect(await run(context, 'procedure', server.urls.plain)).toMatch(VIOLATED);
+    });
+
+    test('when all kinds of changes are restored', async (context) => {
+      // With its binary log, MySQL lets only a superuser create the triggers of this schema.
+      const env = { SERVER: server.urls[name === 'MySQL' ? 'admin' : 'plain'] };
+      const flags = ['--faults', 'none', '--time-limit', '1s'];
+      expect(await runVariant(context, SNAPSHOTS, snapshots, { command: 'live', env, flags })).toMatch(/exit 0$/);
+    });
+  });
+});
+
+test('a service that connects to a database outside the test is told about "url"', async (context) => {
+  expect(await runVariant(context, TESTS, 'outside', { command: 'live' })).toMatch(
+    /127\.0\.0\.1:21432.*postgres\(\{ url \}\)/s,
+  );
+});
+
+describe.for(['run', 'live'] as const)('capcheck %s', (command) => {
+  test.for([
+    ['procedure', VIOLATED],
+    ['text', VIOLATED],
+    ['locked-text', HOLDS],
+  ] as const)('races within a %s on its own MariaDB', async ([variant, expected], context) => {
+    expect(await runVariant(context, TESTS, variant, { command, needs: ['mariadbd'] })).toMatch(expected);
+  });
+
+  test('honours and names the timeout of the start', async (context) => {
+    expect(await runVariant(context, TESTS, 'slow', { command, needs: ['sleep'] })).toMatch(
+      /not ready after 2 s.*"startTimeoutMillis"/s,
+    );
+  });
+});

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { Sequences } from '../../../src/stores/sql/sequences.ts';
+
+test('a sequence moves only if it is used and near another, in whole increments, and within its type', async () => {
+  const moves = new Map<string, bigint>();
+  const sequence = (id: string, next: string, increment = '1', max = '32767') => ({ id, next, increment, max });
+  const sequences = new Sequences(
+    [
+      sequence('low', '1'),
+      sequence('narrow', '2', '1', '9'),
+      sequence('near', '3', '7'),
+      sequence('idle', '4'),
+      sequence('far', '900'),
+    ],
+    async (id, next) => moves.set(id, next).has(id),
+  );
+  await sequences.update({ low: '2', narrow: '3', near: '17', idle: '4', far: '901' });
+  expect(sequences.drawn.join(' ')).toBe('1,1 2,2 3,10 900,900');
+  expect([...moves.keys()]).toEqual(['near']);
+  expect(moves.get('near')! % 7n).toBe(3n);
+  await sequences.update({ near: String(moves.get('near')) });
+  expect(sequences.drawn).toEqual([]);
+});
