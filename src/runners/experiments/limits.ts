@@ -59,6 +59,9 @@ async function describeStores(service: ServiceUnderTest, profiles: readonly Prof
   const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
   const transactional = profiles.flatMap(({ calls }) => calls.filter(({ transaction }) => transaction !== undefined));
   return [
+    ...environment
+      .sqliteHosts()
+      .map((host) => `${host} writes to SQLite, whose calls and rows cannot be tested; configure it for postgres() or mariadb()`),
     ...stores
       .filter((host) => service.hasOneSession(host) && transactional.some(({ to }) => to === host))
       .map(

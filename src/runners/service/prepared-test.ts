@@ -102,6 +102,7 @@ export class PreparedTest {
           calls,
           onProgress,
           isStopped: this.#isStopped,
+          supervised: this.#deployment.supervised,
           sharedModules: this.#deployment.sharedModules,
         });
       });

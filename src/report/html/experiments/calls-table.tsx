@@ -8,7 +8,7 @@ import { FATES, GUESSED, isEcho, shortText, shownActors, type Step, stepsOf, tit
 /** The calls of a trial in the order of execution, with a column for each request, attempt or job. */
 export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
   const { trial, diagnosis } = finding;
-  const { calls = [], exchanges = [] } = trial;
+  const { experiment, calls = [], exchanges = [] } = trial;
   const actors = shownActors(trial);
   const steps = stepsOf(finding);
   const transactionsOf = (actor: number, part: readonly Step[]): readonly number[] =>
@@ -23,7 +23,9 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
     'The calls, in the order of execution.',
     calls.some(({ transaction }) => transaction !== undefined)
       ? 'A bar marks a transaction.'
-      : 'None is in a transaction.',
+      : calls.some(({ isBatched }) => isBatched)
+ ? 'Statements that are sent together are one transaction.' : 'None is in a transaction.',
+    ...(experiment.kind === 'race' && experiment.steps.at(-1)?.until ? ['The held calls were released together, and overlapped in their store.'] : []),
     ...(diagnosis.calls.length > 0 ? ['Those in a frame prove the anomaly.'] : []),
   ];
   return (
