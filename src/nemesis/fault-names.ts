@@ -7,7 +7,7 @@ import { type FaultKind, FAULTS, kindNamed } from './faults/catalogue.ts';
 import { nameOfKind } from './faults/custom.ts';
 import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
 import { ALL_SHAPES, type Preset, type PresetName, PRESETS } from './preset.ts';
-import { SCHEDULE_NAMES } from './schedules/catalogue.ts';
+import { requireEffect, SCHEDULE_NAMES } from './schedules/catalogue.ts';
 
 /** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
 export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'rotation' | 'gapMicros' | 'durationMicros'>;
@@ -55,7 +55,8 @@ export interface FaultVocabulary {
  * The preset that a list of names stands for. A single name that is both a preset and a kind or a shape is the preset.
  * A schedule without faults applies to those of the test, or to `everything`.
  *
- * @throws UnknownNameError for an unknown name; ModuleError for a preset in a longer list
+ * @throws UnknownNameError for an unknown name; ModuleError for a preset in a longer list; UsageError for a
+ *   schedule that would have no effect
  */
 export function resolveFaults(names: readonly string[], vocabulary: FaultVocabulary = {}): Preset {
   const { presets = PRESETS, customKinds = [], style = DEFAULT_STYLE } = vocabulary;
@@ -64,6 +65,7 @@ export function resolveFaults(names: readonly string[], vocabulary: FaultVocabul
     const others = names.filter((name) => !schedules.includes(name));
     const usual = presets.some(({ name }) => name === DEFAULT_PRESET) ? DEFAULT_PRESET : 'everything';
     const preset = resolveFaults(others.length > 0 ? others : [usual], vocabulary);
+    requireEffect(schedules, preset);
     return { ...preset, schedule: [preset.schedule ?? [], schedules].flat().join(FAULT_SEPARATOR) };
   }
   const only = names.length > 1 ? undefined : presets.find(({ name }) => name === (names[0] ?? 'none'));

@@ -43,6 +43,16 @@ export function chooseSchedule(preset: Preset, field: FaultField, seed: number):
   return { ...chosen, repetition: Math.max(0, repetition) };
 }
 
+/** @throws UsageError if one of the named schedules would have no effect on the preset */
+export function requireEffect(names: readonly string[], preset: Preset): void {
+  for (const { name, worksWithoutFaults = false } of SCHEDULE_PARTS.filter((part) => names.includes(part.name))) {
+    if (preset.steps !== undefined)
+      throw new UsageError(`the schedule "${name}" does not apply to "${preset.name}", whose faults have fixed times.`);
+    if (preset.kinds.length + preset.rareKinds.length === 0 && !worksWithoutFaults)
+      throw new UsageError(`the schedule "${name}" requires faults, but "${preset.name}" has none.`);
+  }
+}
+
 function requireSchedule(preset: Preset, field: FaultField): Schedule {
   const schedule = parseSchedule(preset.schedule, field);
   for (const part of [schedule.generator, ...schedule.modifiers]) {

@@ -69,6 +69,7 @@ const ONE_REGION: Modifier = {
 
 const IDLE: Modifier = {
   name: 'idle',
+  worksWithoutFaults: true,
   description: 'the clients pause for 10 to 60 seconds, before the first fault or a later one',
   supports: (_, { isModel }) => isModel === true || 'a model',
   wrap: (inner) => (random, preset, field) => {
@@ -87,6 +88,7 @@ const IDLE: Modifier = {
 /** A full heal hides a failover that never completes. */
 const PERMANENT: Modifier = {
   name: 'permanent',
+  worksWithoutFaults: true,
   description: 'only a core of the servers recovers, and the others fail forever',
   suits: ({ faultModel }) => faultModel.hasPermanentFaults === true,
   wrap: (inner) => (random, preset, field) => {

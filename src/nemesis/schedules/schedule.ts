@@ -22,6 +22,8 @@ export type Draw<Result> = (random: Random, preset: Preset, field: FaultField) =
 export interface SchedulePart {
   readonly name: string;
   readonly description: string;
+  /** Set if it changes a run even if the preset has no faults. */
+  readonly worksWithoutFaults?: true;
   /** True if it can be drawn; otherwise what it requires, such as `a model`. Default: true. */
   supports?(preset: Preset, field: FaultField): true | string;
 }
