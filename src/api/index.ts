@@ -34,6 +34,7 @@ export type { MigrationOptions } from '../definition/nodes/migrations.ts';
 export { node, type NodeOptions } from '../definition/nodes/node.ts';
 export { paymentProvider, type PaymentProviderOptions } from '../definition/nodes/payment-provider.ts';
 export { maelstromNode, type MaelstromNodeOptions } from '../definition/nodes/maelstrom-node.ts';
+export type { Secrets } from '../definition/secrets/secrets.ts';
 export type {
   ClientContext,
   ClientFunctions,

@@ -11,6 +11,7 @@ import { variantName } from '../definition/tests/test-names.ts';
 import { fileNameOf, flagOf } from '../history/text/plain-text.ts';
 import { ModuleError, requireFields } from '../support/module-error.ts';
 import { importFile } from '../support/user-code.ts';
+import { withSecrets } from './with-secrets.ts';
 
 /** A test file, with the changes that flags make to its tests. Plain data. */
 export interface TestModule {
@@ -150,7 +151,7 @@ async function openTest(definition: TestContent, exportName: string, module: Tes
     const describe = isLive
       ? (await import('./live/live-system.ts')).liveSystem
       : (await import('./service/service-system.ts')).serviceSystem;
-    return { ...describe(asServiceTest(test)), options };
+    return withSecrets({ ...describe(asServiceTest(test)), options }, test);
   }
   const { maelstromSystem } = await import('./maelstrom/maelstrom-system.ts');
   const label = (setting: string): string => (module.definition ? flagOf(setting) : `"maelstrom.${setting}"`);

@@ -81,7 +81,7 @@ test("if a case cannot be written, the results and the file's name are still rep
     'kept',
   ];
   const { code, out, err } = await runInShell('ulimit -f 1; "$@"', args);
-  expect(code).toBe(254);
+  expect(code).toBe(1);
   expect(out).toContain('violated');
   expect(out).toMatch(/^reproduce: npx capcheck replay dynamo --seed \d --variant last-writer-wins /m);
   expect(err).toMatch(/capcheck: cannot write kept\/cases\/dynamo-last-writer-wins-everything-[12]\.json: /);
@@ -151,5 +151,5 @@ test('a deleted working directory causes an error, not a hang', async () => {
   const { code, out, err } = await runInShell(script, args);
   expect(out).toMatch(/bounded-siblings violated/);
   expect(err).toMatch(/cannot write to --out "reports"/);
-  expect(code).toBe(254);
+  expect(code).toBe(1);
 });

@@ -13,8 +13,9 @@ import { locateInFile } from '../../history/read.ts';
 import { historyFile } from '../../search/parallel-check/history-file.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
-import { WriteError, writingTo } from '../../support/write-atomically.ts';
+import { writingTo } from '../../support/write-atomically.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../../report/terminal.ts';
+import { reportUnwritten } from '../keep-violation.ts';
 import type { Stop } from './check-online.ts';
 import type { Check, Finding } from './check-types.ts';
 import type { ExplainedFindings } from './circumstances.ts';
@@ -120,7 +121,7 @@ export async function checkFiles(
   const results: FileResult[] = [];
   const texts: string[] = [];
   const pages: string[] = [];
-  const unwritten: WriteError[] = [];
+  const unwritten: unknown[] = [];
   for (const job of jobs) {
     const checked = input === undefined ? await checkOne(job) : await checkLive(job, input);
     const { stopped } = checked;
@@ -143,7 +144,7 @@ export async function checkFiles(
   if (options.json === true) terminal.out(`${stringifyDocument({ verdict, results })}\n`);
   else terminal.out(texts.join(''));
   for (const page of pages) terminal.err(`page: ${page}\n`);
-  if (unwritten[0] !== undefined) throw unwritten[0];
+  for (const error of unwritten) reportUnwritten(verdict, terminal, error);
   return results[0]?.stopped?.reason === 'interrupt' ? EXIT_INTERRUPTED : exitCodeOf(verdict);
 
   async function explain(job: Job, { findings, recent }: Checked): Promise<ExplainedFindings> {
@@ -210,7 +211,6 @@ export async function checkFiles(
       }
     } catch (error) {
       // Print the verdicts first.
-      if (!(error instanceof WriteError)) throw error;
       unwritten.push(error);
     }
     return findings;

@@ -30,6 +30,7 @@ import type { FailureCase } from '../../report/html/report-view.ts';
 import { type ChosenReporter, runReporters } from '../../report/reporters/run-reporters.ts';
 import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../../report/terminal.ts';
+import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
 import type { Limits } from './run-with-progress.ts';
 
@@ -50,15 +51,14 @@ export async function finish(
   reporters: readonly ChosenReporter[],
   terminal: Terminal,
 ): Promise<{ readonly summary: CampaignSummary; readonly code: number }> {
-  let summary: CampaignSummary;
-  try {
-    summary = await summarize({ ...finished }, terminal);
-  } catch (error) {
-    // Still reports the results of all runs if writing fails, for example on a full disk.
-    runReporters(await summarize({ ...finished, directory: null }, terminal), finished.systems, reporters, terminal);
-    throw error;
-  }
-  runReporters(summary, finished.systems, reporters, terminal);
+  const errors: unknown[] = [];
+  // Still reports the results of all runs if saving fails, for example on a full disk.
+  const summary = await summarize(finished, terminal).catch((error: unknown) => {
+    errors.push(error);
+    return summarize({ ...finished, directory: null }, terminal);
+  });
+  await keepingViolation(summary.verdict, terminal, () => runReporters(summary, finished.systems, reporters, terminal));
+  for (const error of errors) reportUnwritten(summary.verdict, terminal, error);
   const code = reportProblems(summary, terminal);
   if (finished.results instanceof ResultsFile) terminal.err(`results: ${finished.results.path}\n`);
   return { summary, code };
@@ -108,9 +108,6 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     directory !== null && results !== undefined && (finished.isReportWanted === true || groups.length > 0);
   if (isReported) writeResults(join(directory, RESULTS_FILE), results, incomplete);
   const reported = [...(results ?? []), ...injected.map(({ result }) => result)];
-  const report = isReported
-    ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete)
-    : null;
   const settings = tally.settings.map(({ setting, tally: own }) =>
     scoreSetting(
       systemNamed(systems, setting.system),
@@ -133,6 +130,11 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const overall = overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']);
   // A system that holds must not hide another one that tested nothing.
   const isVacuous = overall === 'holds' && scores.some(({ score }) => score.verdict === 'vacuous');
+  const report = isReported
+    ? await keepingViolation(overall, terminal, () =>
+        writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete),
+      )
+    : null;
   return {
     codeVersion: head.codeVersion,
     verdict: isVacuous ? 'vacuous' : overall,
@@ -150,7 +152,10 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     broken,
     canary: canaryReport,
     report,
-    lastRun: lastRun === undefined || directory === null ? null : await writeRunPage(systems, lastRun),
+    lastRun:
+      lastRun === undefined || directory === null
+        ? null
+        : await keepingViolation(overall, terminal, () => writeRunPage(systems, lastRun)),
   };
 }
 

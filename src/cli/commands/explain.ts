@@ -1,3 +1,4 @@
+import { keepingViolation } from '../../actions/keep-violation.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import { clipped, instantText } from '../../history/text/plain-text.ts';
 import { type CaseView, caseViewOf, witnessText } from '../../report/html/case/case-view.ts';
@@ -78,9 +79,11 @@ async function explain(input: CommandInput<'futures' | 'rerunSteps'>): Promise<n
   const file = flags.explanation ?? explanationPath(path);
   writeAtomically(file, text);
   const reported = { ...failure, explanation };
-  const page = writeCasePage(file, reported, system);
+  const page = await keepingViolation(reported.result.claimResult.verdict, terminal, () =>
+    writeCasePage(file, reported, system),
+  );
   const headline = [failureHeadline(reported, system), ...noteLines(reported.result.claimResult.caveats)].join('\n');
-  const words = `${headline}\n${formatExplanation(explanation, caseViewOf(reported, system))}explanation: ${file}\npage: ${page}\n`;
+  const words = `${headline}\n${formatExplanation(explanation, caseViewOf(reported, system))}explanation: ${file}\npage: ${page ?? 'not written'}\n`;
   terminal.out(flags.json === true ? text : words);
   return exitCodeOf(reported.result.claimResult.verdict);
 }

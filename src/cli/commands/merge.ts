@@ -21,9 +21,9 @@ export const MERGE: CommandDefinition = {
 };
 
 async function merge({ args, flags, load, terminal }: CommandInput): Promise<number> {
+  const reporters = chooseReporters(flags);
   const catalog = await load();
   if (flags.out === undefined) throw new UsageError('missing output directory, such as --out merged.');
-  const reporters = chooseReporters(flags);
   const path = resultsPath(flags.out);
   if (existsSync(path)) throw new UsageError(`${path} already has results; use a different --out.`);
   const [first, ...others] = [...new Set(args.map(findResults))].map((part) => readResultsFile(catalog, part));

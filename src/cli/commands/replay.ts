@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { keepingViolation } from '../../actions/keep-violation.ts';
 import { type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Run } from '../../definition/run.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
@@ -101,7 +102,10 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
     terminal.err(`The case no longer reproduces its anomaly (${expected.kind} of ${expected.guarantee}).\n`);
   const score = scoreRuns(replayed.runs);
   const failure = failureOf(subject, shown);
-  const page = pages === undefined ? undefined : writeReportPage(pages, failure, system);
+  const page =
+    pages === undefined
+      ? undefined
+      : ((await keepingViolation(score.verdict, terminal, () => writeReportPage(pages, failure, system))) ?? undefined);
   if (flags.json === true) terminal.out(formatDocument(subject, replayed, score, page));
   else {
     const { schedule } = shown.run.plan;
@@ -110,7 +114,7 @@ async function replay(input: CommandInput<'attempts' | 'out'>): Promise<number> 
       ...(flags.verbose === true ? ['', formatScore('all verdicts:', score, system.claim)] : notesOf(score)),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
-      `page: ${page}`,
+      `page: ${page ?? 'not written'}`,
       ...suggestNext(subject, shown, flags.case),
     ];
     terminal.out(`${lines.join('\n')}\n`);

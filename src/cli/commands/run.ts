@@ -57,13 +57,13 @@ export const RUN: CommandDefinition<'seeds'> = {
 export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const { args, flags, given, terminal } = input;
   if (flags.exhaustive === true) return runExhaustive(input);
+  const reporters = chooseReporters(flags);
   refuseFlags(given, ['maxFaults'], 'requires --exhaustive');
   if (flags.bin === undefined) refuseFlags(given, ['nodeCount'], 'requires --bin or `run --exhaustive`');
   const deadline = deadlineIn(flags.maxTime);
   const seeds = chooseSeeds(input);
   if (seeds.first !== seeds.last) refuseFlags(given, LOG_NAMES, 'requires a single seed');
   if (flags.faults === undefined) refuseFlags(given, ['nemesisInterval'], 'requires --faults');
-  const reporters = chooseReporters(flags);
   const catalog = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
   const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);

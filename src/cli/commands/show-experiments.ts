@@ -1,3 +1,4 @@
+import { keepingViolation } from '../../actions/keep-violation.ts';
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
 import { FIXES } from '../../checkers/atomicity/classify.ts';
 import { anomaliesOf } from '../../checkers/atomicity/describe.ts';
@@ -45,6 +46,7 @@ export async function showExperiments({ given, terminal }: CommandInput, opened:
       '',
     ];
   });
-  terminal.out(`${lines.map(printable).join('\n')}\npage: ${writeCasePage(path, failure, system)}\n`);
+  const page = await keepingViolation(result.claimResult.verdict, terminal, () => writeCasePage(path, failure, system));
+  terminal.out(`${lines.map(printable).join('\n')}\npage: ${page ?? 'not written'}\n`);
   return exitCodeOf(result.claimResult.verdict);
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { keepingViolation } from '../../actions/keep-violation.ts';
 import { shownKind } from '../../checkers/core/invariants.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
@@ -101,7 +102,7 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     historyFile: fileBeside(caseFile, 'history.jsonl'),
     headline: failureHeadline(reported, system),
     scenario,
-    page: writeCasePage(caseFile, reported, system),
+    page: await keepingViolation(verdict, terminal, () => writeCasePage(caseFile, reported, system)),
     reproduce: caseCommand(system, 'replay', caseFile),
     ...(caveats && { caveats }),
   };
@@ -128,7 +129,8 @@ export interface ShrinkDocument extends ShrunkFrom {
   readonly historyFile: string;
   /** The violation and the faults that led to it: the first sentence of the page. */
   readonly headline: string;
-  readonly page: string;
+  /** Null if it could not be written. */
+  readonly page: string | null;
   /** The events of the shrunk case, one sentence each. The last one describes the violation. */
   readonly scenario: readonly string[];
   readonly reproduce: string;
@@ -156,7 +158,7 @@ function formatShrunk(document: ShrinkDocument): string {
     ...scenario.map((sentence) => `  ${sentence}`),
     ...noteLines(document.caveats),
     '',
-    `page: ${document.page}`,
+    `page: ${document.page ?? 'not written'}`,
     `case: ${document.caseFile}`,
     `history: ${document.historyFile}`,
     `reproduce: ${document.reproduce}`,

@@ -113,14 +113,15 @@ function chooseModules(
   code: NamedCode & WantedCode,
 ): readonly Module[] {
   const flags = parseFlags(options);
-  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies } = flags;
-  if (!isLive) refuseFlags(options, ['pace', 'proxies'], 'requires --live');
+  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, archiveData } = flags;
+  if (!isLive) refuseFlags(options, ['pace', 'proxies', 'archiveData'], 'requires --live');
   const overrides: TestOverrides = {
     ...(timeLimit !== undefined && { timeLimitMillis: timeLimit }),
     ...(recovery !== undefined && { recoveryMillis: recovery }),
     ...(clients !== undefined && { clients }),
     ...(pace !== undefined && { paceMillis: pace }),
     ...(proxies !== undefined && { proxies }),
+    ...(archiveData !== undefined && { archivesData: archiveData }),
   };
   const changes = { isLive, overrides, options };
   if (bin === undefined) return findModules(code, changes);

@@ -1,3 +1,4 @@
+import { lstatSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ReporterName } from '../../report/reporters/reporter.ts';
 import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
@@ -12,6 +13,8 @@ const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];
 const DOCUMENTS: readonly ReporterName[] = ['json', 'junit'];
 
 /**
+ * Also removes the reporters' files. If this command ends early, CI must not publish those of an earlier one.
+ *
  * @throws UnknownNameError for an unknown reporter; UsageError for reporters that cannot share standard output, or
  *   unwritable files
  */
@@ -23,7 +26,11 @@ export function chooseReporters({ reporter = [], json, verbose }: Flags): readon
     throw new UsageError(
       `${shown.join(' and ')} cannot share standard output; redirect one to a file, as in --reporter ${document}=${document}.out.`,
     );
-  for (const { file } of chosen) if (file !== undefined) prepareDirectory(dirname(file), '--reporter');
+  for (const { file } of chosen) {
+    if (file === undefined) continue;
+    prepareDirectory(dirname(file), '--reporter');
+    if (lstatSync(file, { throwIfNoEntry: false })?.isFile() === true) rmSync(file);
+  }
   return (chosen.length === 0 ? [parseReporter('console')] : chosen).map((one) => ({
     ...one,
     isVerbose: verbose === true,

@@ -29,6 +29,7 @@ export interface TestFlags {
   readonly clients: string;
   readonly pace: number;
   readonly proxies: boolean;
+  readonly archiveData: boolean;
 }
 
 export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
@@ -52,6 +53,10 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
     '--pace <time>',
     "with --live: mean pause between a client's operations, such as 5ms; 0 for none",
     parseDurationOrZero,
+  ),
+  archiveData: toggle(
+    '--archive-data',
+    "with --live: after a violation, save the hosts' disks as data.tar.gz, with all their secrets",
   ),
   proxies: toggle(
     '--proxies',

@@ -93,6 +93,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   };
   return defineNode({
     count,
+    configuration: [env, files, ...versions, ...migrate].map(describeSetting),
     ...(aliases && { aliases }),
     graceMillis: graceOf('command()', graceMillis),
     ...(upgrade !== undefined && { upgrade: typeof upgrade === 'function' ? 'the second command' : upgrade.join(' ') }),
@@ -111,6 +112,12 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
       ...(migrate.length > 0 && { migrations: (context: StartContext) => commandsOf(migrate, context) }),
     },
   });
+}
+
+/** A function cannot be called before its host exists, but its source shows the literal values. */
+function describeSetting(setting: unknown): unknown {
+  if (typeof setting === 'function') return setting.toString();
+  return Array.isArray(setting) ? setting.join(' ') : setting;
 }
 
 function evaluate<T extends object, Context>(option: T | ((context: Context) => T), context: Context): T {

@@ -14,6 +14,8 @@ export interface NodeImplementation {
   readonly ids?: readonly string[];
   /** Set for a program that speaks Maelstrom's protocol: its path and arguments as the user gave them. */
   readonly program?: { readonly path: string; readonly args: readonly string[] };
+  /** Its variables, arguments and other settings, as plain data of any shape. The secrets in them are redacted in results. */
+  readonly configuration?: unknown;
   /** Set for a database. By default, only the faults of the network and of sessions hit it. */
   readonly isStore?: true;
   /** Host names of an outside service that this node fakes. By default, only network faults hit it. */

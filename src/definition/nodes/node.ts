@@ -112,6 +112,7 @@ export function nodeProcess(
     });
   return {
     count,
+    configuration: [env, options.args?.join(' '), migrate],
     graceMillis,
     ...(upgrade !== undefined && { upgrade }),
     ...(aliases && { aliases }),

@@ -3,6 +3,7 @@ import { parseSchedule } from '../../nemesis/schedules/catalogue.ts';
 import { ROTATIONS } from '../../nemesis/schedules/rotation.ts';
 import { requireFields } from '../../support/module-error.ts';
 import { checkOptionNames, parseName, UnknownNameError } from '../../support/unknown-name-error.ts';
+import { checkSecrets } from '../secrets/secrets.ts';
 import type { ClaimDefinition, DefinedSystem, SystemDefinition, VariantDefinition } from './definition.ts';
 import type { Exaggeration, Original } from './original.ts';
 
@@ -28,6 +29,7 @@ const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
     'defaults',
     'conditions',
     'expectedVerdict',
+    'secrets',
     'options',
     'codeHash',
     'hasComputedInputs',
@@ -74,6 +76,7 @@ const VARIANT = keysOf<VariantDefinition>()([
 export function checkFields<Mechanisms>(definition: SystemDefinition<Mechanisms>): void {
   const { claim = {}, variants = [], presets = [], upgrade = {} } = definition;
   checkOptionNames('defineSystem()', definition, SYSTEM);
+  checkSecrets(definition.secrets);
   checkOptionNames('a claim', claim, CLAIM);
   const { faultModel = {} } = definition.claim ?? {};
   checkOptionNames('a fault model', faultModel, FAULT_MODEL);

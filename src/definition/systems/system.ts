@@ -15,6 +15,7 @@ import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { Plan, RecordedOptions, Settings } from '../plan.ts';
 import type { RunOptions, RunOutput } from '../run.ts';
+import type { Secrets } from '../secrets/secrets.ts';
 import type { Capabilities } from './capabilities.ts';
 import type { Claim } from './claim.ts';
 import type { CodeSource } from './code-source.ts';
@@ -125,6 +126,8 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly conditions?: readonly Condition[];
   /** The verdict that a test expects. Commands point out the opposite one, and then do not exit with 0. */
   readonly expectedVerdict?: ExpectedVerdict;
+  /** If set, these secrets and those with common names are redacted in the results of its runs. */
+  readonly secrets?: Secrets;
   /** Executes its plans. Default: the simulation, with the nodes of `build`. */
   readonly runner?: Runner;
   /** For a test: the flags that changed it. Plans record them. */

@@ -9,6 +9,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { UntypedCalls } from '../../workloads/workload.ts';
 import { invariant } from '../invariants/invariant.ts';
 import { linearizableModel } from '../model/linearizable-model.ts';
+import { checkSecrets } from '../secrets/secrets.ts';
 import type { ClientCalls } from './call-types.ts';
 import { definedKindsOf, faultNamesOf, ownFaultsOf } from './defined-faults.ts';
 import { finalQueriesOf } from './final-queries.ts';
@@ -37,6 +38,7 @@ const LIMIT_MINIMA = { powerLossHosts: 1, damagedHosts: 1 };
 const SERVICE_OPTIONS: readonly string[] = [
   'setup',
   'client',
+  'secrets',
   'singleRequests',
   'faultMillis',
   'faultLimits',
@@ -53,6 +55,7 @@ const ATOMIC_OPTIONS: readonly string[] = [
   'name',
   'description',
   'expect',
+  'secrets',
   'nodes',
   'setup',
   'workload',
@@ -107,6 +110,7 @@ export function defineTest<
   checkAliases(untyped);
   checkCommonOptions(untyped);
   checkFaults(untyped);
+  checkSecrets(untyped.secrets);
   if (untyped.fileSystem !== undefined) requireKnown('fileSystem', untyped.fileSystem, FILE_SYSTEMS);
   checkGuarantees(untyped);
   if (isAtomic(untyped)) checkAtomicOptions(untyped);

@@ -9,6 +9,7 @@ import type { InvariantContext, InvariantOptions } from '../invariants/invariant
 import type { ModelDefinition } from '../model/linearizable-model.ts';
 import type { DefinedFault } from '../nodes/live-role.ts';
 import type { LibraryNode } from '../nodes/node-definition.ts';
+import type { Secrets } from '../secrets/secrets.ts';
 import type { ClientCalls, TestGuarantee } from './call-types.ts';
 
 /** The argument of a test's `client`. */
@@ -143,6 +144,8 @@ export interface TestDefinition<
   readonly timeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
   readonly recoveryMillis?: number;
+  /** Further secrets to redact in all results, or false to show even those with common names. */
+  readonly secrets?: Secrets | false;
   readonly live?: LiveSettings<NoInfer<Role>>;
   /** The settings that only programs use. */
   readonly maelstrom?: MaelstromSettings;

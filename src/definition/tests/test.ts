@@ -17,6 +17,8 @@ export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'p
   /** A number, or a number for each node such as `2n`. */
   readonly clients?: string;
   readonly recoveryMillis?: number;
+  /** Whether a live run saves the disks of its hosts after a violation. */
+  readonly archivesData?: boolean;
 }
 
 /** Everything that another thread or process needs to load a test again. Plain data. */

@@ -1,6 +1,8 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ending, RunOutput } from '../../definition/run.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
+import type { Secrets } from '../../definition/secrets/secrets.ts';
 import { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
@@ -15,12 +17,17 @@ export class Evidence {
   readonly #directory: string;
   readonly #operations: Operation[] = [];
   readonly #lines: StampedLine[] = [];
+  /** It learns nothing, since a value must look the same in all entries, including those that are written already. */
+  readonly #historyRedactor: Redactor | undefined;
+  readonly #logRedactor: Redactor | undefined;
   /** Time 0 of the history. Until it is known, lines cannot be written with their times. */
   #originNanos: number | undefined;
   #canWrite = true;
 
   /** @throws WriteError if the disk is full */
-  constructor(directory: string) {
+  constructor(directory: string, secrets: Secrets | undefined) {
+    this.#historyRedactor = secrets && new Redactor(secrets);
+    this.#logRedactor = secrets && new Redactor(secrets);
     this.#directory = directory;
     writingTo(directory, () => mkdirSync(join(directory, 'logs'), { recursive: true }));
     writeAtomically(join(directory, 'history.jsonl'), '');
@@ -34,7 +41,7 @@ export class Evidence {
 
   addOperation(operation: Operation): void {
     this.#operations.push(operation);
-    this.#append('history.jsonl', formatOperation(operation));
+    this.#append('history.jsonl', formatOperation(this.#historyRedactor?.redact(operation) ?? operation));
   }
 
   addLine(line: StampedLine): void {
@@ -64,7 +71,8 @@ export class Evidence {
   }
 
   #writeLine(line: StampedLine): void {
-    this.#append(join('logs', `${line.node}.log`), formatLogLine(this.#timed(line)));
+    const text = this.#logRedactor?.learn(line.text).redact(line.text) ?? line.text;
+    this.#append(join('logs', `${line.node}.log`), formatLogLine(this.#timed({ ...line, text })));
   }
 
   #append(name: string, line: string): void {

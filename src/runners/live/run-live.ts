@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plan } from '../../definition/plan.ts';
-import type { Ending, RunOptions, RunOutput } from '../../definition/run.ts';
+import type { Ending, RunOutput } from '../../definition/run.ts';
+import type { RunContext } from '../../definition/systems/system.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { inNamespaces, SEARCH_PATH } from '../../support/machine.ts';
@@ -23,13 +24,13 @@ const GRACE_MILLIS = 5_000;
  * Runs a plan against real processes, and leaves none of them behind, even if this process is killed. Hosts and clients
  * belong to a separate process, the driver, which loads the test file again. So the evidence survives whatever they do.
  * Every failure is reported in `ending`. The folder of the run receives `history.jsonl` and `logs/HOST.log` as they grow,
- * and after a violation the disks as `data.tar.gz`.
+ * and with `--archive-data`, after a violation, the disks as `data.tar.gz`.
  */
-export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions): Promise<RunOutput> {
+export async function runLive(test: ServiceTest, plan: Plan, options: RunContext): Promise<RunOutput> {
   const { signal, onOperation, onProgress, isViolated } = options;
   const { file, exportName, overrides } = test;
   const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
-  const evidence = new Evidence(directory);
+  const evidence = new Evidence(directory, options.system.secrets);
   const finish = (ending: Ending | undefined): RunOutput => withClientView(evidence.run(ending));
   const trust = await certifyAliases(test);
   if (signal?.aborted === true) return finish({ type: 'stopped' });
@@ -86,7 +87,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunOptions
     clearTimeout(killer);
     killer = undefined;
     const run = finish(interruption ?? reported);
-    if (driver.connected && isViolated?.(run) === true) {
+    if (overrides.archivesData === true && driver.connected && isViolated?.(run) === true) {
       send({ type: 'archive', path: join(directory, 'data.tar.gz') });
       await Promise.race([once(driver, 'archived'), closed]);
     }

@@ -93,7 +93,7 @@ function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
   const [inapplicable] = Object.entries({ ...source?.options, ops, scenario }).filter(
-    ([flag, value]) => value !== undefined && flag !== 'live' && flag !== 'proxies',
+    ([flag, value]) => value !== undefined && !['live', 'proxies', 'archiveData'].includes(flag),
   );
   if (inapplicable !== undefined && capabilitiesOf(system).runsExperiments)
     throw new UsageError(

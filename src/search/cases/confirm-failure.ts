@@ -8,7 +8,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
-import { completeRun, execute } from '../plans/run-plan.ts';
+import { completeRun, runPlan } from '../plans/run-plan.ts';
 import { findDivergence } from './replay.ts';
 
 const MAX_ENTRY_LENGTH = 200;
@@ -38,7 +38,7 @@ export async function confirmFailure(
 ): Promise<CheckedRun> {
   if (!needsConfirmation(system, first) || first.run.unreplayable !== undefined) return first;
   try {
-    return compareWith(first, await execute(system, first.run.plan, options));
+    return compareWith(first, (await runPlan(system, first.run.plan, options)).run);
   } catch (error) {
     const [reason] = (error instanceof Error ? error.message : String(error)).split('\n');
     return markUnreplayable(first, `ended in an error: ${reason}`);

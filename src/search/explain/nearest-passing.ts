@@ -4,6 +4,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { Wording } from '../../history/text/wording.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
+import { checkRun } from '../plans/check-run.ts';
 import { simulate } from '../plans/run-plan.ts';
 import type { NearestPassing } from './explanation.ts';
 
@@ -21,7 +22,9 @@ export function findNearestPassing(
 ): NearestPassing | null {
   let nearest: NearestPassing | null = null;
   for (const { plan, change } of passing) {
-    const found = compare(failing, simulate(system, plan, { trace: true }), change);
+    const run = simulate(system, plan, { trace: true });
+    // The check redacts it like the failing run.
+    const found = compare(failing, system.secrets === undefined ? run : checkRun(system, run).run, change);
     if (nearest === null || found.sharedMessages > nearest.sharedMessages) nearest = found;
   }
   return nearest;

@@ -16,6 +16,7 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { whyNotAsPlanned } from './dropped-operations.ts';
 import { countErrorsWithoutFaults } from './errors-without-faults.ts';
 import { withSources } from './invariant-sources.ts';
+import { checkAndRedact } from './redact-run.ts';
 import type { RunResult } from './run-result.ts';
 
 /** A run with its verdicts. */
@@ -24,8 +25,16 @@ export interface CheckedRun {
   readonly result: RunResult;
 }
 
-/** Checks a run against its system's claim, however it ended. */
-export function checkRun(system: System, run: Run): CheckedRun {
+/**
+ * Checks a run against its system's claim, however it ended. All that commands print or save about a run comes from
+ * the result, so this is where its secrets are redacted.
+ */
+export function checkRun(system: System, original: Run): CheckedRun {
+  const check = (history: History): ClaimResult => checkClaim(history, claimFor(system, original));
+  const { run, claimResult: verdicts } =
+    system.secrets === undefined
+      ? { run: original, claimResult: check(original.history) }
+      : checkAndRedact(original, system.secrets, check);
   const { plan, digest, checkpoints, events, coverage, faultEffects, clientErrors, ending } = run;
   const { whyUntested = whyNotAsPlanned(system, run) } = run;
   // The errors of a model are part of its design, and experiments provoke theirs.
@@ -33,7 +42,7 @@ export function checkRun(system: System, run: Run): CheckedRun {
   const errorsWithoutFaults = areErrorsExpected ? [] : countErrorsWithoutFaults(run.history);
   const { variant, preset, outsideFaultModel, seed, scenario } = plan;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
-  const checked = withWaits(withSources(checkClaim(run.history, claimFor(system, run)), run), run);
+  const checked = withWaits(withSources(verdicts, run), run);
   const caveats = [
     ...(checked.caveats ?? []),
     ...(ending !== undefined && 'message' in ending ? [ending.message] : []),

@@ -1,6 +1,6 @@
 // Each reader is a generator that takes the packets of one response. Errors end a response anywhere, and never reach it.
-import type { SqlReply } from '../sql/reply.ts';
-import { columnTypeOf, showRow } from './values.ts';
+import type { Column, SqlReply } from '../sql/reply.ts';
+import { columnOf, showRow } from './values.ts';
 import { HEADER, type Packet } from './wire.ts';
 
 export const STATUS = { inTransaction: 1, autocommit: 2, moreResults: 8, cursorExists: 0x40 } as const;
@@ -15,7 +15,7 @@ export interface Statement {
   readonly sql: string;
   /** The types, which either side may send only once. */
   parameters: readonly number[];
-  columns: readonly number[];
+  columns: readonly Column[];
   /** The parameters of the next execution that were sent in advance. */
   readonly longData: Set<number>;
 }
@@ -45,7 +45,9 @@ export function* readPrepared(features: Features, statement: Statement, onId: (i
   onId(packet.skip(1).integer(4));
   const counts = { columns: packet.integer(2), parameters: packet.integer(2) };
   for (const list of ['parameters', 'columns'] as const) {
-    statement[list] = yield* readTypes(counts[list]);
+    const columns = yield* readColumns(counts[list]);
+    if (list === 'columns') statement.columns = columns;
+    else statement.parameters = columns.map(({ type }) => type);
     if (counts[list] > 0 && !features.omitsEof) yield;
   }
   return undefined;
@@ -66,7 +68,7 @@ export function* readResults(features: Features, reply: SqlReply, statement?: St
 function* readResultSet(first: Packet, features: Features, reply: SqlReply, statement?: Statement): Response<number> {
   const count = first.count();
   const isCached = features.cachesMetadata && first.integer(1) === 0;
-  const columns = isCached ? statement!.columns : yield* readTypes(count);
+  const columns = isCached ? statement!.columns : yield* readColumns(count);
   if (statement !== undefined) statement.columns = columns;
   const status = features.omitsEof ? 0 : statusOfEof(yield, features);
   if (!(status & STATUS.cursorExists)) return yield* readRows(features, reply, columns, statement !== undefined);
@@ -77,7 +79,7 @@ function* readResultSet(first: Packet, features: Features, reply: SqlReply, stat
 export function* readRows(
   features: Features,
   reply: SqlReply,
-  columns: readonly number[],
+  columns: readonly Column[],
   isBinary: boolean,
 ): Response<number> {
   for (;;) {
@@ -86,14 +88,14 @@ export function* readRows(
       reply.endResult(showCount(reply.rowCount), reply.rowCount);
       return statusOfEof(packet, features);
     }
-    reply.addRow(packet.payload, () => showRow(packet, columns, isBinary));
+    reply.addRow(packet.payload, columns, () => showRow(packet, columns, isBinary));
   }
 }
 
-function* readTypes(count: number): Response<number[]> {
-  const types: number[] = [];
-  while (types.length < count) types.push(columnTypeOf(yield));
-  return types;
+function* readColumns(count: number): Response<Column[]> {
+  const columns: Column[] = [];
+  while (columns.length < count) columns.push(columnOf(yield));
+  return columns;
 }
 
 function readOk(packet: Packet): { readonly rows: number; readonly status: number } {

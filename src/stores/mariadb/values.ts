@@ -1,4 +1,5 @@
 import { quote } from '../../definition/calls/abbreviate.ts';
+import type { Column } from '../sql/reply.ts';
 import type { Packet } from './wire.ts';
 
 const TYPE = { decimal: 246, float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, datetime: 12 } as const;
@@ -8,20 +9,23 @@ const UNSIGNED_PARAMETER = 0x80_00;
 const UNSIGNED_COLUMN = 0x20;
 
 /** The type in the definition of a column, in the form of that of a parameter. */
-export function columnTypeOf({ payload }: Packet): number {
-  // The fields before it vary between servers.
-  return payload.at(-6)! | (payload.at(-5)! & UNSIGNED_COLUMN ? UNSIGNED_PARAMETER : 0);
+export function columnOf(packet: Packet): Column {
+  // The catalog, the schema, the table's alias and name, and the column's alias and name.
+  const [, , , , alias, name] = Array.from({ length: 6 }, () => packet.bytes(packet.count()).toString());
+  const { payload } = packet;
+  // The fields before the type vary between servers.
+  return { name: name || alias!, type: payload.at(-6)! | (payload.at(-5)! & UNSIGNED_COLUMN ? UNSIGNED_PARAMETER : 0) };
 }
 
 export function hasBit(bitmap: Buffer, index: number): boolean {
   return (bitmap[index >> 3]! & (1 << (index % 8))) !== 0;
 }
 
-export function showRow(packet: Packet, types: readonly number[], isBinary: boolean): string[] {
-  if (!isBinary) return types.map(() => showString(packet, ''));
+export function showRow(packet: Packet, columns: readonly Column[], isBinary: boolean): string[] {
+  if (!isBinary) return columns.map(() => showString(packet, ''));
   // The first two bits are reserved.
-  const nulls = packet.skip(1).bytes(Math.ceil((types.length + 2) / 8));
-  return types.map((type, i) => (hasBit(nulls, i + 2) ? 'NULL' : showBinary(packet, type, '')));
+  const nulls = packet.skip(1).bytes(Math.ceil((columns.length + 2) / 8));
+  return columns.map(({ type }, i) => (hasBit(nulls, i + 2) ? 'NULL' : showBinary(packet, type, '')));
 }
 
 /** Reads and shows a value of the binary protocol. */

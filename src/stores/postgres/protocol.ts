@@ -1,5 +1,5 @@
 import type { ClientPart, Conversation, Protocol, Request, ServerPart } from '../../definition/calls/protocol.ts';
-import { SqlReply } from '../sql/reply.ts';
+import { type Column, SqlReply } from '../sql/reply.ts';
 import { sqlRequest } from '../sql/statement.ts';
 import { readList, showValues } from './values.ts';
 import { asksForEncryption, encode, type Message, messageAt, parametersOf, readerOf, sizeOf } from './wire.ts';
@@ -16,7 +16,7 @@ interface Statement {
   readonly sql: string;
   /** The OIDs of the types. */
   parameters: readonly number[];
-  columns: readonly number[];
+  columns: readonly Column[];
 }
 
 interface Portal {
@@ -30,6 +30,8 @@ interface Pending {
   readonly type: 'describe' | 'execute' | 'sync';
   readonly statement?: Statement;
   readonly resultFormats?: readonly number[];
+  /** Of the current result of a Query, which has no statement. */
+  columns?: readonly Column[];
   call?: { readonly request: Request; readonly reply: SqlReply } | undefined;
 }
 
@@ -165,8 +167,8 @@ class PostgresConversation implements Conversation {
     const reader = readerOf(message);
     switch (message.type) {
       case 'D':
-        first?.call?.reply.addRow(message.body, () =>
-          showValues(reader, first.resultFormats ?? [], first.statement?.columns ?? [], ''),
+        first?.call?.reply.addRow(message.body, first.statement?.columns ?? first.columns ?? [], () =>
+          showValues(reader, first.resultFormats ?? [], first.statement?.columns.map(({ type }) => type) ?? [], ''),
         );
         return undefined;
       case 'C': {
@@ -185,7 +187,8 @@ class PostgresConversation implements Conversation {
         return 'prepared';
       case 'T':
       case 'n':
-        if (first?.type === 'describe') this.#pending.shift()!.statement!.columns = columnTypesOf(message);
+        if (first?.type === 'describe') this.#pending.shift()!.statement!.columns = columnsOf(message);
+        else if (first !== undefined) first.columns = columnsOf(message);
         return undefined;
       case 'G':
         this.#isCopying = first?.type === 'execute';
@@ -245,8 +248,10 @@ function answer(pending: Pending | undefined): void {
 }
 
 /** Of a RowDescription or NoData. */
-function columnTypesOf(message: Message): number[] {
+function columnsOf(message: Message): Column[] {
   const reader = readerOf(message);
   // Each name is followed by the table, the column number, the type, its size, its modifier and the format.
-  return message.type === 'n' ? [] : readList(reader, () => (reader.cstring(), reader.bytes(18).readUInt32BE(6)));
+  return message.type === 'n'
+    ? []
+    : readList(reader, () => ({ name: reader.cstring(), type: reader.bytes(18).readUInt32BE(6) }));
 }

@@ -70,6 +70,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     saveKeys(host, password ?? options.settings?.['requirepass']?.toString());
   const store = {
     count,
+    configuration: { password: password ?? options.settings?.['requirepass'] },
     save,
     isStore: true,
     hasSessions: true,

@@ -1,13 +1,21 @@
 import CRC32 from 'crc-32';
 import { abbreviate, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
+import { isDistinctive, MIN_SECRET_LENGTH } from '../../definition/secrets/secret-names.ts';
 import type { CallReply } from '../../history/call.ts';
 
 const MAX_ROWS = 3;
+
+/** A column of a result. `type` is the protocol's code. */
+export interface Column {
+  readonly name: string;
+  readonly type: number;
+}
 
 /** Collects the reply to a query, which has one result for each of its statements. */
 export class SqlReply {
   /** The number of rows in the current result so far. */
   rowCount = 0;
+  readonly #cells: { readonly column: string; readonly value: string }[] = [];
   #rows: string[] = [];
   readonly #lines: string[] = [];
   #total: number | undefined = undefined;
@@ -15,9 +23,14 @@ export class SqlReply {
   #error: string | undefined = undefined;
 
   /** @param show called only for the first rows */
-  addRow(bytes: Uint8Array, show: () => readonly string[]): void {
+  addRow(bytes: Uint8Array, columns: readonly Column[], show: () => readonly string[]): void {
     this.#checksum = CRC32.buf(bytes, this.#checksum);
-    if (this.rowCount <= MAX_ROWS) this.#rows.push(this.rowCount < MAX_ROWS ? `(${show().join(', ')})` : '…');
+    if (this.rowCount < MAX_ROWS) {
+      const values = show();
+      this.#rows.push(`(${values.join(', ')})`);
+      for (const [i, { name }] of columns.entries())
+        if (isDistinctive(values[i] ?? '')) this.#cells.push({ column: name, value: values[i]! });
+    } else if (this.rowCount === MAX_ROWS) this.#rows.push('…');
     this.rowCount++;
   }
 
@@ -38,6 +51,14 @@ export class SqlReply {
     const text = abbreviate(this.#error ?? this.#lines.join('; '), MAX_LINE_LENGTH);
     if (this.#error !== undefined) return { text, isError: true };
     if (this.#total === undefined) return { text };
-    return { text, rows: this.#total, ...(this.#checksum !== 0 && { checksum: this.#checksum }) };
+    const lines = this.#lines.join();
+    const shown = this.#cells.filter(({ value }) => lines.includes(value.slice(0, MIN_SECRET_LENGTH)));
+    const cells = shown.map(({ column, value }) => ({ [column]: value }));
+    return {
+      text,
+      ...(cells.length > 0 && { cells }),
+      rows: this.#total,
+      ...(this.#checksum !== 0 && { checksum: this.#checksum }),
+    };
   }
 }

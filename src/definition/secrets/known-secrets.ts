@@ -1,0 +1,89 @@
+import { createHash } from 'node:crypto';
+import { MIN_SECRET_LENGTH } from './secret-names.ts';
+
+/** Ends a value that was cut off. */
+export const ELLIPSIS = '…';
+export const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
+
+/**
+ * One alphanumeric word that depends only on the value, so all threads and runs agree on it. It always has a digit, so
+ * that checkers take it for data and not for a name.
+ */
+export function placeholderOf(secret: string): string {
+  const hash = createHash('sha256').update(secret).digest().readBigUInt64BE();
+  return `redacted0${hash.toString(36).padStart(13, '0')}`;
+}
+
+/** The spellings that begin with the same characters, each with the secret for which it stands. */
+interface Bucket {
+  readonly secrets: Map<string, string>;
+  /** Their distinct lengths, the longest first. */
+  lengths: readonly number[];
+}
+
+/** A set of values that can be found in any text. A run may generate thousands, so they are indexed by their starts. */
+export class KnownSecrets {
+  readonly #buckets = new Map<string, Bucket>();
+
+  /** @param secret has at least `MIN_SECRET_LENGTH` characters */
+  add(secret: string): void {
+    for (const spelling of spellingsOf(secret)) {
+      const start = spelling.slice(0, MIN_SECRET_LENGTH);
+      const bucket: Bucket = this.#buckets.get(start) ?? { secrets: new Map(), lengths: [] };
+      // An escaped spelling may have been added as a secret of its own. It is longer than the real one.
+      const earlier = bucket.secrets.get(spelling);
+      if (earlier !== undefined && earlier.length <= secret.length) continue;
+      bucket.secrets.set(spelling, secret);
+      bucket.lengths = [...new Set([...bucket.lengths, spelling.length])].sort((a, b) => b - a);
+      this.#buckets.set(start, bucket);
+    }
+  }
+
+  replaceIn(text: string): string {
+    if (this.#buckets.size === 0) return text;
+    let result = '';
+    let copied = 0;
+    for (let at = 0; at + MIN_SECRET_LENGTH <= text.length; at = Math.max(at + 1, copied)) {
+      const found = this.findAt(text, at);
+      if (found === undefined) continue;
+      result += text.slice(copied, at) + placeholderOf(found.secret);
+      copied = found.end;
+    }
+    return result + text.slice(copied);
+  }
+
+  /** The longest secret that begins at a position, whether it is whole or cut off. */
+  findAt(text: string, at: number): { readonly secret: string; readonly end: number } | undefined {
+    const bucket = this.#buckets.get(text.slice(at, at + MIN_SECRET_LENGTH));
+    if (bucket === undefined) return undefined;
+    const cut = text.slice(at, at + bucket.lengths[0]! + 1).indexOf(ELLIPSIS);
+    if (cut >= MIN_SECRET_LENGTH) {
+      const fragment = text.slice(at, at + cut);
+      const wholes = new Set<string>();
+      for (const [spelling, secret] of bucket.secrets)
+        if (spelling.length > cut && spelling.startsWith(fragment) && wholes.add(secret).size > 1) break;
+      if (wholes.size > 0 || bucket.secrets.has(fragment))
+        return { secret: wholes.size === 1 ? [...wholes][0]! : fragment, end: at + cut + ELLIPSIS.length };
+    }
+    for (const length of bucket.lengths) {
+      const spelling = text.slice(at, at + length);
+      const secret = bucket.secrets.get(spelling);
+      if (secret !== undefined) return { secret, end: at + spelling.length };
+    }
+    return undefined;
+  }
+}
+
+/** As it is, in JSON, in SQL, in a URL, in a form, and on one line. */
+function spellingsOf(secret: string): ReadonlySet<string> {
+  const inForm = new URLSearchParams({ '': secret }).toString().slice(1);
+  return new Set([
+    secret,
+    JSON.stringify(secret).slice(1, -1),
+    secret.replaceAll("'", "''"),
+    // The conversion removes lone surrogates, which cannot be encoded.
+    encodeURIComponent(Buffer.from(secret).toString()),
+    inForm,
+    secret.replaceAll(/\s+/g, ' '),
+  ]);
+}

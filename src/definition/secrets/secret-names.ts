@@ -1,0 +1,35 @@
+// Decides by the name of a column, a field or a variable whether its value is a secret.
+
+/** A shorter value would be found by chance in other text. */
+export const MIN_SECRET_LENGTH = 8;
+
+const FORM = '(?:hash|digest|salt|base|value|confirmation|encrypted|ciphertext|\\d)?$';
+const PASSWORD = new RegExp(`(?:password|passwd|passphrase|secret)${FORM}`);
+const KEY = '(?:api|access|secret|private|signing|encryption|session|auth|license|master)key';
+const TOKEN = new RegExp(
+  `(?:token|${KEY}|credential|authorization|bearer|cookie|jwt|salt|sessionid|sessiondata|(?:recovery|backup)code)s?${FORM}`,
+);
+/** In lower case, most names that end in `key` are harmless, such as `idempotency_key`. */
+const VARIABLE = /_(?:KEY|PASS|PWD)$/;
+/** Checkers compute with these, as with a fencing token. */
+const NUMBER_OR_TIME = /^(?:-?[\d.]+|\d{4}-\d\d-\d\d[\d:.TZ +-]*)$/;
+const NO_VALUE = /^(?:|null|true|false|[?*…]|<\d+ bytes>)$/i;
+const WORD = /^[A-Z]?[a-z]{1,11}$/;
+
+/** Makes `card_number`, `cardNumber` and `CARD-NUMBER` equal. */
+export function normalizeName(name: string): string {
+  return name.toLowerCase().replaceAll(/[\s_-]/g, '');
+}
+
+/** Whether a value means the same wherever it appears. The password `postgres` does not. */
+export function isDistinctive(value: string): boolean {
+  return value.length >= MIN_SECRET_LENGTH && !WORD.test(value);
+}
+
+/** @param listed the user's names, normalized */
+export function isSecret(name: string, value: string, listed: ReadonlySet<string>): boolean {
+  const normal = normalizeName(name);
+  if (listed.has(normal) || PASSWORD.test(normal)) return !NO_VALUE.test(value);
+  if (!TOKEN.test(normal) && !VARIABLE.test(name)) return false;
+  return isDistinctive(value) && !NUMBER_OR_TIME.test(value) && !NO_VALUE.test(value);
+}

@@ -1,0 +1,33 @@
+import { checkOptionNames } from '../../support/unknown-name-error.ts';
+import { MIN_SECRET_LENGTH, normalizeName } from './secret-names.ts';
+
+/** The secrets of a test, besides those with common names such as `password`. See docs/reference/secrets.md. */
+export interface Secrets {
+  /** Columns, fields and variables whose values are secret. Case, hyphens and underscores do not matter. */
+  readonly names?: readonly string[];
+  /** Texts of at least 8 characters that are secret wherever they appear. */
+  readonly values?: readonly string[];
+}
+
+/** Fields of histories and traces, which would become unreadable. */
+const RESERVED_NAMES =
+  `after before body calls changes error f from index key kind message method name node operation outcome
+  process replies reply request rows source status table text time to type url value`.split(/\s+/);
+
+/** @throws TypeError or UnknownNameError for an invalid option `secrets`; the message never has a value */
+export function checkSecrets(secrets: Secrets | false = false): void {
+  if (secrets === false) return;
+  if (Object(secrets) !== secrets || Array.isArray(secrets))
+    throw new TypeError(`"secrets" must be false or an object, such as { names: ['iban'] }.`);
+  checkOptionNames('secrets', secrets, ['names', 'values']);
+  const { names = [], values = [] } = secrets;
+  if (!Array.isArray(names) || names.some((name) => typeof name !== 'string' || !/^[\w-]+$/.test(name)))
+    throw new TypeError(`"secrets.names" must be a list of names without a table, such as ['iban'].`);
+  const reserved = secrets.names?.find((name) => RESERVED_NAMES.includes(normalizeName(name)));
+  if (reserved !== undefined)
+    throw new TypeError(
+      `"secrets.names" cannot have "${reserved}", which is a field of histories; use "secrets.values".`,
+    );
+  if (!Array.isArray(values) || values.some((value) => typeof value !== 'string' || value.length < MIN_SECRET_LENGTH))
+    throw new TypeError(`"secrets.values" must be a list of texts with at least ${MIN_SECRET_LENGTH} characters each.`);
+}

@@ -1,0 +1,42 @@
+import { Redactor } from '../definition/secrets/redactor.ts';
+import { isDistinctive } from '../definition/secrets/secret-names.ts';
+import type { Secrets } from '../definition/secrets/secrets.ts';
+import type { System } from '../definition/systems/system.ts';
+import type { Test } from '../definition/tests/test.ts';
+
+/**
+ * Gives the system of a test the secrets that are known before any run, and keeps them out of its errors and progress
+ * messages. `checkRun` redacts the runs themselves.
+ */
+export function withSecrets(system: System, { secrets: given = {}, nodes }: Test): System {
+  if (given === false) return system;
+  const { found } = new Redactor(given).learn([process.env, Object.values(nodes).map((node) => node.configuration)]);
+  const secrets: Secrets = { ...given, values: [...(given.values ?? []), ...[...found.keys()].filter(isDistinctive)] };
+  const rethrow = (error: unknown): never => {
+    throw new Redactor(secrets).redactError(error);
+  };
+  const guard = <T>(action: () => T): T => {
+    try {
+      const result = action();
+      return result instanceof Promise ? (result.catch(rethrow) as T) : result;
+    } catch (error) {
+      return rethrow(error);
+    }
+  };
+  const runner = system.runner!;
+  return {
+    ...system,
+    secrets,
+    ...(system.measure && { measure: (...args) => guard(() => system.measure!(...args)) }),
+    ...(system.fitOperations && { fitOperations: () => guard(() => system.fitOperations!()) }),
+    runner: {
+      ...runner,
+      ...(runner.tryOut && { tryOut: (...args) => guard(() => runner.tryOut!(...args)) }),
+      run(plan, context) {
+        const onProgress = (message: string, nanos?: number): void =>
+          context.onProgress?.(new Redactor(secrets).redact(message), nanos);
+        return guard(() => runner.run(plan, { ...context, onProgress }));
+      },
+    },
+  };
+}
