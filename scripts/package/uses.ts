@@ -132,7 +132,7 @@ export function useRunner(project: Project): void {
   const { caseFile, after, page } = capcheck('shrink', failures[0]!.caseFile!) as ShrinkDocument;
   // The bug needs a write, a crash and a read.
   assert.deepEqual([after.faults, after.operations], [1, 2]);
-  assert.match(readFileSync(join(project.folder, page), 'utf8'), /linearizable-register/);
+  assert.match(readFileSync(join(project.folder, page!), 'utf8'), /linearizable-register/);
   capcheck('replay', caseFile);
 }
 

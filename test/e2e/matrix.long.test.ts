@@ -88,7 +88,7 @@ describe.each(RUNNERS)('$runner', ({ runner, file, mode }) => {
     expect(readCaseFile(resolve(cwd, shrunk.caseFile)).plan.faults).toHaveLength(shrunk.after.faults);
     // The bug needs a crash.
     expect(shrunk.after.faults).toBeGreaterThan(0);
-    expect(read(shrunk.page)).toContain('Process killed');
+    expect(read(shrunk.page!)).toContain('Process killed');
 
     const page = /^page: (.*)$/m.exec(out)![1]!;
     for (const path of [page, 'out/index.html']) rmSync(join(cwd, path));

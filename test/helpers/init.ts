@@ -1,5 +1,5 @@
 import { valuesOf } from '../../src/cli/init/fact.ts';
-import { type Choices, type FirstTest, planFirstTest } from '../../src/cli/init/first-test.ts';
+import { blanksOf, type Choices, type FirstTest, planFirstTest } from '../../src/cli/init/first-test.ts';
 import { formatTest } from '../../src/cli/init/format-test.ts';
 import { writeProject } from './project.ts';
 
@@ -14,6 +14,7 @@ export interface Initialized {
   readonly env: Texts;
   /** The port and the path. */
   readonly health: string;
+  readonly blanks: readonly string[];
   readonly notes: string;
 }
 
@@ -28,6 +29,7 @@ export function init(files: Texts, choices?: Choices): Initialized {
     stores: Object.fromEntries(test.stores.map(({ role, value }) => [role, value.factory])),
     env: valuesOf(test.env),
     health: `${test.port.value}${test.health.value}`,
+    blanks: blanksOf(test),
     notes: test.notes.join('\n'),
   };
 }
@@ -37,7 +39,6 @@ export function nodeProject(packages: readonly string[], scripts: Texts = {}): T
   return { 'package.json': JSON.stringify({ dependencies, scripts }), 'server.js': '' };
 }
 
-export function virtualEnvironment(...packages: readonly string[]): Texts {
-  const files = packages.map((name) => `.venv/lib/python3.12/site-packages/${name}-1.0.dist-info/RECORD`);
-  return Object.fromEntries(['.venv/bin/python', ...files].map((file) => [file, '']));
+export function virtualEnvironment(...programs: readonly string[]): Texts {
+  return Object.fromEntries(['python', ...programs].map((name) => [`.venv/bin/${name}`, '']));
 }

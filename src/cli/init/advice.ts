@@ -6,8 +6,7 @@ import { mongodb } from '../../stores/mongodb/mongodb.ts';
 import { nats } from '../../stores/nats/nats.ts';
 import { postgres } from '../../stores/postgres/postgres.ts';
 import { redis } from '../../stores/redis/redis.ts';
-import { hasProgram } from '../../support/machine.ts';
-import type { FirstTest } from './first-test.ts';
+import { blanksOf, type FirstTest } from './first-test.ts';
 
 const FACTORIES: Readonly<Record<string, () => NodeDefinition>> = {
   postgres,
@@ -24,43 +23,43 @@ export interface Platform {
   whyNoHosts(): string | undefined;
 }
 
-/** The lines that tell the user how to run the test on this machine. */
+/** The lines that tell the user what is left to do. They end with a command only if it can then work on this machine. */
 export function adviseOn(test: FirstTest, file: string, platform: Platform): readonly string[] {
-  const { stores, module, server, migrate, workers, prerequisites, cwd } = test;
+  const { stores, module, migrate, workers, prerequisites } = test;
   const factories = stores.map(({ value }) => value.factory);
   const hasCommands =
     module === undefined ||
     migrate.length + workers.length > 0 ||
     factories.some((name) => !['postgres', 'redis'].includes(name));
-  const obstacle = hasCommands ? platform.whyNoHosts() : undefined;
-  const [program = ''] = server.value;
-  const missing = [
-    ...missingRequirements(
-      factories.flatMap((name) => implementationOf(FACTORIES[name]!()).live?.requires ?? []),
-      file,
-    ),
-    ...(module !== undefined || program.includes('/') || hasProgram(program) ? [] : [program]),
+  const requirements = factories.flatMap((name) => implementationOf(FACTORIES[name]!()).live?.requires ?? []);
+  const tasks = [
+    ...section(`Fill in the blanks in ${file}:`, blanksOf(test)),
+    ...section('Install:', missingRequirements(requirements, file)),
+    ...section('Prepare the service:', prerequisites),
   ];
-  const section = (heading: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : ['', heading, ...lines.map((line) => `  ${line}`)];
-  const remarks: string[] = [];
-  if (hasCommands && platform.name === 'win32') remarks.push('This test needs Linux or macOS; on Windows, use WSL 2.');
-  else if (obstacle !== undefined)
-    remarks.push(`It runs with real processes (see docs/reference/proxies.md), since ${obstacle}.`);
-  if (platform.name !== 'linux') {
-    if (!hasCommands && stores.length > 0)
-      remarks.push(
-        'Here, the simulation needs substitutes for the stores, which hide races. "capcheck live" uses the real ones.',
-      );
-    for (const name of factories.filter((one) => !['postgres', 'redis', 'mariadb'].includes(one)))
-      remarks.push(`${name}() needs Linux, for example in Docker.`);
-  }
+  const linuxOnly = factories.find((name) => !['postgres', 'redis', 'mariadb'].includes(name));
+  if (platform.name === 'win32' && (hasCommands || stores.length > 0))
+    return [...tasks, '', 'The programs and stores of this test do not run on Windows; use WSL 2.'];
+  if (platform.name !== 'linux' && linuxOnly !== undefined)
+    return [...tasks, '', `This test cannot run here, since ${linuxOnly}() needs Linux; use Docker, for example.`];
+
+  const lacksStores = platform.name !== 'linux' && stores.length > 0;
+  const obstacle = lacksStores
+    ? 'real stores are simulated only on Linux'
+    : hasCommands
+      ? platform.whyNoHosts()
+      : undefined;
   return [
-    ...section('Install:', missing),
-    ...section(`Prepare the service${cwd === '.' ? '' : `, in ${cwd}`}:`, prerequisites),
-    ...section('Run the test:', [
+    ...tasks,
+    ...section(tasks.length === 0 ? 'Run the test:' : 'When all that is done, run the test:', [
       obstacle === undefined ? `npx capcheck run ${file} --seed 1` : `npx capcheck live ${file}`,
     ]),
-    ...remarks,
+    ...(obstacle === undefined
+      ? []
+      : [`It runs with real processes (see docs/reference/proxies.md), since ${obstacle}.`]),
   ];
+}
+
+function section(heading: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ['', heading, ...lines.map((line) => `  ${line}`)];
 }

@@ -1,9 +1,8 @@
 // Combines the compose file, the Dockerfile, the Procfile and the environment files of one application.
-import { basename, posix } from 'node:path';
-import { UsageError } from '../../support/usage-error.ts';
+import { posix } from 'node:path';
 import { storeNamed } from './environment/store-kinds.ts';
 import { fact, type Fact, type Variables, variablesOf, type Words } from './fact.ts';
-import { best, type Folder } from './folder.ts';
+import { type Folder, prefer } from './folder.ts';
 import { COMPOSE_FILE, type ComposeService, readCompose } from './sources/compose.ts';
 import { findDockerfile, type Image, missingAssets, readDockerfile } from './sources/dockerfile.ts';
 import { readEnvFile } from './sources/env-files.ts';
@@ -32,6 +31,9 @@ export interface Declarations {
 const ONE_SHOT = /migrat|prestart|release|\b(init|setup|seed)/;
 const NOT_SERVER =
   /work|celery|sidekiq|beat|cron|sched|flower|queue|cable|test|front|client|nginx|proxy|asset|webpack|vite|docs|^(js|css|ui|db)$/;
+/** Images that come with a database, but are not the application. */
+const TOOL =
+  /admin|nginx|caddy|traefik|httpd|exporter|grafana|prometheus|backup|bouncer|pgweb|commander|insight|express|keycloak|flyway|-ui$/;
 const ENV_FILES = ['app.env', '.flaskenv', '.env.development', '.env'];
 /** The ports of SSH, mail, TLS and debuggers. */
 const OTHER_PORTS = new Set([22, 25, 443, 2345, 5005, 5678, 9229, Number.NaN]);
@@ -39,7 +41,7 @@ const OTHER_PORTS = new Set([22, 25, 443, 2345, 5005, 5678, 9229, Number.NaN]);
 export function readDeclarations(app: Folder): Declarations {
   const { root } = app;
   const notes: string[] = [];
-  const all = chooseCompose(app, notes);
+  const all = chooseCompose(app);
   const main = mainOf(app, all);
   const build = main?.build ?? findDockerfile(app);
   const image = build && readDockerfile(root, build);
@@ -96,37 +98,23 @@ export function readDeclarations(app: Folder): Declarations {
 }
 
 /** Prefers a file that runs the application with a database server, since a test of atomicity needs one. */
-function chooseCompose(app: Folder, notes: string[]): readonly ComposeService[] {
+function chooseCompose(app: Folder): readonly ComposeService[] {
   const { root } = app;
   const files = root.find(COMPOSE_FILE).filter((file) => !/test|e2e|\bci\b|override/.test(file));
-  const choices = files.map((file) => {
-    try {
-      return readCompose(root, file).map((one) => withBaseImage(root, one));
-    } catch (error) {
-      // A template of a deployment tool has the same name, but not the same structure.
-      notes.push(error instanceof UsageError ? error.message.split('\n')[0]! : `${file} is not a valid compose file.`);
-      return [];
-    }
-  });
-  const score = (services: readonly ComposeService[]): number => {
-    const stores = services.map(({ image }) => storeNamed(image)?.factory);
-    const { source } = services[0]!;
-    const isNear = ['.', app.path].includes(posix.dirname(source));
-    return (
-      4 * Number(mainOf(app, services) !== undefined) +
-      2 * Number(stores.includes('postgres')) +
-      Number(stores.some(Boolean)) +
-      2 * Number(isNear) +
-      Number(/compose\.ya?ml$/.test(source)) -
-      Number(/prod/.test(source))
-    );
-  };
-  return (
-    best(
-      choices.filter((services) => services.length > 0),
-      score,
-    ) ?? []
+  // A template of a deployment tool has the same name, but not the same structure.
+  const choices = files.map(
+    (file) => root.parse(file, () => readCompose(root, file).map((one) => withBaseImage(root, one))) ?? [],
   );
+  const chosen = prefer(
+    choices.filter((services) => services.length > 0),
+    (services) => mainOf(app, services) !== undefined,
+    (services) => services.some(({ image }) => storeNamed(image)?.database !== undefined),
+    ([first]) => ['.', app.path].includes(posix.dirname(first!.source)),
+    ([first]) => /compose\.ya?ml$/.test(first!.source),
+    (services) => services.some(({ image }) => storeNamed(image)?.factory === 'postgres'),
+    ([first]) => !first!.source.includes('prod'),
+  );
+  return chosen ?? [];
 }
 
 /** A store with a few added scripts is still that store. */
@@ -135,28 +123,24 @@ function withBaseImage(root: Folder, service: ComposeService): ComposeService {
   return storeNamed(base) === undefined ? service : { ...service, image: base, build: undefined };
 }
 
+/** The service that is built from the application's folder, or else a published image that uses one of the stores. */
 function mainOf(app: Folder, services: readonly ComposeService[]): ComposeService | undefined {
-  const { root } = app;
-  const letters = (text: string): string => text.toLowerCase().replaceAll(/[^a-z\n]/g, '');
-  const headings = ['go.mod', 'pyproject.toml', 'package.json', 'README.md'].map(
-    (file) => /^(module |name *=| *"name":|# ).*/m.exec(root.read(file))?.[0],
-  );
-  const names = letters([basename(root.absolute), ...headings].join('\n'));
-  const isOwn = ({ build, image, name }: ComposeService): boolean =>
-    build === undefined
-      ? image !== '' &&
-        storeNamed(image) === undefined &&
-        !/nginx|caddy|traefik|httpd/.test(image) &&
-        (names.includes(letters(basename(image))) || /^(app|web|api|backend)$/.test(name))
-      : build.context === '.' || `${app.path}/`.startsWith(`${build.context}/`);
-  const score = ({ name, build, ports, isAwaited, dependencies }: ComposeService): number =>
-    2 * Number(build?.file === app.pathOf('Dockerfile')) +
-    Number(ports.length > 0) +
-    Number(dependencies.length > 0) +
-    Number(/web|api|app|server|backend/.test(name)) -
-    4 * Number(isAwaited || ONE_SHOT.test(name) || NOT_SERVER.test(name));
-  return best(
-    services.filter((one) => isOwn(one) && score(one) >= 0),
-    score,
+  const stores = services.filter(({ image }) => storeNamed(image) !== undefined).map(({ name }) => name);
+  const usesStore = ({ dependencies, env }: ComposeService): boolean =>
+    [...dependencies, ...Object.values(env).flatMap(({ value }) => value.split(/[@:/]/))].some((word) =>
+      stores.includes(word),
+    );
+  const isOwn = (one: ComposeService): boolean =>
+    one.build === undefined
+      ? !stores.includes(one.name) && !TOOL.test(one.image) && (usesStore(one) || services.length === 1)
+      : one.build.context === '.' || `${app.path}/`.startsWith(`${one.build.context}/`);
+  return prefer(
+    services.filter((one) => isOwn(one) && !one.isAwaited && !ONE_SHOT.test(one.name)),
+    ({ name }) => !NOT_SERVER.test(name),
+    ({ build }) => build?.file === app.pathOf('Dockerfile'),
+    ({ build }) => build !== undefined,
+    ({ ports }) => ports.length > 0,
+    ({ command }) => !NOT_SERVER.test(command?.join(' ') ?? ''),
+    usesStore,
   );
 }

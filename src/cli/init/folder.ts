@@ -1,21 +1,11 @@
 import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { UsageError } from '../../support/usage-error.ts';
-import type { Fact } from './fact.ts';
 
-/** Folders without declarations or code of the application. */
+/** Folders without declarations of the application. */
 const SKIPPED =
   /^(\.(?!docker$|envs$).*|node_modules|vendor|target|dist|__\w+__|tests?|spec|e2e|testdata|docs?|examples|static|locales?|tmp|site-packages)$/;
 const MAX_FILES = 50_000;
 const MAX_FILE_BYTES = 2 ** 20;
-
-export interface Match {
-  /** From the folder that was searched. */
-  readonly file: string;
-  /** From the root. */
-  readonly source: string;
-  readonly groups: readonly (string | undefined)[];
-}
 
 /** A folder of the repository, for reading. Its methods take and return paths from that folder. */
 export class Folder {
@@ -25,6 +15,8 @@ export class Folder {
   readonly absolute: string;
   /** Ordered by depth, then by name. */
   readonly files: readonly string[];
+  /** Sentences about invalid files. */
+  readonly problems: Set<string> = new Set();
   readonly #texts = new Map<string, string>();
 
   constructor(path: string, root?: Folder) {
@@ -73,33 +65,18 @@ export class Folder {
     return this.#texts.get(file)!;
   };
 
-  /** @throws UsageError with the file's path if the parser throws */
-  parse<T>(file: string, parser: (text: string) => T): T {
+  /** Undefined if the parser throws, which adds to the `problems` of the root. */
+  parse<T>(file: string, parser: (text: string) => T): T | undefined {
     try {
       return parser(this.read(file));
     } catch (error) {
-      throw new UsageError(`cannot read ${this.pathOf(file)}: ${(error as Error).message}`);
+      this.root.problems.add(`Cannot read ${this.pathOf(file)}: ${(error as Error).message.split('\n')[0]}`);
+      return undefined;
     }
   }
 
   find(pattern: RegExp): readonly string[] {
     return this.files.filter((file) => pattern.test(file));
-  }
-
-  /** All matches in some files, except for those in line comments. */
-  *matches(files: RegExp, pattern: RegExp): Generator<Match> {
-    const global = new RegExp(pattern, `${pattern.flags}g`);
-    for (const file of this.find(files))
-      for (const match of this.read(file).matchAll(global)) {
-        const before = match.input.slice(match.input.lastIndexOf('\n', match.index) + 1, match.index);
-        if (!/^\s*(#|\/\/|\*)/.test(before)) yield { file, source: this.pathOf(file), groups: match.slice(1) };
-      }
-  }
-
-  /** The first match, with the first group that has matched as its value. */
-  search(files: RegExp, pattern: RegExp): (Fact & { readonly file: string }) | undefined {
-    const [match] = this.matches(files, pattern);
-    return match && { file: match.file, source: match.source, value: match.groups.find(Boolean) ?? '' };
   }
 }
 
@@ -108,10 +85,12 @@ export function withDot(path: string): string {
   return /^\.\.?(\/|$)/.test(path) ? path : `./${path}`;
 }
 
-/** The first item with the highest score. */
-export function best<T>(items: readonly T[], score: (item: T) => number): T | undefined {
-  const scores = items.map(score);
-  return items[scores.indexOf(Math.max(...scores))];
+/** The first of the items that best meet some preferences. An earlier preference outweighs all later ones. */
+export function prefer<T>(items: readonly T[], ...preferences: readonly ((item: T) => boolean)[]): T | undefined {
+  return preferences.reduce(
+    (left, isPreferred) => (left.some(isPreferred) ? left.filter(isPreferred) : left),
+    items,
+  )[0];
 }
 
 function listFiles(top: string): readonly string[] {

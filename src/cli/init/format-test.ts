@@ -1,12 +1,18 @@
 import { posix } from 'node:path';
 import { roleOf, type Store } from './environment/choose-stores.ts';
-import { DATA, type Fact, type Texts, type Variables, type Words } from './fact.ts';
-import type { FirstTest } from './first-test.ts';
+import { DATA, type Fact, type Variables, type Words } from './fact.ts';
+import { blanksOf, type FirstTest } from './first-test.ts';
 import { withDot } from './folder.ts';
 
 type Lines = readonly string[];
 
 const WIDTH = 116;
+const BLANK_FUNCTION = `
+// Marks what the project does not declare. Replace each call, and then remove this function.
+function blank(wanted: string): never {
+  throw new Error(\`fill in the blank for \${wanted}\`);
+}
+`;
 
 /** The text of the test file. */
 export function formatTest(test: FirstTest): string {
@@ -39,30 +45,30 @@ export function formatTest(test: FirstTest): string {
       const options = [...formatPlace(test), ...(own.length === 0 ? ['env,'] : merged), 'ready: () => true,'];
       return [
         comment(worker),
-        `${key(roleOf(worker.name))}: command(${formatArgv(worker.value)}, {`,
+        `${key(roleOf(worker.name))}: command(${list(worker.value)}, {`,
         ...indent(options),
         '}),',
       ];
     }),
   ];
-  // A guessed route may need a login. If none was found, the root may be missing too.
+  // Without a declared route, the root may need a login, or be missing.
   const isAnswer = [
     'status < 400',
     ...(health.isGuess ? ['status === 401 || status === 403'] : []),
-    ...(health.isGuess && health.value === '/' ? ["(status === 404 && healthPath === '/')"] : []),
+    ...(health.isGuess ? ["(status === 404 && healthPath === '/')"] : []),
   ].join(' || ');
   return `// Written by capcheck init. Check each line that is marked as a guess.
 ${notes
   .flatMap((note) => fill(note.split(' ')))
   .map((line) => `// ${line}\n`)
   .join('')}import { ${[...imports].sort().join(', ')} } from 'capcheck';
-
+${blanksOf(test).length > 0 ? BLANK_FUNCTION : ''}
 const env = ${isFunction ? '({ host }: { host: { data: string } }) => ({' : '{'}
-${indent(formatVariables(env)).join('\n')}
+${indent([...formatVariables(env), ...formatAddresses(test)]).join('\n')}
 ${isFunction ? '})' : '}'};
 
 ${comment(port)}
-const baseUrl = 'http://api:${port.value}';
+const baseUrl = ${port.isBlank ? `'http://api:' + ${formatBlank(port)}` : `'http://api:${port.value}'`};
 ${comment(health)}
 const healthPath: string = ${quote(health.value.replace(/^\/?/, '/'))};
 // As behind a proxy that ends TLS.
@@ -86,8 +92,8 @@ ${indent(nodes).join('\n')}
 // This checks only that the service answers again after faults.
 export default defineTest({ name: '${name}', nodes, workload: workloads.healthCheck(), client: () => ({ check }) });
 
-// This outline checks the data. Put in requests that write the same rows, and run it with --variant atomic.
-// See node_modules/capcheck/docs/tutorials/atomicity.md.
+// This outline checks the data. Put in your own requests, which write and read the same rows.
+// Then run it with --variant atomic. See node_modules/capcheck/docs/tutorials/atomicity.md.
 const api = http.client({ baseUrl, headers });
 
 export const atomic = defineTest({
@@ -97,6 +103,7 @@ export const atomic = defineTest({
   workload: workloads.atomic({
     create: () => api.post('/items', { name: 'second' }),
     rename: ({ setup, caller }) => api.patch(\`/items/\${setup.id}\`, { name: \`name \${caller}\` }),
+    list: () => api.get('/items'),
     remove: ({ setup }) => api.delete(\`/items/\${setup.id}\`),
   }),
 });
@@ -115,35 +122,35 @@ function formatStore(store: Store): Lines {
 
 function formatServer(test: FirstTest): Lines {
   const { server, module, migrate, cwd } = test;
-  const [main = '', ...args] = server.value;
+  const { main = '', args = [] } = module ?? {};
   const steps = migrate.flatMap((step, i) => [
     ...(step.source === migrate[i - 1]?.source ? [] : [comment(step)]),
-    `${list(step.value)},`,
+    `${step.isBlank ? formatBlank(step) : list(step.value)},`,
   ]);
   const replace = Object.entries(module?.replace ?? {}).map(([name, other]) => `${key(name)}: ${quote(other)}`);
   const options = [
-    ...(module && args.length > 0 ? [`args: ${list(args)},`] : []),
+    ...(args.length > 0 ? [`args: ${list(args)},`] : []),
     ...formatPlace(test),
     'env,',
     ...(replace.length > 0 ? [`replace: { ${replace.join(', ')} },`] : []),
     ...(steps.length > 0 ? ['migrate: [', ...indent(steps), '],'] : []),
     ...(module ? [] : ['ready: async () => (await probe()).status !== 503,']),
   ];
-  const start = module ? `node(${quote(withDot(posix.join(cwd, main)))}` : `command(${formatArgv(server.value)}`;
+  const start = module
+    ? `node(${quote(withDot(posix.join(cwd, main)))}`
+    : `command(${server.isBlank ? formatBlank(server) : list(server.value)}`;
   return [comment(server), `api: ${start}, {`, ...indent(options), '}),'];
 }
 
-/** The options that the server shares with its workers, besides `env`. */
-function formatPlace({ cwd, files }: FirstTest): Lines {
-  const entries = (texts: Texts): Lines =>
-    Object.entries(texts).flatMap(([name, text]) => [
-      `${key(name)}: [`,
-      ...indent(text.split('\n').map((line) => `${quote(line)},`)),
-      String.raw`].join('\n'),`,
-    ]);
+function formatPlace({ cwd }: FirstTest): Lines {
+  return cwd === '.' ? [] : [`cwd: ${quote(withDot(cwd))},`];
+}
+
+function formatAddresses({ addresses }: FirstTest): Lines {
+  if (addresses.length === 0) return [];
   return [
-    ...(cwd === '.' ? [] : [`cwd: ${quote(withDot(cwd))},`]),
-    ...(files === undefined ? [] : [comment(files), 'files: {', ...indent(entries(files.value)), '},']),
+    '// Fill in the names, or set the host, port and user separately. An address in the code could reach your own server.',
+    ...addresses.map((one) => `[${formatBlank(one)}]: ${quote(one.value)},`),
   ];
 }
 
@@ -153,14 +160,10 @@ function formatVariables(variables: Variables): Lines {
   return [...new Set(entries.map(([, one]) => comment(one)))].flatMap((heading) => {
     const lines = entries
       .filter(([, one]) => comment(one) === heading)
-      .map(([name, { value }]) => `${key(name)}: ${quote(value)},`);
+      .map(([name, one]) => `${key(name)}: ${one.isBlank ? formatBlank(one) : quote(one.value)},`);
     const empty = lines.filter((line) => line.endsWith(` '',`));
     return [heading, ...lines.filter((line) => !empty.includes(line)), ...fill(empty)];
   });
-}
-
-function formatArgv(argv: Words): string {
-  return `${argv.some((word) => word.includes(DATA)) ? '({ host }) => ' : ''}${list(argv)}`;
 }
 
 function fill(words: Words): Lines {
@@ -172,7 +175,9 @@ function fill(words: Words): Lines {
 
 /** Text from the repository must not end a comment. */
 const oneLine = (text: string): string => text.replaceAll(/[\n\r\u2028\u2029]/g, ' ');
-const comment = ({ source, isGuess }: Fact<unknown>): string => `// ${isGuess ? 'Guess:' : 'From'} ${oneLine(source)}.`;
+const comment = ({ source, isGuess, isBlank }: Fact<unknown>): string =>
+  isBlank ? '// Fill in:' : `// ${isGuess ? 'Guess:' : 'From'} ${oneLine(source)}.`;
+const formatBlank = ({ source }: Fact<unknown>): string => `blank(${quote(source)})`;
 const indent = (lines: Lines): Lines => lines.map((line) => `  ${line}`);
 const list = (words: Words): string => `[${words.map(quote).join(', ')}]`;
 const key = (name: string): string => (/^[a-z_]\w*$/i.test(name) ? name : quote(name));

@@ -14,41 +14,27 @@ export const OTHER_ADD_ONS: readonly string[] = ['argon2', '@node-rs/argon2', 's
 
 export interface OtherStore {
   readonly name: string;
-  readonly port?: number;
-  /** Its clients. */
-  readonly packages: readonly string[];
+  readonly port: number;
   /** The function of this package that defines its node, if any. */
   readonly factory?: string;
 }
 
 /** Stores besides PostgreSQL and Redis. */
 export const OTHER_STORES: readonly OtherStore[] = [
-  { name: 'MongoDB', port: 27017, packages: ['mongodb', 'mongoose'], factory: 'mongodb' },
-  {
-    name: 'MySQL',
-    port: 3306,
-    packages: ['mysql', 'mysql2', 'mariadb', '@prisma/adapter-mariadb'],
-    factory: 'mariadb',
-  },
-  { name: 'SQLite', packages: ['sqlite3', 'better-sqlite3', '@libsql/client', '@prisma/adapter-better-sqlite3'] },
-  { name: 'SQL Server', port: 1433, packages: ['mssql', 'tedious'] },
-  {
-    name: 'Kafka',
-    port: 9092,
-    packages: ['kafkajs', 'node-rdkafka', '@confluentinc/kafka-javascript'],
-    factory: 'kafkaCluster',
-  },
-  { name: 'RabbitMQ (AMQP)', port: 5672, packages: ['amqplib', 'amqp-connection-manager'] },
-  { name: 'NATS', port: 4222, packages: ['nats', '@nats-io/transport-node'], factory: 'nats' },
-  { name: 'etcd', port: 2379, packages: ['etcd3'], factory: 'etcd' },
-  { name: 'ZooKeeper', port: 2181, packages: ['zookeeper', 'node-zookeeper-client'], factory: 'zookeeper' },
-  { name: 'Elasticsearch', port: 9200, packages: ['@elastic/elasticsearch', '@opensearch-project/opensearch'] },
-  { name: 'Cassandra', port: 9042, packages: ['cassandra-driver'] },
-  { name: 'Memcached', port: 11211, packages: ['memcached', 'memjs'] },
+  { name: 'MongoDB', port: 27017, factory: 'mongodb' },
+  { name: 'MySQL', port: 3306, factory: 'mariadb' },
+  { name: 'SQL Server', port: 1433 },
+  { name: 'Kafka', port: 9092, factory: 'kafkaCluster' },
+  { name: 'RabbitMQ (AMQP)', port: 5672 },
+  { name: 'NATS', port: 4222, factory: 'nats' },
+  { name: 'etcd', port: 2379, factory: 'etcd' },
+  { name: 'ZooKeeper', port: 2181, factory: 'zookeeper' },
+  { name: 'Elasticsearch', port: 9200 },
+  { name: 'Cassandra', port: 9042 },
+  { name: 'Memcached', port: 11211 },
 ];
 
 /** A sentence about how a test gets the store. */
-export function adviseOnStore({ name, port, factory }: OtherStore): string {
-  if (port === undefined) return `${name} needs a native add-on, so ${USE_COMMAND}.`;
+export function adviseOnStore({ name, factory }: OtherStore): string {
   return `${name} needs a node ${factory ?? 'command'}() in the test, and the service needs that node's host name in env.`;
 }

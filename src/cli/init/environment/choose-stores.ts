@@ -1,5 +1,4 @@
 import { fact, type Fact, guess, type Variables } from '../fact.ts';
-import type { UsedVariables } from '../sources/code-variables.ts';
 import type { ComposeService } from '../sources/compose.ts';
 import { STORE_KINDS, type StoreKind, storeNamed, storeOfUrl } from './store-kinds.ts';
 
@@ -13,12 +12,8 @@ export interface Store extends Fact<StoreKind> {
 export interface StoreEvidence {
   readonly services: readonly ComposeService[];
   readonly env: Variables;
-  readonly used: UsedVariables;
   /** The application's dependencies. */
   readonly packages: string;
-  /** The database that the framework's own files configure, by any of its names. */
-  readonly configured: Fact | undefined;
-  readonly supportsSqlite: boolean;
 }
 
 const DATABASE_VARIABLE =
@@ -36,17 +31,15 @@ export const databaseOf = (stores: readonly Store[]): Store | undefined =>
 
 /** The stores of the test. The main database comes first, unless it is embedded in the application. */
 export function chooseStores(evidence: StoreEvidence): readonly Store[] {
-  const { services, env, used, packages } = evidence;
+  const { services, env, packages } = evidence;
   const database = chooseDatabase(evidence);
-  const names = [...Object.keys(env), ...used.keys()];
+  const names = Object.keys(env);
   const others = STORE_KINDS.filter((kind) => kind.user === undefined && kind !== database?.value).flatMap((kind) => {
     const declared =
       services.find(({ image }) => storeNamed(image) === kind) ??
       Object.values(env).find(({ value }) => storeOfUrl(value) === kind);
     if (declared !== undefined) return [fact(kind, declared.source)];
-    const isUsed =
-      names.some((name) => kind.variables.test(name)) ||
-      [...used.values()].some(({ fallback = '' }) => storeOfUrl(fallback) === kind);
+    const isUsed = names.some((name) => kind.variables.test(name));
     const isLikely = services.length === 0 && kind.database === undefined;
     return kind.clients.test(packages) && (isUsed || isLikely) ? [guess(kind, 'its client is a dependency')] : [];
   });
@@ -64,32 +57,21 @@ export function chooseStores(evidence: StoreEvidence): readonly Store[] {
   return stores;
 }
 
-function chooseDatabase({
-  services,
-  env,
-  used,
-  packages,
-  configured,
-  supportsSqlite,
-}: StoreEvidence): Fact<StoreKind> | undefined {
+function chooseDatabase({ services, env, packages }: StoreEvidence): Fact<StoreKind> | undefined {
   const kinds = STORE_KINDS.filter(({ database }) => database !== undefined);
   const settings = Object.entries(env).filter(([name]) => !/TEST/.test(name));
   const statements = [
     ...settings.filter(([name]) => DATABASE_VARIABLE.test(name)).map(([, one]) => one),
     ...settings.map(([, one]) => one).filter(({ value }) => storeOfUrl(value) !== undefined),
-    ...(configured === undefined ? [] : [configured]),
     ...kinds.flatMap((kind) =>
       services.filter(({ image }) => storeNamed(image) === kind).map(({ image, source }) => fact(image, source)),
     ),
   ];
   for (const statement of statements) {
-    if (SQLITE.test(statement.value) || statement.value === 'embedded') return undefined;
+    if (SQLITE.test(statement.value)) return undefined;
     const kind = storeOfUrl(statement.value) ?? storeNamed(statement.value);
     if (kind?.database !== undefined) return { ...statement, value: kind };
   }
-  // The words with which an application switches from SQLite to a server differ, but a URL speaks for itself.
-  const names = [...Object.keys(env), ...used.keys()].filter((name) => DATABASE_VARIABLE.test(name));
-  if (supportsSqlite && (names.length === 0 || names.some((name) => !/UR[LI]$/.test(name)))) return undefined;
   const kind = kinds.find(({ clients }) => clients.test(packages));
   return kind && guess(kind, 'its client is a dependency');
 }

@@ -2,9 +2,8 @@
 import { posix } from 'node:path';
 import { DATA, fact, type Fact, guess, type Variables } from '../fact.ts';
 import type { Folder } from '../folder.ts';
-import type { UsedVariable, UsedVariables } from '../sources/code-variables.ts';
 import type { Image } from '../sources/dockerfile.ts';
-import { isOwnSecret, isSecret, placeholderFor } from './placeholders.ts';
+import { isOwnSecret, MADE_UP_SECRET } from './secret-variables.ts';
 import { REDIRECTED } from './store-variables.ts';
 
 const OWN =
@@ -21,52 +20,35 @@ const SQLITE_FILE = /^((?:[\w+:]*sqlite[\w+]*|file):\/{0,3}|)[^?:]*\.(?:db|sqlit
 export interface Surroundings {
   readonly app: Folder;
   readonly image: Image | undefined;
-  readonly port: number;
+  readonly port: Fact<number>;
 }
 
-/** The declared variables as the test needs them, and those that the code cannot do without. */
-export function adaptVariables(env: Variables, used: UsedVariables, surroundings: Surroundings): Variables {
-  const names = [...new Set([...Object.keys(env), ...used.keys()])].filter(
-    (name) => !OF_IMAGE.test(name) && !env[name]?.value.startsWith('/run/secrets'),
+/** The declared variables as the test needs them. */
+export function adaptVariables(env: Variables, surroundings: Surroundings): Variables {
+  const kept = Object.entries(env).filter(
+    ([name, { value }]) => !OF_IMAGE.test(name) && !value.startsWith('/run/secrets'),
   );
   return Object.fromEntries(
-    names.flatMap((name) => {
-      const adapted = adapt(name, env[name]?.value, used.get(name), surroundings);
-      const variable = adapted === undefined || adapted.value === env[name]?.value ? env[name] : adapted;
-      return variable === undefined ? [] : [[name, variable] as const];
+    kept.map(([name, declared]) => {
+      const adapted = adapt(name, declared.value, surroundings);
+      return [name, adapted === undefined || adapted.value === declared.value ? declared : adapted];
     }),
   );
 }
 
-function adapt(
-  name: string,
-  declared: string | undefined,
-  use: UsedVariable | undefined,
-  surroundings: Surroundings,
-): Fact | undefined {
+function adapt(name: string, value: string, surroundings: Surroundings): Fact | undefined {
   const { port } = surroundings;
-  const value = declared || (use?.fallback ?? '');
-  if (OWN_PORT.test(name)) return fact(`${value.startsWith(':') ? ':' : ''}${port}`, REDIRECTED);
+  if (OWN_PORT.test(name) && port.isBlank !== true)
+    return fact(`${value.startsWith(':') ? ':' : ''}${port.value}`, REDIRECTED);
   if (OWN_ADDRESS.test(name)) {
-    if (/^[\w.]*:\d+$/.test(value) || (value === '' && /^(LISTEN|HTTP)_ADDR/.test(name)))
-      return fact(`0.0.0.0:${port}`, REDIRECTED);
-    if (/^(localhost|127\.0\.0\.1)$/.test(value)) return fact('0.0.0.0', REDIRECTED);
+    if (/^[\w.]*:\d+$/.test(value)) return fact(`0.0.0.0:${port.value}`, REDIRECTED);
+    if (['localhost', '127.0.0.1'].includes(value)) return fact('0.0.0.0', REDIRECTED);
   }
-  if (/^([A-Z]+_)?ALLOWED_HOSTS?$/.test(name))
-    return fact(/^(\[|list)/i.test(value || (use?.type ?? '')) ? '["*"]' : '*', REDIRECTED);
-  if (/(FORCE_(SSL|HTTPS)|SSL_REDIRECT)$/.test(name) && (value !== '' || name.includes('SECURE_')))
-    return guess(name.includes('SECURE_') ? 'False' : 'false', 'the test has no TLS');
-  if (/^(WEB_CONCURRENCY|(GUNICORN_|NUM_)?WORKERS)$/.test(name)) return guess('1', 'one process boots faster');
-  if (name.endsWith('SENTRY_DSN') && declared !== undefined)
-    return guess('', 'the errors of a test are not to be reported');
-  const path = relocate(name, declared ?? (/^\/|sqlite.*:/.test(value) ? value : ''), surroundings);
-  if (path !== undefined) return path;
-  const isNeeded = isOwnSecret(name) || /^STRIPE_(SECRET_|API_)?KEY$/.test(name) || use?.isRequired === true;
-  if (declared === '' && value !== '' && !isSecret(name)) return fact(value, use!.source);
-  const isMissing = value === '' || declared === '' || /^<.*>$/.test(value);
-  return isNeeded && isMissing
-    ? guess(placeholderFor(name, use?.type), 'the service needs these, and any value will do')
-    : undefined;
+  if (/^([A-Z]+_)?ALLOWED_HOSTS?$/.test(name)) return fact(value.startsWith('[') ? '["*"]' : '*', REDIRECTED);
+  if (name.endsWith('SENTRY_DSN')) return guess('', 'the errors of a test are not to be reported');
+  if (isOwnSecret(name) && (value === '' || value.startsWith('<')))
+    return guess(MADE_UP_SECRET, 'the service needs these, and any value will do');
+  return relocate(name, value, surroundings);
 }
 
 /** Moves a path of the container to the checkout or to the host's disk, and an SQLite database away from the user's own. */

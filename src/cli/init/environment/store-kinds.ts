@@ -22,7 +22,12 @@ export interface StoreKind {
 }
 
 export const POSTGRES: StoreKind = {
-  ...{ factory: 'postgres', role: 'db', port: 5432, scheme: 'postgresql', database: 'app', user: 'postgres' },
+  factory: 'postgres',
+  role: 'db',
+  port: 5432,
+  scheme: 'postgresql',
+  database: 'app',
+  user: 'postgres',
   pattern: /\b(postgres(ql)?(_\w+)?|postgis|pgvector|pgautoupgrade|timescaledb|pgsql|psql|pgx?)$/i,
   variables: /(^|_)(PG|POSTGRES|PSQL)/,
   clients: /psycopg|asyncpg|pg8000|\bpostgres(ql)?\b|\bpgx?\b|lib\/pq\b/i,
@@ -30,15 +35,25 @@ export const POSTGRES: StoreKind = {
 };
 
 export const MARIADB: StoreKind = {
-  ...{ factory: 'mariadb', role: 'mysql', port: 3306, scheme: 'mysql', database: 'test', user: 'root' },
+  factory: 'mariadb',
+  role: 'mysql',
+  port: 3306,
+  scheme: 'mysql',
+  database: 'test',
+  user: 'root',
   pattern: /\b(mysql(2|-server)?|mariadb|percona|trilogy)$/i,
   variables: /MYSQL|MARIA/,
   clients: /mysql|mariadb|\btrilogy\b|asyncmy/i,
   urlVariable: 'DATABASE_URL',
 };
 
-export const MONGODB: StoreKind = {
-  ...{ factory: 'mongodb', options: 'count: 1', role: 'mongo', port: 27017, scheme: 'mongodb', database: 'app' },
+const MONGODB: StoreKind = {
+  factory: 'mongodb',
+  options: 'count: 1',
+  role: 'mongo',
+  port: 27017,
+  scheme: 'mongodb',
+  database: 'app',
   pattern: /\bmongo(db(-community-server)?)?$/i,
   variables: /MONGO/,
   clients: /mongo|\bmotor\b|beanie/i,
@@ -46,15 +61,21 @@ export const MONGODB: StoreKind = {
 };
 
 export const REDIS: StoreKind = {
-  ...{ factory: 'redis', role: 'redis', port: 6379, scheme: 'redis' },
+  factory: 'redis',
+  role: 'redis',
+  port: 6379,
+  scheme: 'redis',
   pattern: /\b(redis(s|cache|-stack(-server)?)?|valkey|keydb|dragonfly)$/i,
   variables: /REDIS|VALKEY/,
   clients: /redis|\b(bull(mq)?|sidekiq|resque|rq)\b/i,
   urlVariable: 'REDIS_URL',
 };
 
-export const KAFKA: StoreKind = {
-  ...{ factory: 'kafkaCluster', role: 'kafka', port: 9092, isCluster: true },
+const KAFKA: StoreKind = {
+  factory: 'kafkaCluster',
+  role: 'kafka',
+  port: 9092,
+  isCluster: true,
   pattern: /\b(kafka|redpanda)$/i,
   variables: /KAFKA/,
   clients: /kafka|sarama/i,
@@ -62,7 +83,11 @@ export const KAFKA: StoreKind = {
 };
 
 const NATS: StoreKind = {
-  ...{ factory: 'nats', role: 'nats', port: 4222, scheme: 'nats', isCluster: true },
+  factory: 'nats',
+  role: 'nats',
+  port: 4222,
+  scheme: 'nats',
+  isCluster: true,
   pattern: /\bnats$/i,
   variables: /NATS/,
   clients: /\bnats\b/i,

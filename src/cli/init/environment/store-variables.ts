@@ -1,11 +1,10 @@
 // Points an application's variables to the stores of the test, and away from all others.
 import { fact, type Fact, guess, type Variables } from '../fact.ts';
-import type { UsedVariables } from '../sources/code-variables.ts';
 import { databaseOf, hostOf, SQLITE, type Store } from './choose-stores.ts';
 import { MARIADB, POSTGRES, REDIS, STORE_KINDS, storeOfUrl } from './store-kinds.ts';
 
-export const REDIRECTED = 'the code or its declarations, with the addresses of this test';
-export const PASSWORD = 'capcheck';
+export const REDIRECTED = 'the declarations, with the addresses of this test';
+const PASSWORD = 'capcheck';
 export const NOWHERE = 'unused.invalid';
 
 const GENERAL = /(^|_)(DB|DATABASE|DATASOURCE|SQL|RDS|TYPEORM)|^(APP_)?(DSN|CONNECTION_STRING)$/;
@@ -30,12 +29,9 @@ const PARTS = {
 type Part = keyof typeof PARTS;
 
 /** The variables that must be added or changed. */
-export function redirectStores(stores: readonly Store[], env: Variables, used: UsedVariables): Variables {
+export function redirectStores(stores: readonly Store[], env: Variables): Variables {
   const changed: Record<string, Fact> = {};
-  const located = new Set<Store>();
-  for (const name of new Set([...Object.keys(env), ...used.keys()])) {
-    const declared = env[name]?.value ?? '';
-    const value = declared || (used.get(name)?.fallback ?? '');
+  for (const [name, { value, isBlank }] of Object.entries(env)) {
     const upper = name.toUpperCase();
     const part = storeOfUrl(value) ? 'url' : (Object.keys(PARTS) as Part[]).find((key) => PARTS[key].test(upper));
     const store = storeOf(stores, upper, value, part);
@@ -47,31 +43,16 @@ export function redirectStores(stores: readonly Store[], env: Variables, used: U
         storeOfUrl(value) !== undefined ||
         FOREIGN_URL.test(value) ||
         (concernsStore && /url|host|address/.test(part ?? ''));
-      const isRemote = /^(?!.*(localhost|127\.0\.0\.1)).*\w\.\w/.test(value);
-      if (isAddress && (declared !== '' || isRemote) && !SQLITE.test(value))
+      if (isAddress && value !== '' && !SQLITE.test(value))
         changed[name] = guess(disconnect(value), 'the service works without these stores, which the test lacks');
       continue;
     }
-    if (part === undefined || (declared === '' && OPTIONAL.test(upper))) continue;
-    // A default with braces is computed from other variables, and a flag is not the name of a database.
-    if (
-      (declared === '' && part === 'url' && value.includes('{')) ||
-      (part === 'database' && /^(\d+|true|false)$/i.test(value))
-    )
-      continue;
+    if (part === undefined || (value === '' && OPTIONAL.test(upper))) continue;
+    // A flag is not the name of a database.
+    if (part === 'database' && /^(\d+|true|false)$/i.test(value)) continue;
     const text = valueFor(store, part, value);
-    if (text === undefined || (text === '' && declared === '' && used.get(name)?.isRequired !== true)) continue;
-    // The code knows best which driver its URL must name, so a URL is not added to the parts from which it builds one.
-    if (
-      part === 'url' &&
-      value === '' &&
-      store.value.database !== undefined &&
-      located.has(store) &&
-      !used.get(name)?.isRequired
-    )
-      continue;
+    if (text === undefined || (text === '' && value === '' && isBlank !== true)) continue;
     changed[name] = fact(text, REDIRECTED);
-    if (part === 'host' && declared !== '') located.add(store);
     // With proxies, a host is only replaced together with its port.
     if (part === 'host' && text === hostOf(store) && name === upper)
       changed[name.replace(PARTS.host, 'PORT')] = fact(String(store.value.port), REDIRECTED);

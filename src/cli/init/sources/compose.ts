@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parse } from 'yaml';
-import { isOwnSecret, placeholderFor } from '../environment/placeholders.ts';
-import { fact, type Fact, guess, type Texts, valuesOf, type Variables, type Words } from '../fact.ts';
+import { isOwnSecret, isSecret, MADE_UP_SECRET } from '../environment/secret-variables.ts';
+import { blank, fact, type Fact, guess, type Texts, valuesOf, type Variables, type Words } from '../fact.ts';
 import type { Folder } from '../folder.ts';
 import type { Build } from './dockerfile.ts';
 import { readEnvFile } from './env-files.ts';
@@ -54,15 +54,19 @@ export function readCompose(root: Folder, file: string): readonly ComposeService
   const known = { ...readEnvFile(root, '.env'), ...readEnvFile(root, beside('.env')) };
   const expandFact = (text: Scalar): Fact => {
     let isGuess = false;
+    let missing: string | undefined;
     const lookUp = (name: string): string | undefined => {
       isGuess ||= known[name]?.isGuess === true;
+      if (known[name]?.isBlank === true) missing = name;
       return known[name]?.value;
     };
     const value = interpolate(String(text), lookUp, (name, isRequired) => {
       if (!isRequired && !isOwnSecret(name)) return '';
-      isGuess = true;
-      return placeholderFor(name);
+      if (isSecret(name)) isGuess = true;
+      else missing = name;
+      return isSecret(name) ? MADE_UP_SECRET : '';
     });
+    if (missing !== undefined) return blank(value, `the value for which ${file} needs $${missing}`);
     return isGuess ? guess(value, `${file} needs these values`) : fact(value, file);
   };
   const expand = (text: Scalar): string => expandFact(text).value;
@@ -70,7 +74,7 @@ export function readCompose(root: Folder, file: string): readonly ComposeService
     Object.fromEntries(
       Object.entries(textsOf(mapping))
         .map(([name, text]) => [name, expandFact(text)] as const)
-        .filter(([name, { value }]) => value !== '' || isOwnSecret(name)),
+        .filter(([name, { value, isBlank }]) => value !== '' || isBlank === true || isOwnSecret(name)),
     );
   const words = (given?: string | Words): Words | undefined =>
     typeof given === 'string' ? splitWords(expand(given)) : given?.map(expand);

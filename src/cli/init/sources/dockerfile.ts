@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { DockerfileParser, From, type Instruction, PropertyInstruction } from 'dockerfile-ast';
 import type { Texts, Words } from '../fact.ts';
-import { best, type Folder } from '../folder.ts';
+import { type Folder, prefer } from '../folder.ts';
 import { interpolate } from './interpolate.ts';
 
 /** One stage of a Dockerfile, with all that it inherits. */
@@ -37,10 +37,11 @@ export function findDockerfile(app: Folder): Build | undefined {
   const isNear = (file: string): boolean =>
     ['.', app.path].includes(posix.dirname(file)) || /(docker|deploy|build|compose)\w*\//i.test(file);
   const files = root.find(DOCKERFILE).filter((file) => isNear(file) && !OTHER_PURPOSE.test(file));
-  const file = best(
+  const file = prefer(
     files,
-    (one) =>
-      2 * Number(posix.dirname(one) === app.path) + Number(/(^|\/)Dockerfile$/.test(one)) - Number(/dev/.test(one)),
+    (one) => posix.dirname(one) === app.path,
+    (one) => posix.basename(one) === 'Dockerfile',
+    (one) => !one.includes('dev'),
   );
   return file === undefined ? undefined : { file, context: posix.dirname(file) === app.path ? app.path : '.' };
 }
@@ -105,6 +106,14 @@ function listOf(text: string): Words | undefined {
 export function missingAssets(app: Folder, { built, workdir }: Image): readonly string[] {
   const paths = built.map((path) => posix.relative(workdir, path));
   return paths.filter((path) => /^(?!\.\.).*(front|static|public|assets|client|\bui\b)/.test(path) && !app.has(path));
+}
+
+/** The folder in which the image starts its command, if that is below the application's, as `src` often is. */
+export function workingFolder(app: Folder, { copies, workdir }: Image): Folder {
+  const paths = copies
+    .filter(([to]) => workdir.startsWith(`${to}/`))
+    .map(([to, from]) => app.pathTo(posix.join(from, posix.relative(to, workdir))));
+  return app.at(paths.find((path) => !path.startsWith('..') && app.list(path).length > 0) ?? '.');
 }
 
 /** The file that a command means by a path, as a path from the application's folder; undefined if the repository lacks it. */

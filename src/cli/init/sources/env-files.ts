@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { parseEnv } from 'node:util';
-import { isSecret, placeholderFor } from '../environment/placeholders.ts';
+import { isSecret, MADE_UP_SECRET } from '../environment/secret-variables.ts';
 import { storeOfUrl } from '../environment/store-kinds.ts';
-import { fact, type Fact, guess, type Variables } from '../fact.ts';
-import { best, type Folder } from '../folder.ts';
+import { blank, fact, type Fact, guess, type Variables } from '../fact.ts';
+import { type Folder, prefer } from '../folder.ts';
 import { interpolate } from './interpolate.ts';
 
 const TEMPLATE =
@@ -17,8 +17,10 @@ const PLAIN =
 function templateOf(folder: Folder, file: string): string | undefined {
   const { dir, base } = posix.parse(file);
   const names = folder.list(dir).filter((name) => TEMPLATE.test(name) && (base === '.env' || name.includes(base)));
-  const score = (name: string): number => (/postgres|relational/.test(name) ? 0 : -name.length);
-  const name = best(names, score);
+  const name = prefer(
+    names.toSorted((a, b) => a.length - b.length),
+    (one) => /postgres|relational/.test(one),
+  );
   return name && posix.join(dir, name);
 }
 
@@ -53,10 +55,10 @@ function withoutSecrets(folder: Folder, file: string): Variables {
     if (storeOfUrl(value) !== undefined) return replaced(outlineOf(value));
     if (!isShared && value.startsWith('sqlite'))
       return replaced(`${value.split(':')[0]}${value.includes(':') ? ':///app.db' : ''}`);
-    if (isSecret(name)) return replaced(placeholderFor(name));
+    if (isSecret(name)) return replaced(MADE_UP_SECRET);
     if (PLAIN.test(value) || (isShared && !/(?<!file|sqlite):\/\/(?!localhost\b)|\w{20}/.test(value))) return found;
     return /(HOST|SERVER|ADDR|ADDRESS|UR[LI]|USER|USERNAME|NAME|DB|DATABASE)$/i.test(name)
-      ? replaced(placeholderFor(name))
+      ? blank('', `${name}, whose value in ${source} may be private`)
       : undefined;
   });
 }

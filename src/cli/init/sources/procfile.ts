@@ -1,4 +1,4 @@
-import { placeholderFor } from '../environment/placeholders.ts';
+import { MADE_UP_SECRET } from '../environment/secret-variables.ts';
 import { fact, type Fact, guess, type Variables, type Words } from '../fact.ts';
 import type { Folder } from '../folder.ts';
 
@@ -17,9 +17,9 @@ export function readProcfile(app: Folder): Readonly<Record<string, Fact<Words>>>
 
 /** The secrets that a platform would generate for those commands. */
 export function readGeneratedSecrets(root: Folder): Variables {
-  const { env = {} } = root.parse('app.json', (text) => JSON.parse(text || '{}') as AppJson);
+  const { env = {} } = root.parse('app.json', (text) => JSON.parse(text || '{}') as AppJson | null) ?? {};
   const generated = Object.entries(env).filter(([, one]) => typeof one === 'object' && one.generator !== undefined);
   return Object.fromEntries(
-    generated.map(([name]) => [name, guess(placeholderFor('SECRET'), 'app.json asks for generated secrets')]),
+    generated.map(([name]) => [name, guess(MADE_UP_SECRET, 'app.json asks for generated secrets')]),
   );
 }

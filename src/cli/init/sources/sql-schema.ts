@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { type Fact, guess } from '../fact.ts';
-import { best, type Folder } from '../folder.ts';
+import { type Folder, prefer } from '../folder.ts';
 
 const MIGRATIONS = /^(.*\/)?(migrations?|drizzle|schemas?)(\/(postgres(ql)?|pg|mysql|mariadb))?(?=\/.*\.sql$)/;
 const SCHEMA = /(^|\/)(schema|structure|init|dump|database|db|tables)\.sql$/;
@@ -12,9 +12,9 @@ export function findSqlSchema(app: Folder, factory: string): Fact | undefined {
   const folder = files.map((file) => MIGRATIONS.exec(file)?.[0]).find(Boolean);
   const path =
     folder ??
-    best(
+    prefer(
       files.filter((file) => SCHEMA.test(file)),
-      (file) => Number(posix.basename(file) === 'schema.sql'),
+      (file) => posix.basename(file) === 'schema.sql',
     );
   return path === undefined
     ? undefined

@@ -84,7 +84,7 @@ export function unfold(app: Folder, image: Image | undefined, outer: Texts, star
       arg.replace(
         /(?<=^|=)[\w./-]+\.\w+$/,
         (path) =>
-          locateFile(app, image, path) ??
+          (path.startsWith('./') && app.hasFile(path) ? path : locateFile(app, image, path)) ??
           (path.startsWith('/') && image !== undefined && path.startsWith(image.workdir)
             ? posix.relative(image.workdir, path)
             : path),

@@ -72,7 +72,7 @@ describe('shrink', () => {
     });
     const { end, page, historyFile } = JSON.parse(out) as ShrinkDocument;
     const { faults, durationMicros } = planIn(shrunkCase);
-    expect([code, end, existsSync(page), existsSync(historyFile)]).toEqual([1, 'minimal', true, true]);
+    expect([code, end, existsSync(page!), existsSync(historyFile)]).toEqual([1, 'minimal', true, true]);
     expect(faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'pause']);
     expect(faults.map(({ atMicros }) => atMicros)).toEqual([1_000_000, 4_000_000]);
     expect(durationMicros).toBe(7_000_000);

@@ -4,7 +4,7 @@ import { adviseOn } from '../../../../src/cli/init/advice.ts';
 import { init, nodeProject, virtualEnvironment } from '../../../helpers/init.ts';
 
 const CONTAINERS = {
-  ...virtualEnvironment('fastapi', 'uvicorn'),
+  ...virtualEnvironment('alembic', 'celery', 'uvicorn'),
   'package.json': '{}',
   '.env.example': '# REGION=old\nREGION=north\n',
   'compose.yaml': `
@@ -37,30 +37,33 @@ CMD ["/start"]
 FROM base
 CMD ["pytest"]`,
   'backend/deploy/boot':
-    '#!/bin/sh\nchown -R shop /srv\ncron\npython /srv/shop/seed.py\nexec gosu shop uvicorn shop:app --port ${P:-7000} --reload',
+    '#!/bin/sh\nchown -R shop /srv\ncron\npython /srv/shop/seed.py\nexec gosu shop uvicorn shop:app --port ${P:-7000}',
   'backend/requirements.txt': '',
   'backend/rules.json': '',
   'backend/seed.py': '',
-  'backend/shop.py': 'import fastapi\nclass Settings(BaseSettings):\n    redis_host: str\n    retries: int\n',
+  'backend/shop.py': '',
 };
 
 test('follows a compose file through the Dockerfile and its script', () => {
   const result = init(CONTAINERS);
   expect(result).toMatchObject({
     test: { cwd: 'backend', workers: [{ name: 'jobs', value: ['../.venv/bin/celery', '-A', 'shop', 'worker'] }] },
-    server: '../.venv/bin/uvicorn --host 0.0.0.0 --port 7000 shop:app',
+    server: '../.venv/bin/uvicorn shop:app --port 7000',
     migrate: ['../.venv/bin/alembic upgrade head', '../.venv/bin/python seed.py'],
     stores: { pg: 'postgres', cache: 'redis' },
     health: '7000/alive',
     env: {
       STORE: expect.stringMatching(/^postgresql\+asyncpg:.*@pg:5432\/\w+$/),
-      ...{ LABEL: 'north-a-$1', EVENTS: 'amqp://unused.invalid', RULES: 'rules.json', UPLOADS: '$CAPCHECK_DATA' },
-      ...{ REDIS_HOST: 'cache', REDIS_PORT: '6379' },
+      LABEL: 'north-a-$1',
+      EVENTS: 'amqp://unused.invalid',
+      RULES: 'rules.json',
+      UPLOADS: '$CAPCHECK_DATA',
     },
   });
+  expect(result.blanks).toEqual([expect.stringContaining('address of "cache"')]);
   expect(result.env).not.toHaveProperty('PATH');
   expect(result.notes).toMatch(/boot: cron[^]*compose.yaml: search/);
-  expect(result.text).toMatch(/Guess: .*\n +RETRIES: '\d+'[^]*From backend\/Dockerfile.\nconst healthPath/);
+  expect(result.text).toMatch(/From backend\/Dockerfile.\nconst healthPath/);
 });
 
 test('copies no private value, not even through another variable', () => {
@@ -99,9 +102,9 @@ test('quotes the values of the repository', () => {
   expect(runInNewContext(/TEXT: (.*),/.exec(text)![1]!)).toBe(value);
 });
 
-test('names an invalid file, and says what to do without a service', () => {
+test('names an invalid file, and still writes a test', () => {
   expect(init({ ...nodeProject([]), 'compose.yml': 'a: 1\nb: [' }).notes).toMatch(/compose.yml: .* line 2/);
-  expect(() => init({ 'README.md': '' })).toThrow(/Name its folder .* command\(\)/);
+  for (const file of ['package.json', 'app.json']) expect(init({ [file]: '{' }).notes).toContain(file);
 });
 
 test('advises a live run where commands cannot be simulated', () => {
@@ -110,4 +113,13 @@ test('advises a live run where commands cannot be simulated', () => {
   expect(advise(CONTAINERS)).toContain('capcheck run');
   expect(advise(CONTAINERS, 'this is ARM')).toMatch(/capcheck live[^]*this is ARM/);
   expect(advise(nodeProject([]), 'this is ARM')).toContain('capcheck run');
+});
+
+test('recommends no command that would fail', () => {
+  const advise = (files: Record<string, string>, name: NodeJS.Platform): string =>
+    adviseOn(init(files).test, 'capcheck.ts', { name, whyNoHosts: () => undefined }).join('\n');
+  expect(advise(CONTAINERS, 'win32')).not.toContain('npx');
+  expect(advise(nodeProject(['mongoose']), 'darwin')).not.toContain('npx');
+  expect(advise({}, 'linux')).toMatch(/Fill in the blanks[^]*When all that is done/);
+  expect(advise(nodeProject([], { start: 'node dist/main.js' }), 'linux')).not.toMatch(/build/i);
 });

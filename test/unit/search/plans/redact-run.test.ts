@@ -25,7 +25,8 @@ test.each([
         ? { verdict: 'holds', exercised: { tokens: 1 } }
         : { verdict: 'violated', exercised: {}, anomalies: [{ kind: 'invalid', ...sentence`The token is invalid.` }] },
   };
-  const check = (one: History) => checkClaim(one, { guarantees: [guarantee], tradeoffs: [], operations: { login: { access: 'write' } } });
+  const check = (one: History) =>
+    checkClaim(one, { guarantees: [guarantee], tradeoffs: [], operations: { login: { access: 'write' } } });
   const { run, claimResult } = checkAndRedact({ history } as Run, {}, check);
   expect([claimResult.verdict, check(run.history).verdict]).toEqual([verdict, verdict]);
   expect(claimResult.caveats).toEqual([expect.stringMatching(/^Not redacted.*: "token"\.$/)]);
