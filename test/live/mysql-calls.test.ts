@@ -72,5 +72,6 @@ test('the calls of mysql2 to MariaDB', async ({ skip }) => {
     "select '', null; delete from t → 1 row: (, NULL); OK, 4 rows",
   ]);
   expect(calls.map(({ transaction = 0 }) => transaction)).toEqual([0, 0, 1, 1, 1, 1, 2, 2, 0, 0]);
+  expect(calls.flatMap(({ reply }) => reply?.cells ?? [])).toEqual([{ at: '2030-01-02 03:04:05' }]);
   expect(layer.opaqueHosts).toEqual([]);
 });

@@ -138,7 +138,7 @@ export function planFirstTest(folder: string, choices: Choices = {}): FirstTest 
   };
 }
 
-/** What the user must fill in, in the order of the file. */
+/** The descriptions of the blanks, in the order of the file. */
 export function blanksOf({ env, addresses, port, server, migrate, workers }: FirstTest): readonly string[] {
   const facts = [
     ...Object.values(env),

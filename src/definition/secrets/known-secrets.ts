@@ -1,9 +1,12 @@
 import { createHash } from 'node:crypto';
+import { partitionPoint } from '../../support/binary-search.ts';
 import { MIN_SECRET_LENGTH } from './secret-names.ts';
 
 /** Ends a value that was cut off. */
 export const ELLIPSIS = '…';
 export const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
+/** The number of forms in `spellingsOf`. */
+const MAX_SPELLINGS = 6;
 
 /**
  * One alphanumeric word that depends only on the value, so all threads and runs agree on it. It always has a digit, so
@@ -17,6 +20,7 @@ export function placeholderOf(secret: string): string {
 /** The spellings that begin with the same characters, each with the secret for which it stands. */
 interface Bucket {
   readonly secrets: Map<string, string>;
+  readonly sorted: string[];
   /** Their distinct lengths, the longest first. */
   lengths: readonly number[];
 }
@@ -29,10 +33,11 @@ export class KnownSecrets {
   add(secret: string): void {
     for (const spelling of spellingsOf(secret)) {
       const start = spelling.slice(0, MIN_SECRET_LENGTH);
-      const bucket: Bucket = this.#buckets.get(start) ?? { secrets: new Map(), lengths: [] };
+      const bucket: Bucket = this.#buckets.get(start) ?? { secrets: new Map(), sorted: [], lengths: [] };
       // An escaped spelling may have been added as a secret of its own. It is longer than the real one.
       const earlier = bucket.secrets.get(spelling);
       if (earlier !== undefined && earlier.length <= secret.length) continue;
+      if (earlier === undefined) bucket.sorted.splice(positionAfter(bucket.sorted, spelling), 0, spelling);
       bucket.secrets.set(spelling, secret);
       bucket.lengths = [...new Set([...bucket.lengths, spelling.length])].sort((a, b) => b - a);
       this.#buckets.set(start, bucket);
@@ -59,11 +64,14 @@ export class KnownSecrets {
     const cut = text.slice(at, at + bucket.lengths[0]! + 1).indexOf(ELLIPSIS);
     if (cut >= MIN_SECRET_LENGTH) {
       const fragment = text.slice(at, at + cut);
-      const wholes = new Set<string>();
-      for (const [spelling, secret] of bucket.secrets)
-        if (spelling.length > cut && spelling.startsWith(fragment) && wholes.add(secret).size > 1) break;
-      if (wholes.size > 0 || bucket.secrets.has(fragment))
-        return { secret: wholes.size === 1 ? [...wholes][0]! : fragment, end: at + cut + ELLIPSIS.length };
+      const next = positionAfter(bucket.sorted, fragment);
+      const longer = bucket.sorted
+        .slice(next, next + MAX_SPELLINGS + 1)
+        .filter((spelling) => spelling.startsWith(fragment));
+      const [whole, another] = new Set(longer.map((spelling) => bucket.secrets.get(spelling)));
+      const end = at + cut + ELLIPSIS.length;
+      if (whole !== undefined && another === undefined) return { secret: whole, end };
+      if (whole !== undefined || bucket.secrets.has(fragment)) return { secret: fragment, end };
     }
     for (const length of bucket.lengths) {
       const spelling = text.slice(at, at + length);
@@ -72,6 +80,11 @@ export class KnownSecrets {
     }
     return undefined;
   }
+}
+
+/** The position of the first text that is greater than the given one. */
+function positionAfter(sorted: readonly string[], text: string): number {
+  return partitionPoint(0, sorted.length, (i) => sorted[i]! <= text);
 }
 
 /** As it is, in JSON, in SQL, in a URL, in a form, and on one line. */

@@ -8,8 +8,8 @@ export interface NamedValue {
 }
 
 /** A quoted value may lack its end, since long texts are cut off. The third form is that of JSON in a JSON string. */
-const QUOTED = String.raw`'((?:[^']|'')*)|"((?:[^"\\]|\\.)*)|\\"([^"\\]*)`;
-const BARE = String.raw`[^\s"'\\,;&<>()[\]{}]+`;
+const QUOTED = String.raw`'([^']*(?:''[^']*)*)|"([^"\\]*(?:\\.[^"\\]*)*)|\\"([^"\\]*)`;
+const BARE = String.raw`[^\s"'\\,;&<>()[\]{}]{1,4096}`;
 const NAME = String.raw`(?<![\w-])([\w-]+)\\?["'\x60]?`;
 const SCHEME = '(?:(?:Bearer|Basic|Token) )?';
 
@@ -20,17 +20,17 @@ const BARE_PAIR = new RegExp(`${NAME}(?:=|: ?)${SCHEME}(?=(${BARE}))`, 'dg');
 const PARAMETER = new RegExp(String.raw`(?:[?&]|--|^)(\w[\w-]{0,63})=(?=(${BARE}))`, 'dg');
 const FLAG = new RegExp(String.raw`--(\w[\w-]{0,63}) (?!-)(${BARE})`, 'dg');
 const BEARER = new RegExp(String.raw`\b(Bearer) (${BARE})`, 'dg');
-const SQL_COMPARISON = new RegExp(String.raw`${NAME} ?(?:=|<>|!=|like|in ?\() ?(?=E?'((?:[^']|'')*))`, 'dgi');
+const SQL_COMPARISON = new RegExp(String.raw`${NAME} ?(?:=|<>|!=|like|in ?\() ?(?=E?'([^']*(?:''[^']*)*))`, 'dgi');
 const JSON_PAIR = new RegExp(String.raw`"([\w-]+)\\?": ?(?=${QUOTED})`, 'dg');
 /** As in PostgreSQL's message about a duplicate key. */
 const SQL_KEY = /\((\w+)\)=\(([^)]*)/dg;
 const REDIS_FIELD = /[ :]([\w-]+)(?= "([^"]*)| ([^\s;]+))/dg;
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s/"']+)@/dg;
 
-const SQL = /\b(?:select\b.*\bfrom|insert into|update \S+ set|delete from)\b/i;
+const SQL = /\b(?:select\b.{0,600}\bfrom|insert into|update \S+ set|delete from)\b/i;
 const REDIS_WRITE = /^H?M?SET(?:NX)? /;
 const INSERT = /\(([^()]+)\) ?values ?(?=\()/gi;
-const SQL_TOKEN = /'((?:[^']|'')*)'?|[(),]|[^\s'(),]+/dg;
+const SQL_TOKEN = /'([^']*(?:''[^']*)*)'?|[(),]|[^\s'(),]+/dg;
 /** Such as `expired`, `users.token`, `TypeError`, `ECONNRESET`, `*` or `$1`. */
 const PROSE = /^(?=.{0,24}$)(?:[a-z_.:*?-]*(?:[A-Z][a-z_.:-]{2,})*|[A-Z_]+|\$\d+)$/;
 

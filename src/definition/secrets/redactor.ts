@@ -2,7 +2,7 @@ import { parseJson, stringifyJson } from '../../history/json/exact-json.ts';
 import { ErrorWithLogs } from '../tests/error-with-logs.ts';
 import { ELLIPSIS, KnownSecrets, PLACEHOLDER, placeholderOf } from './known-secrets.ts';
 import { findNamedValues } from './named-values.ts';
-import { isDistinctive, isSecret, normalizeName } from './secret-names.ts';
+import { isDistinctive, isSecret, mayNameSecret, normalizeName } from './secret-names.ts';
 import type { Secrets } from './secrets.ts';
 
 const SCHEME = /^(?:Bearer|Basic|Token) /;
@@ -128,7 +128,7 @@ export class Redactor {
   }
 
   #mapFreeText(text: string, pass: Pass): string {
-    const named = /[ :=]/.test(text) ? findNamedValues(text) : [];
+    const named = mayNameSecret(text, this.#listed) ? findNamedValues(text) : [];
     let result = '';
     let copied = 0;
     for (const { name, start, end } of named.toSorted((a, b) => a.start - b.start)) {

@@ -11,6 +11,8 @@ const TOKEN = new RegExp(
 );
 /** In lower case, most names that end in `key` are harmless, such as `idempotency_key`. */
 const VARIABLE = /_(?:KEY|PASS|PWD)$/;
+/** Each of the names above has one of these parts. A URL has a password without a name. */
+const PART_OF_NAME = /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|session|code|:\/\//i;
 /** Checkers compute with these, as with a fencing token. */
 const NUMBER_OR_TIME = /^(?:-?[\d.]+|\d{4}-\d\d-\d\d[\d:.TZ +-]*)$/;
 const NO_VALUE = /^(?:|null|true|false|[?*…]|<\d+ bytes>)$/i;
@@ -26,8 +28,14 @@ export function isDistinctive(value: string): boolean {
   return value.length >= MIN_SECRET_LENGTH && !WORD.test(value);
 }
 
+/** A quick test for a text that may have a secret name in it. Most have none. */
+export function mayNameSecret(text: string, listed: ReadonlySet<string>): boolean {
+  return PART_OF_NAME.test(text) || [...listed].some((name) => normalizeName(text).includes(name));
+}
+
 /** @param listed the user's names, normalized */
 export function isSecret(name: string, value: string, listed: ReadonlySet<string>): boolean {
+  if (!mayNameSecret(name, listed)) return false;
   const normal = normalizeName(name);
   if (listed.has(normal) || PASSWORD.test(normal)) return !NO_VALUE.test(value);
   if (!TOKEN.test(normal) && !VARIABLE.test(name)) return false;
