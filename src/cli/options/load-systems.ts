@@ -114,8 +114,8 @@ function chooseModules(
   code: NamedCode & WantedCode,
 ): readonly Module[] {
   const flags = parseFlags(options);
-  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, only, exhaustive } = flags;
-  if (!isLive) refuseFlags(options, ['pace', 'proxies'], 'requires --live');
+  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, archiveData, only, exhaustive } = flags;
+  if (!isLive) refuseFlags(options, ['pace', 'proxies', 'archiveData'], 'requires --live');
   const overrides: TestOverrides = {
     ...(timeLimit !== undefined && { timeLimitMillis: timeLimit }),
     ...(recovery !== undefined && { recoveryMillis: recovery }),
@@ -124,6 +124,7 @@ function chooseModules(
     ...(proxies !== undefined && { proxies }),
     ...(only !== undefined && { operations: [...new Set(only.split(','))] }),
     ...(exhaustive === true && { isExhaustive: true }),
+    ...(archiveData !== undefined && { archivesData: archiveData }),
   };
   const changes = { isLive, overrides, options };
   if (bin === undefined) return findModules(code, changes);

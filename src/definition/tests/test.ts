@@ -20,6 +20,8 @@ export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'p
   /** For an atomicity test: the operations to test, and whether no race is skipped. */
   readonly operations?: readonly string[];
   readonly isExhaustive?: boolean;
+  /** Whether a live run saves the disks of its hosts after a violation. */
+  readonly archivesData?: boolean;
 }
 
 /** Everything that another thread or process needs to load a test again. Plain data. */

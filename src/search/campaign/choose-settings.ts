@@ -101,7 +101,7 @@ function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);
   const [inapplicable] = Object.entries({ ...source?.options, ops, scenario }).filter(
-    ([flag, value]) => value !== undefined && !['live', 'proxies', ...ATOMICITY_FLAGS].includes(flag),
+    ([flag, value]) => value !== undefined && !['live', 'proxies', 'archiveData', ...ATOMICITY_FLAGS].includes(flag),
   );
   if (inapplicable !== undefined && capabilitiesOf(system).runsExperiments)
     throw new UsageError(
