@@ -22,6 +22,8 @@ export interface Environment {
   /** The hosts of services that have an SQLite file open, or have written one. It searches their files, so call it once. */
   sqliteHosts(): readonly string[];
   progress(message: string): void;
+  /** Whether the user has interrupted the run. A runner that can end the process of the experiments does not need it. */
+  isStopped?(): boolean;
 }
 
 /** Lets the one task of the experiments wait for a condition that callbacks make true. */

@@ -1,6 +1,6 @@
 // Finds the rows that may have changed. The log has those that statements have written. InnoDB fires no triggers for
 // cascades or TRUNCATE, so those are inferred.
-import type { Row } from '../../checkers/atomicity/experiment.ts';
+import type { Row } from '../../checkers/atomicity/trial.ts';
 import type { Reference } from './catalogue.ts';
 import { EVERYWHERE, type SavedTable } from './saved-table.ts';
 import { aggregate, pathOf, quote, type Session } from './session.ts';

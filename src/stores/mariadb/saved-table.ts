@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { Row } from '../../checkers/atomicity/experiment.ts';
+import type { Row } from '../../checkers/atomicity/trial.ts';
 import type { TableVersions } from '../../definition/nodes/snapshot.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Reference } from './catalogue.ts';

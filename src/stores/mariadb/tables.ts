@@ -1,5 +1,5 @@
 // Saves and restores the rows of a running server. A database of its own has a copy of each table.
-import type { Row } from '../../checkers/atomicity/experiment.ts';
+import type { Row } from '../../checkers/atomicity/trial.ts';
 import { compareTables, type Snapshot } from '../../definition/nodes/snapshot.ts';
 import { footprintsIn } from '../sql/footprint.ts';
 import type { Sequences } from '../sql/sequences.ts';
