@@ -10,7 +10,7 @@ const VIOLATED = /atomicity +violated.*exit 1$/s;
 test.for([
   ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
-  ['early-reply', /addLater could not be raced.*exit [12]/s],
+  ['early-reply', /job of addLater \+ job of addLater.*exit 1/s],
   ['single-thread', /atomicity +unknown.*one request at a time.*exit 2/s],
   ['coarse-time', HOLDS],
   ['sweeper', HOLDS],
@@ -25,7 +25,7 @@ test.for([1, 2, 3, 4, 5, 6])('random shards give no false alarm with seed %d', a
 
 test('a counter: a store that is not compared is named', async (context) => {
   expect(await runVariant(context, COUNTER, 'other-store', { needs: ['nats-server'] })).toContain(
-    'the data of bus is not compared',
+    'not tested: the data of bus',
   );
 });
 
@@ -79,13 +79,7 @@ test.for([
   expect(await runVariant(context, SERVICES, variant, { seed, needs: [serverOf(variant)], env })).toMatch(HOLDS);
 });
 
-/** These are beyond the check, which must say so. */
-const NOTES: Readonly<Record<string, RegExp>> = {
-  'refund-lock': /write-only tables.*refunds \(refund \+ refund\)/,
-  'worker-lock': /not tested for atomicity: background work on orders/,
-};
-
 test.for(GUARDS)('without the guard $name', async ({ name, variant, operations }, context) => {
   const options = { needs: [serverOf(variant)], env: { WITHOUT: name, OPERATIONS: operations } };
-  expect(await runVariant(context, SERVICES, variant, options)).toMatch(NOTES[name] ?? VIOLATED);
+  expect(await runVariant(context, SERVICES, variant, options)).toMatch(VIOLATED);
 });

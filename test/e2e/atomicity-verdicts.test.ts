@@ -7,7 +7,7 @@ const SERVICES = 'bench/atomicity/services/tests.ts';
 test.for([
   ['cache', /atomicity +unknown.*addCached does not repeat.*"reset".*exit 2/s],
   ['cache-with-reset', /atomicity +holds.*exit 0/s],
-  ['shared-connection', /addUnlocked in count.*renew in until.*extend in pass.*exit 1/s],
+  ['shared-connection', /^(?=.*addUnlocked in count)(?=.*renew in until)(?=.*extend in pass).*exit 1/s],
   ...fullOnly([
     ['one-mutex', /atomicity +holds.*one request at a time.*exit 0/s],
     ['two-mutexes', /lost-update.*exit 1/s],
@@ -18,7 +18,7 @@ test.for([
 
 test('a service holds although its worker retries late', async (context) => {
   const output = await runVariant(context, SERVICES, 'redis-waiting', { env: { OPERATIONS: 'spend,reward' } });
-  expect(output).toMatch(/atomicity +holds.*work after the reply to reward.*exit 0/s);
+  expect(output).toMatch(/racing background work.*atomicity +holds.*exit 0/s);
 });
 
 test('the keys of the embedded Redis are restored', async (context) => {

@@ -1,6 +1,6 @@
 // Groups findings by cause. In doubt they stay apart, since a report that hides a second bug is worse than a repeated one.
 import { isEffect } from '../../history/effects.ts';
-import { type Difference, inData, placesOf, tablesOf } from './differences.ts';
+import { type Difference, inData, isInTimestamp, placesOf, tablesOf } from './differences.ts';
 import { nameActor, nameExperiment } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { HARMS } from './harm.ts';
@@ -36,7 +36,8 @@ export function groupByCause(findings: readonly Finding[]): readonly (readonly F
 }
 
 /** The differences in data that the actors read. The others, such as those in an outbox or a reply, mostly follow from these. */
-export function mainDifferences({ trial, differences }: Comparison): readonly Difference[] {
+export function mainDifferences({ trial, differences: all }: Comparison): readonly Difference[] {
+  const differences = all.every(isInTimestamp) ? all : all.filter((one) => !isInTimestamp(one));
   const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
   const outcomes = differences.filter(({ column }) => column === undefined);
   return [read, inData(differences), outcomes].find(({ length }) => length > 0) ?? differences;
@@ -69,6 +70,8 @@ function overlap(one: Finding, other: Finding): boolean {
   // One table may hold several kinds of rows, such as posts and their revisions.
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
   if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;
+  // Wherever a request without a transaction is cut off, the fix is the same.
+  if (kinds.size === 1 && kinds.has('partial-write')) return true;
   if (dataTables(one).length === 0 && kinds.size === 1) return true;
   const explained = one.diagnosis.table === undefined ? tablesOf(one.differences) : [one.diagnosis.table];
   return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));

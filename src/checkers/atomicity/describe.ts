@@ -78,7 +78,7 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
   // Only Redis has such keys.
   if (differences.every((one) => one.damage === 'missing-row' && rowOf(one).change.key.includes('(key)')))
     advice.push(`If this is a cache, add { table: '${differences[0]!.table}', damage: 'missing-row', reason: 'a cache' } to "accept".`);
-  else if (trial.experiment.kind === 'interruption' && diagnosis.kind !== 'repeated-write' && inData(differences).length > 0)
+  else if (trial.experiment.kind === 'interruption' && ['partial-write', 'not-atomic'].includes(diagnosis.kind))
     advice.push('If background work repairs this later, set "repairMillis" to the time that it needs.');
   if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
     advice.push('If the body of the reply reports the failure, let the operation throw Refused.');
@@ -109,7 +109,7 @@ function describeRowDifference(own: readonly Difference[], replyOf: (row: Masked
   if (damage === 'missing-row') return sentence`${table} lacks a row (${describeRow(expected!)})`;
   const [reply, twin] = [replyOf(actual), replyOf(expected)];
   if (reply !== undefined && damage !== 'wrong-value') {
-    const usual = twin === undefined ? 'although no serial order with this data has that' : `instead of ${nameOutcome(twin)}`;
+    const usual = twin === undefined ? 'only when the two overlap' : `instead of ${nameOutcome(twin)}`;
     const message = reply.outcome === 'ok' ? '' : ` (${clipped(String(reply.body), MAX_ERROR_LENGTH)})`;
     return sentence`${reply.operation} was told ${nameOutcome(reply)}${message} ${usual}`;
   }

@@ -1,11 +1,10 @@
 // Ranks a finding by its evidence. The names of tables play no part.
 import { isEffect } from '../../history/effects.ts';
 import type { Diagnosis } from './classify.ts';
-import { type Difference, inData, rowOf } from './differences.ts';
+import { type Difference, inData, isInTimestamp, rowOf } from './differences.ts';
 import { isJob } from './experiment.ts';
-import { type Cell, isTime } from './masks.ts';
 import { inOrder } from './orders.ts';
-import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
+import { isReplyTable, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
 import type { Trial } from './trial.ts';
 
@@ -37,8 +36,8 @@ function writeDifferentData({ experiment }: Trial, specification: Specification)
 
 /** A timestamp, a new row that no query reads and no reply names, or one that the other request would have deleted with its parent. */
 function isMinor(difference: Difference, { trial }: Comparison, specification: Specification): boolean {
-  const { table, column, damage, actual, expected } = difference;
-  if (column !== undefined && [actual!, expected!].every((row) => isTimestamp(cellAfter(row, column)))) return true;
+  const { table, damage, actual } = difference;
+  if (isInTimestamp(difference)) return true;
   if (isEffect(table) || isReplyTable(table) || rowOf(difference).identity !== undefined) return false;
   const isOrphan =
     damage === 'extra-row' &&
@@ -53,7 +52,3 @@ function generatedIn({ cells }: MaskedRow): readonly string[] {
   return [...(cells?.values() ?? [])].flatMap(({ generated }) => generated.map(({ value }) => value));
 }
 
-/** A time that is no deadline, or the lack of one. */
-function isTimestamp(cell: Cell): boolean {
-  return cell.shape === 'null' || (isTime(cell) && cell.measures[0]!.low <= 0);
-}

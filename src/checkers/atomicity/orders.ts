@@ -13,10 +13,13 @@ export function ordersOf(trial: Trial): readonly SerialOrder[] {
   const start = experiment.kind === 'race' ? experiment.before.length : 0;
   const disturbed: readonly Finished[] = experiment.kind === 'race' ? actors.slice(start, start + 2) : repliesOf(trial);
   const jobs = actors.filter(isJob).filter((job) => !disturbed.includes(job) && job.hasWritten && !job.isPoller);
-  const orders = subsetsOf(disturbed)
+  const starts = subsetsOf(disturbed)
     .flatMap((subset) => [subset, subset.toReversed()])
-    .map((middle): SerialOrder => {
-      const first = [...actors.slice(0, start), ...middle];
+    .map((middle) => [...actors.slice(0, start), ...middle]);
+  // The second request has overlapped the first job, so it may also follow that job, or fail.
+  if (experiment.kind === 'race' && experiment.isStaggered)
+    for (const request of subsetsOf([actors[1]!])) starts.push([actors[0]!, disturbed[0]!, ...request, disturbed[1]!]);
+  const orders = starts.map((first): SerialOrder => {
       const all = areInOrder(jobs, first) ? first : [...first, ...jobs];
       return { kind: 'serial', actors: all.map(plainActor), ...(repairMillis && { repairMillis }) };
     });

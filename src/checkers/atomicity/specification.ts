@@ -1,7 +1,7 @@
 // A service as its own sequential specification, after Burckhardt, Dern, Musuvathi and Tan, "Line-Up: A Complete and
 // Automatic Linearizability Checker", PLDI 2010.
 import { type AcceptedDifference, appliesTo, covers } from './accept.ts';
-import { compareRows, type Difference, rowOf } from './differences.ts';
+import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
 import { cachesIn, hasSkippedLocked, isExpiringLeftover } from './exceptions.ts';
 import type { SerialOrder } from './experiment.ts';
 import { inOrder, keyOf, ordersOf } from './orders.ts';
@@ -147,10 +147,10 @@ export class Specification {
   }
 }
 
-/** Rows and the success of requests count far more than the bodies of replies, and those more than single columns. */
+/** Rows and the success of requests count far more than the bodies of replies, and those more than columns or timestamps. */
 function sizeOf(differences: readonly Difference[]): number {
   const weights = new Map(
-    differences.map((one) => [rowOf(one), isReplyTable(one.table) && one.column !== undefined ? 100 : 1_000]),
+    differences.filter((one) => !isInTimestamp(one)).map((one) => [rowOf(one), isReplyTable(one.table) && one.column !== undefined ? 100 : 1_000]),
   );
   return [...weights.values()].reduce((sum, weight) => sum + weight, differences.length);
 }

@@ -6,6 +6,7 @@ import type { Side } from './conflicts.ts';
 import type { Examined, Experimenter } from './experimenter.ts';
 import { pointOf, type UsualCall, usesData } from './profile.ts';
 import { type Cut, Reduction } from './reduction.ts';
+import type { TrialResult } from './trial-run.ts';
 
 /** A statement in a loop is held and interrupted only this often. */
 export const MAX_OCCURRENCES = 3;
@@ -23,6 +24,11 @@ export interface RaceOptions {
   readonly isExhaustive: boolean;
   /** See `usageWritesOf`. */
   readonly usageWrites: ReadonlySet<string>;
+}
+
+interface PairOptions extends RaceOptions {
+  /** Whether it is enough to hold one of the actors. */
+  readonly isSymmetric: boolean;
 }
 
 export interface PairResult {
@@ -51,7 +57,19 @@ export async function racePair(experimenter: Experimenter, pair: Pair, options: 
   });
   const differences = experimenter.specification.compareData(forward.trial, backward.trial);
   const ordered = tablesOf(differences).map((table) => table.toLowerCase());
-  return new PairRaces(experimenter, pair, new Reduction([sideOf(0), sideOf(1)], ordered), options).run();
+  const reduction = new Reduction([sideOf(0), sideOf(1)], ordered);
+  const isSymmetric = !options.isExhaustive && areInterchangeable(experimenter, forward, backward);
+  return new PairRaces(experimenter, pair, reduction, { ...options, isSymmetric }).run();
+}
+
+/** Whether two requests send the same, and the order of the two changes neither the calls, nor the data, nor the replies. */
+function areInterchangeable({ specification }: Experimenter, forward: TrialResult, backward: TrialResult): boolean {
+  const [one, other] = [forward, backward].map(({ trial: { actors, exchanges }, profiles }) => ({
+    actors: actors.map((actor) => (isJob(actor) ? actor : actor.operation)),
+    sent: exchanges?.flat().map(({ method, url, body }) => [method, url, body]),
+    calls: profiles.map(({ calls }) => calls.map(({ name }) => name)),
+  }));
+  return sameValue(one, other) && specification.compareWith(forward.trial, backward.trial).differences.length === 0;
 }
 
 /** Such writes can still be held, but conflict with nothing. */
@@ -62,13 +80,13 @@ function withoutUsage(calls: readonly UsualCall[], { usageWrites }: RaceOptions)
 class PairRaces {
   readonly #experimenter: Experimenter;
   readonly #pair: Pair;
-  readonly #options: RaceOptions;
+  readonly #options: PairOptions;
   readonly #reduction: Reduction;
   readonly #result: PairResult = { skipped: 0 };
   #differs = false;
   #wasQueued = false;
 
-  constructor(experimenter: Experimenter, pair: Pair, reduction: Reduction, options: RaceOptions) {
+  constructor(experimenter: Experimenter, pair: Pair, reduction: Reduction, options: PairOptions) {
     this.#experimenter = experimenter;
     this.#pair = pair;
     this.#reduction = reduction;
@@ -91,16 +109,15 @@ class PairRaces {
     if (this.#wasQueued) await this.#holdReplies(holds);
     if (this.#result.isSequential && !isExhaustive) return this.#result;
     await this.#overlapStatements();
+    if (this.#pair.before.length === 2) await this.#overtake(holds);
     // If one hold has shown a bug, two mostly show the same bug again.
     if (isExhaustive || !this.#differs) await this.#holdBoth(holds);
     return this.#result;
   }
 
-  /** One hold for each call. Two actors that make equal calls need those of only one. */
+  /** One hold for each call. */
   #holds(): readonly Cut[] {
-    const [one, other] = this.#reduction.sides.map(({ asFirst }) => asFirst.map(({ text }) => text));
-    const isSymmetric = this.#isSameOperation && sameValue(one, other) && !this.#options.isExhaustive;
-    return (isSymmetric ? ([0] as const) : ([0, 1] as const)).flatMap((first) =>
+    return (this.#options.isSymmetric ? ([0] as const) : ([0, 1] as const)).flatMap((first) =>
       this.#reduction.sides[first].asFirst.map((_, at) => ({ first, at, otherAt: Infinity })),
     );
   }
@@ -162,6 +179,18 @@ class PairRaces {
         if (isExhaustive || (conflicts && (hasSteps(one) || hasSteps(other))))
           await this.#perform([one, other].map((call, actor) => ({ actor, until: pointOf(call) })));
       }
+  }
+
+  /** A job that has begun before the second request has older data than the job of that request, and may write it last. */
+  async #overtake(holds: readonly Cut[]): Promise<void> {
+    const { before, actors } = this.#pair;
+    for (const cut of holds) {
+      const call = this.#callAt(cut);
+      if (cut.at === 0 || (!this.#options.isExhaustive && (call.kind !== 'write' || call.occurrence > 0))) continue;
+      const pair = cut.first === 0 ? this.#pair : { before: before.toReversed(), actors: actors.toReversed() };
+      const steps = [{ actor: 0, until: pointOf(call) }, { actor: 1 }];
+      await this.#experimenter.perform({ kind: 'race', ...pair, isStaggered: true, steps });
+    }
   }
 
   async #holdBoth(holds: readonly Cut[]): Promise<void> {

@@ -52,7 +52,8 @@ export class Pairs {
     const isReader = (request: Request): boolean => this.#callsOf(request).every(({ kind }) => kind !== 'write');
     const riskOf = ([one, other]: readonly [Request, Request]): number => {
       const [ones, others] = [this.#callsOf(one), this.#callsOf(other)];
-      return Number(shareData(ones, others)) + Number(readsThenWrites(ones, others)) + Number(readsThenWrites(others, ones));
+      const signs = [shareData(ones, others), readsThenWrites(ones, others), readsThenWrites(others, ones)];
+      return signs.filter(Boolean).length;
     };
     const sizeOf = (requests: readonly Request[]): number => requests.flatMap((one) => this.#callsOf(one)).length;
     return this.#operations

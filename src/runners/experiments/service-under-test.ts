@@ -2,7 +2,7 @@ import type { Request } from '../../checkers/atomicity/experiment.ts';
 import type { Reply, RowChange, Trial } from '../../checkers/atomicity/trial.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
 import { EXCHANGES } from '../../definition/clients/http/exchanges.ts';
-import type { Footprint, Snapshot } from '../../definition/nodes/snapshot.ts';
+import type { Footprint, Snapshot, Stall } from '../../definition/nodes/snapshot.ts';
 import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Call } from '../../history/call.ts';
 import { isPlainObject } from '../../history/canonical.ts';
@@ -111,7 +111,7 @@ export class ServiceUnderTest {
   }
 
   /** See `Snapshot.stallWrites`. */
-  async stallWrites(host: string): Promise<(() => Promise<unknown>) | undefined> {
+  async stallWrites(host: string): Promise<Stall | undefined> {
     return this.#snapshots.get(host)?.stallWrites?.();
   }
 

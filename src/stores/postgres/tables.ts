@@ -10,6 +10,8 @@ import { CREATE_SUSPEND } from './suspend.ts';
 
 /** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
 const MAX_REWRITTEN_ROWS = 100;
+/** An advisory lock that each write must pass. */
+const STALL_LOCK = "hashtext('capcheck'), 0";
 
 const USER_TABLES = `
   select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
@@ -26,6 +28,7 @@ $$ begin
   if tg_nargs = 0 then insert into capcheck.dirty values (tg_relid);
   else insert into capcheck.dirty select tg_relid, r ->> tg_argv[0] from unnest(array[to_jsonb(old), to_jsonb(new)]) r where r is not null;
   end if;
+  perform pg_advisory_lock_shared(${STALL_LOCK}), pg_advisory_unlock_shared(${STALL_LOCK});
   return null;
 end $$;
 
@@ -127,9 +130,9 @@ export async function saveTables(host: string): Promise<Snapshot> {
     // In PGlite, the question would itself wait for the session.
     hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',
     async stallWrites() {
-      // This fails if an open transaction has written. The statements then overlap only by chance.
-      await query('begin; lock capcheck.dirty in share mode nowait').catch(() => undefined);
-      return () => query('rollback');
+      const [lock, unlock] = [`select pg_advisory_lock(${STALL_LOCK})`, `select pg_advisory_unlock(${STALL_LOCK})`];
+      await query(lock);
+      return { step: () => query(`${unlock}; ${lock}`), end: () => query(unlock) };
     },
     newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
   };

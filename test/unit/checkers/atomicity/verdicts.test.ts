@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { Trial } from '../../../../src/checkers/atomicity/experiment.ts';
+import { nextBaseline } from '../../../../src/checkers/atomicity/baseline.ts';
+import type { Trial } from '../../../../src/checkers/atomicity/trial.ts';
 import {
   checkTrials,
   inserted,
@@ -9,6 +10,7 @@ import {
   serialRuns,
   times,
   updated,
+  withReplies,
 } from '../../../helpers/made-up-trials.ts';
 
 const total = (n: number, table = 'totals') => [updated(table, { n })];
@@ -30,21 +32,22 @@ const verdictOf = (...more: Trial[]) => checkTrials([...CORRECT, ...more]).verdi
 test.for([
   ['a0 b1', 3, 'holds'],
   ['a0 b1', 1, 'violated'],
-  ['a0 b1:refused', 1, 'holds'],
-  ['a0 b1:error', 1, 'holds'],
-  ['a0 b1:error', 3, 'holds'],
-  ['a0 b1:error', 2, 'violated'],
-  ['a0:error b1:error', 0, 'holds'],
-  ['a0:error b1:error', 4, 'violated'],
+  ['a0 b1:409', 1, 'holds'],
+  ['a0 b1:429', 1, 'holds'],
+  ['a0 b1:409', 3, 'violated'],
+  ['a0 b1:404', 1, 'violated'],
+  ['a0 b1:500', 1, 'violated'],
+  ['a0 b1:500', 3, 'violated'],
+  ['a0:409 b1:409', 0, 'holds'],
   ['a0 b1:timeout', 4, 'unknown'],
-] as const)('only a failed request may be absent: %s with the total %i: %s', ([pair, n, verdict]) => {
+] as const)('only a conflict may be absent: %s with the total %i: %s', ([pair, n, verdict]) => {
   expect(verdictOf(...times(3, () => race(pair, total(n))))).toBe(verdict);
 });
 
 test.for([
-  ['a0:error a0', 1, 'holds'],
-  ['a0:error a0', 2, 'holds'],
-  ['a0:error a0', 0, 'violated'],
+  ['a0:500 a0', 1, 'holds'],
+  ['a0:500 a0', 2, 'holds'],
+  ['a0:500 a0', 0, 'violated'],
   ['a0', 2, 'violated'],
 ] as const)('each attempt may count once: %s with the total %i: %s', ([attempts, n, verdict]) => {
   expect(
@@ -53,9 +56,10 @@ test.for([
 });
 
 describe('a difference does not count', () => {
-  test('if it occurs only twice', () => {
-    const { verdict, notes } = checkTrials(losing('a0 b1').slice(0, -1));
-    expect([verdict, notes]).toEqual(['holds', expect.stringContaining('could not be confirmed: totals (a + b)')]);
+  test('if it occurs only once; twice, it prevents a pass', () => {
+    const { verdict, notes } = checkTrials(losing('a0 b1').slice(0, -2));
+    expect([verdict, notes]).toEqual(['holds', expect.stringContaining('not when repeated: a + b in totals')]);
+    expect(checkTrials(losing('a0 b1').slice(0, -1)).verdict).toBe('unknown');
   });
 
   test('if it is in another table each time', () => {
@@ -66,13 +70,10 @@ describe('a difference does not count', () => {
     expect(checkTrials([...losing('a0 b1'), serial('a0 b1', total(1))]).verdict).toBe('holds');
   });
 
-  test('if a request that overtakes late work gives it', () => {
-    const changes = (i: number) => [updated('totals', { n: 9, token: `token-${i}` })];
-    const overtaking = times(2, (i) => {
-      const trial = serial('a0 b1', changes(i));
-      return { ...trial, experiment: { kind: 'serial', requests: trial.experiment.requests, defers: 'SELECT' } };
-    });
-    expect(verdictOf(...overtaking, ...times(3, (i) => race('a0 b1', changes(2 + i))))).toBe('holds');
+  test('if background work repairs it after an interruption', () => {
+    const later = (trial: Trial): Trial => ({ ...trial, experiment: { ...trial.experiment, repairMillis: 5_000 } });
+    const trials = [...times(3, () => interruption('a0', total(7))), later(serial('a0', total(1)))];
+    expect([1, 7].map((n) => verdictOf(...trials, later(interruption('a0', total(n)))))).toEqual(['holds', 'violated']);
   });
 });
 
@@ -81,9 +82,9 @@ describe('no accidental pass', () => {
 
   test.for([
     ['does not repeat', drifting],
-    ['worked at first', [serial('a0:refused', [])]],
+    ['worked at first', [serial('a0:409', [])]],
     ['changed data at first', [serial('a0', [])]],
-    ['never succeeded', times(2, () => serial('c0:error', []))],
+    ['never succeeded', times(2, () => serial('c0:500', []))],
   ] as const)('an operation that %s', ([reason, trials]) => {
     const { verdict, notes } = checkTrials([...CORRECT, ...trials]);
     expect([verdict, notes]).toEqual(['unknown', expect.stringContaining(reason)]);
@@ -91,7 +92,7 @@ describe('no accidental pass', () => {
 
   test('hidden state is no violation, and hides none elsewhere', () => {
     expect(checkTrials([...losing('a0 b1'), ...drifting]).verdict).toBe('unknown');
-    expect(verdictOf(...drifting, ...losing('c0 d1'))).toBe('violated');
+    expect(verdictOf(...drifting, ...losing('c0 d1', 'others'))).toBe('violated');
   });
 
   test('to accept interruptions does not accept hidden state', () => {
@@ -113,37 +114,19 @@ describe('an extra row', () => {
     return [...serialRuns('a0 a1', () => [...others, row]), ...times(3, () => race('a0 a1', [...others, row, row]))];
   };
 
-  test('of a write-only table is a note', () => {
-    const { verdict, notes } = checkTrials(twice('log'));
-    expect([verdict, notes]).toEqual(['holds', expect.stringMatching(/write-only.*log \(a \+ a\)/)]);
-  });
-
   test.for([
     ['it is an effect', twice('effect:charge'), {}],
-    ['its table is read', twice('charges'), {}],
-    ['a worker reads its table', twice('log'), { baseline: { reads: ['log'] } }],
-    ['its table is in "compare"', twice('log'), { compare: ['log'] }],
-    ['the operation writes nothing else', twice('log', []), {}],
-    ['a worker changes its table too', twice('charges'), { baseline: { changed: ['charges'] } }],
+    ['nothing reads its table', twice('log'), {}],
     ['only a column is accepted', twice('charges'), { accept: [{ column: 'text', reason: 'free text' }] }],
+    ['only missing rows are accepted', twice('charges'), { accept: [{ damage: 'missing-row', reason: 'a cache' }] }],
   ] as const)('fails if %s', ([, trials, options]) => {
     expect(checkTrials(trials, options).verdict).toBe('violated');
   });
 
-  test('of background work counts only with "compare"', () => {
-    const baseline = { changed: ['heartbeats'] };
-    expect(checkTrials(twice('heartbeats'), { baseline }).verdict).toBe('holds');
-    expect(checkTrials(twice('heartbeats'), { baseline, compare: ['heartbeats'] }).verdict).toBe('violated');
-  });
-
-  test('is not excused by a misspelled "compare"', () => {
-    expect(checkTrials(twice('log'), { compare: ['logs'] }).verdict).toBe('unknown');
-  });
-
   test('that is a lock fails only if it never expires', () => {
     const lock = inserted('lock:*', { value: 'held' });
-    expect(verdictOf(...times(3, () => interruption('a0:error', [{ ...lock, expires: true }])))).toBe('holds');
-    expect(verdictOf(...times(3, () => interruption('a0:error', [lock])))).toBe('violated');
+    expect(verdictOf(...times(3, () => interruption('a0:500', [{ ...lock, expires: true }])))).toBe('holds');
+    expect(verdictOf(...times(3, () => interruption('a0:500', [lock])))).toBe('violated');
   });
 });
 
@@ -190,7 +173,7 @@ test.for([
   ];
   const result = checkTrials(trials, { accept: isAccepted ? [{ column: 'age', reason: 'measured' }] : [] });
   expect(result.verdict).toBe(verdict);
-  expect(result.notes.includes('totals.age, which was therefore not compared')).toBe(!isAccepted);
+  expect(result.notes.includes('differ in totals.age')).toBe(!isAccepted);
 });
 
 test.for([
@@ -204,19 +187,63 @@ test.for([
   expect(checkTrials([...damaging('a', 'totals'), ...damaging('b', table)]).kinds).toHaveLength(count);
 });
 
-test('a log to which only a failed request writes gives a note', () => {
-  const failed = times(3, (id) => race('a0 a1:error', [...total(1), inserted('log', { id })]));
-  const { verdict, notes } = checkTrials([...adding('a0 a1'), ...failed]);
-  expect(verdict).toBe('holds');
-  expect(notes).toMatch(/write-only.*: log/);
+test.for([
+  [[1, 2], 1, 'holds'],
+  [[2, 1], 0, 'holds'],
+  [[2, 2], 1, 'violated'],
+  [[1, 2], 0, 'violated'],
+] as const)('replies and rows must fit the same order: the tickets %j, and %i as the last caller: %s', ([tickets, last, verdict]) => {
+  const row = (caller: number) => [updated('desk', { last: `caller ${caller}` })];
+  const runs = serialRuns('a0 a1', (callers) => row(callers.at(-1)!)).map((run) => withReplies(run, { body: 1 }, { body: 2 }));
+  const raced = times(3, () => withReplies(race('a0 a1', row(last)), ...tickets.map((body) => ({ body }))));
+  expect(checkTrials([...runs, ...raced]).verdict).toBe(verdict);
 });
 
-test('a lock that an interruption leaves behind excuses only the data of the worker that needs it', () => {
-  const lock = { ...inserted('lock', { id: 1 }), expires: true } as const;
-  const trials = [
-    ...times(2, () => serial('add0', [updated('cart', { items: 1 })])),
-    ...times(3, () => interruption('add0:error', [updated('cart', { items: 2 }), lock])),
-  ];
-  const countFor = (reads: readonly string[]): number => checkTrials(trials, { baseline: { reads } }).kinds.length;
-  expect([['lock', 'cart'], ['lock'], ['cart']].map(countFor)).toEqual([0, 1, 1]);
+test.for([
+  ['a deletion', null, { methods: ['DELETE'], body: { id: 1 } }, 'holds'],
+  ['a deletion by POST', null, { body: {} }, 'holds'],
+  ['the redemption of a voucher', null, { body: { amount: 5 } }, 'violated'],
+  ['an update', { id: 1, isUsed: true }, { body: {} }, 'violated'],
+] as const)('two successes of %s, of which a serial order refuses one', ([, after, reply, verdict]) => {
+  const changes = [{ table: 't', key: ['id'], before: { id: 1 }, after }];
+  const runs = ['a0', 'a1', 'a0 a1:404', 'a1 a0:404'].flatMap((order) => times(2, () => serial(order, changes)));
+  const trials = [...runs, ...times(3, () => race('a0 a1', changes))];
+  expect(checkTrials(trials.map((trial) => withReplies(trial, reply, reply))).verdict).toBe(verdict);
+});
+
+test.for([
+  ['GET', 'holds'],
+  ['POST', 'violated'],
+] as const)('a missing key that %s creates with a lifetime: %s', ([method, expected]) => {
+  const entry = { ...inserted('page:*', { '(key)': 'page:1' }), key: ['(key)'], expires: true } as const;
+  const runs = times(2, () => withReplies(serial('c0', [entry]), { methods: [method] }));
+  const { verdict, anomalies } = checkTrials([...CORRECT, ...runs, ...times(3, () => interruption('c0', []))]);
+  expect(verdict).toBe(expected);
+  for (const { message } of anomalies) expect(message).toContain("{ table: 'page:*', damage: 'missing-row'");
+});
+
+describe('a baseline', () => {
+  const baseline = { file: '', entries: nextBaseline(checkTrials(losing('a0 b1')).analysis) };
+
+  test('accepts the findings from which it was made', () => {
+    expect(baseline.entries).toMatchObject([{ operations: ['a', 'b'], table: 'totals', column: 'n', damage: 'wrong-value' }]);
+    const { verdict, analysis } = checkTrials(losing('a0 b1'), { baseline });
+    expect([verdict, nextBaseline(analysis)]).toEqual(['holds', baseline.entries]);
+  });
+
+  test.for([
+    ['another column', 'a0 b1', [updated('totals', { n: 1, m: 1 })]],
+    ['an extra row', 'a0 b1', [...total(1), inserted('totals', { n: 2 })]],
+    ['an error', 'a0 b1:500', total(1)],
+    ['another pair', 'a0 c1', total(1)],
+  ] as const)('does not hide %s', ([, pair, changes]) => {
+    const trials = [...adding('a0 b1'), ...adding('a0 c1'), ...times(3, () => race(pair, changes))];
+    expect(checkTrials(trials, { baseline }).verdict).toBe('violated');
+  });
+
+  test('loses a fixed finding, but not one whose operations were left out', () => {
+    const { notes, analysis } = checkTrials(CORRECT, { baseline });
+    expect([notes, nextBaseline(analysis)]).toEqual([expect.stringContaining('fixed since the baseline'), []]);
+    expect(nextBaseline(checkTrials(adding('a0 a1'), { baseline, scope: { omitted: ['b'] } }).analysis)).toEqual(baseline.entries);
+  });
 });

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
-import type { Finding } from '../../../../../src/checkers/atomicity/analysis.ts';
-import type { TrialCall } from '../../../../../src/checkers/atomicity/experiment.ts';
+import type { Finding } from '../../../../../src/checkers/atomicity/findings.ts';
+import type { TrialCall } from '../../../../../src/checkers/atomicity/trial.ts';
 import { shortText, stepsOf } from '../../../../../src/report/html/experiments/steps.ts';
 
-function call(request: number, kind: TrialCall['kind'], table = '', transaction?: number): TrialCall {
-  const text = `${request} ${kind} ${table}`.trim();
+function call(actor: number, kind: TrialCall['kind'], table = '', transaction?: number): TrialCall {
+  const text = `${actor} ${kind} ${table}`.trim();
   const tables = { reads: [table], writes: kind === 'write' ? [table] : [] };
   return {
     from: 'api',
     to: 'db',
-    connection: request,
-    request,
+    connection: actor,
+    actor,
     kind,
     name: text,
     text,
