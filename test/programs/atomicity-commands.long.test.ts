@@ -1,7 +1,13 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { hasRealPostgres } from '../../src/stores/postgres/server.ts';
+import { BUILT_MAIN } from '../helpers/campaign/built-process.ts';
 import { CAUSES, copyCourses } from '../helpers/courses.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 test('a case still finds its race when the statements have changed', async ({ skip }) => {
   skip(!hasRealPostgres(), 'needs PostgreSQL');
@@ -34,4 +40,25 @@ test.each(['--ops 5', '--clients 3', '--faults crash'])('%s is refused', async (
     code: 254,
     err: expect.stringContaining('an atomicity test'),
   });
+});
+
+test('an unknown operation and an invalid baseline are refused', async () => {
+  const { cli, write } = copyCourses();
+  expect(await cli('run --only enrol')).toMatchObject({ code: 254, err: expect.stringContaining('unknown operation "enrol"') });
+  write('atomic.baseline.json', '{ "format": "capcheck-baseline/1", "accept": [{ "table": "courses" }] }');
+  expect(await cli('run')).toMatchObject({ code: 254, err: expect.stringMatching(/atomic.baseline.json: accept\[0\] needs a "reason"/) });
+});
+
+test.for(['run', 'live'])('Ctrl-C keeps what %s has found', async (command, { skip }) => {
+  skip(!hasRealPostgres(), 'needs PostgreSQL');
+  const args = [BUILT_MAIN, command, resolve('examples/courses/atomic.ts'), '--exhaustive'];
+  const child = spawn(process.execPath, args, { cwd: temporaryFolder(), detached: true });
+  let progress = '';
+  child.stderr.on('data', (chunk: Buffer) => {
+    if (!progress.includes('found [') && String(chunk).includes('found [')) process.kill(-child.pid!, 'SIGINT');
+    progress += String(chunk);
+  });
+  const [out] = await Promise.all([text(child.stdout), once(child, 'close')]);
+  expect(progress).not.toContain('interrupting each operation');
+  expect(out, progress).toMatch(/^1\. \[lost or repeated\].*page: /s);
 });

@@ -29,7 +29,8 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     'run --reporter console --reporter json=run.json --reporter junit=run.xml --reporter github=run.txt',
   );
   expectInOrder(run.out, shownOutput(0));
-  expect(run.err).toContain('experiment 1 of');
+  expectInOrder(run.err, ['pair 1 of', 'found [lost or repeated] move + rename', 'interrupting']);
+  expect(read('run.xml').match(/<failure /g)).toHaveLength(2);
   const { runs, failures } = JSON.parse(read('run.json')) as RunDocument;
   expect([run.code, runs.planned, failures.map(({ cause }) => cause)]).toEqual([1, 1, CAUSES]);
   for (const file of ['run.xml', 'run.txt']) expectInOrder(read(file), CAUSES);
@@ -46,6 +47,7 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     'FOR UPDATE',
     'A: rename',
     'B: move',
+    'PATCH http://api:3000/courses/1 {"title":"Logic 0"}',
     'BEGIN',
     'SELECT',
     "room = 'B1'",
@@ -65,10 +67,14 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
   const caseFile = failures[1]!.caseFile!;
   expect((JSON.parse(read(caseFile)) as CaseFile).plan.experiments).toHaveLength(1);
   const explained = await cli(`explain ${caseFile}`);
-  expectInOrder(explained.out, ['A  SELECT count', 'B  INSERT', 'A  INSERT', 'write-skew']);
-  expect(explained.out).not.toContain('lost-update');
+  expectInOrder(explained.out, ['write skew', 'POST http://api:3000/courses/1/students', 'A  SELECT count', 'B  INSERT', 'A  INSERT']);
+  expect(explained.out).not.toContain('lost update');
   write('typo.json', read(caseFile).replace('"enroll"', '"enrol"'));
   expect((await cli('replay typo.json')).err).toContain('field "plan.experiments": unknown operation "enrol"');
+
+  expect((await cli('run --only rename,move --update-baseline')).code).toBe(0);
+  const later = JSON.parse((await cli('run --seed 2 --json')).out) as RunDocument;
+  expect(later.failures.map(({ cause }) => cause)).toEqual(CAUSES.slice(1));
 
   for (const [, before, after] of TUTORIAL.matchAll(/```diff\n-(.*)\n\+(.*)/g))
     write(
@@ -77,5 +83,6 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
     );
   const fixed = await cli('run');
   expectInOrder(fixed.out, shownOutput(1));
+  expect(fixed.out).toMatch(/fixed since the baseline.*courses\.room/);
   expect(fixed.code).toBe(0);
 });

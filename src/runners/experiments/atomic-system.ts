@@ -3,6 +3,7 @@ import type { Runner, System } from '../../definition/systems/system.ts';
 import { describeTest } from '../../definition/tests/describe-test.ts';
 import type { ServiceTest } from '../../definition/tests/test.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
+import { InvalidTestError } from '../../support/module-error.ts';
 
 /** The system of an atomicity test. Its plans have neither operations nor faults, since a run derives its experiments. */
 export function atomicSystem(test: ServiceTest, runner: Omit<Runner, 'supports'>): System {
@@ -17,6 +18,11 @@ export function atomicSystem(test: ServiceTest, runner: Omit<Runner, 'supports'>
         isSlow: true,
         mayBlock: runner.replay === 'exact',
         runsExperiments: true,
+      },
+      run(plan, options) {
+        const { whyOutdated } = test.workload.atomic!;
+        if (whyOutdated !== undefined) throw new InvalidTestError(`workloads.atomic(): ${whyOutdated}.`);
+        return runner.run(plan, options);
       },
       supports: () => 'the only faults of an atomicity test are its interruptions, which `--faults none` turns off',
     },

@@ -46,8 +46,8 @@ export function atomic<Name extends string, Setup = Untyped>(
   if (names.length === 0 || Array.isArray(operations))
     throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
-  if ('compare' in options) throw invalid('every table is compared; remove "compare"');
-  checkOptionNames('atomic()', options, ['accept', 'reset', 'repairMillis']);
+  const { compare, ...current } = options as typeof options & { readonly compare?: unknown };
+  checkOptionNames('atomic()', current, ['accept', 'reset', 'repairMillis']);
   const { accept = [], reset, repairMillis } = options;
   if (!Array.isArray(accept as unknown)) throw invalid('"accept" must be a list');
   if (reset !== undefined && typeof reset !== 'function') throw invalid('"reset" must be a function');
@@ -61,7 +61,7 @@ export function atomic<Name extends string, Setup = Untyped>(
     name: 'atomic',
     operations: Object.fromEntries(names.map((name) => [name, { access: 'write' }])),
     guarantees: [atomicity({ accept })],
-    atomic: { operations, accept, ...(reset && { reset }), ...(repairMillis && { repairMillis }) },
+    atomic: { operations, accept, ...(reset && { reset }), ...(repairMillis && { repairMillis }), ...(compare !== undefined && { whyOutdated: 'every table is compared now; remove "compare"' }) },
     generator() {
       throw invalid('it can only be the workload of a defineTest() with node() or command()');
     },

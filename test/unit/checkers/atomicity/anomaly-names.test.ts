@@ -45,7 +45,7 @@ test.for([
   ["name = 'ada'", 0, 'duplicate-insert'],
   ["name = 'ada'", 2, 'write-skew'],
 ] as const)('two inserts after a search for %s with %i rows: %s', ([condition, rows, kind]) => {
-  const added = [0, 1].map((day) => inserted('t', { name: 'ada', day }));
+  const added = [0, 1].map((day) => inserted('t', { id: day, name: 'ada', day }));
   const calls = [
     ...[0, 1].map((i) => statement(i, `SELECT * FROM t WHERE ${condition}`, { reply: { text: '', rows } })),
     ...[0, 1].map((i) => statement(i, `INSERT INTO t VALUES ('ada', ${i})`)),
