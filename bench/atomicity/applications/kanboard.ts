@@ -46,6 +46,7 @@ export default defineTest({
       addSubtask: ({ setup, caller }) =>
         call('createSubtask', { task_id: setup.tasks[0], title: `Step ${caller}`, time_estimated: 1 + caller }),
       removeColumn: ({ setup }) => call('removeColumn', { column_id: setup.columns[1] }),
+      list: ({ setup: { project_id } }) => call<object[]>('getAllTasks', { project_id, status_id: 1 }),
     },
     { accept: [{ table: 'project_daily_stats', column: 'avg_lead_time', reason: 'the age of the tasks' }] },
   ),

@@ -28,5 +28,6 @@ export default defineTest({
     createTag: () => api.post('/tags/', { name: 'new' }),
     createBundle: ({ caller }) => api.post('/bundles/', { name: `Bundle ${caller}` }),
     removeBundle: ({ setup }) => api.delete(`/bundles/${setup.bundle}/`),
+    list: () => api.get('/bookmarks/'),
   }),
 });

@@ -50,5 +50,6 @@ export default defineTest({
     comment: ({ setup, caller }) => api(setup).post('/comments', { post: setup.post, content: `Comment ${caller}` }),
     createTag: ({ setup }) => api(setup).post('/tags', { name: 'green' }),
     deleteTag: ({ setup }) => api(setup).delete(`/tags/${setup.tags[0]}&force=true`),
+    list: ({ setup }) => api(setup).get('/posts'),
   }),
 });

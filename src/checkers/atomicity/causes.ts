@@ -65,8 +65,8 @@ function haveSameActors(one: Finding, other: Finding): boolean {
 
 function overlap(one: Finding, other: Finding): boolean {
   if (!haveSameActors(one, other)) return false;
-  // Actors that damage data also report that data.
-  if (other.diagnosis.kind === 'wrong-reply' && dataTables(one).length > 0) return true;
+  // Actors that damage data also report that data, and their success.
+  if (['wrong-reply', 'double-success'].includes(other.diagnosis.kind) && dataTables(one).length > 0) return true;
   // One table may hold several kinds of rows, such as posts and their revisions.
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
   if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;

@@ -1,4 +1,4 @@
-import type { Actor, CallPoint } from '../../checkers/atomicity/experiment.ts';
+import { type Actor, type CallPoint, isJob } from '../../checkers/atomicity/experiment.ts';
 import type { Reply, TrialCall } from '../../checkers/atomicity/trial.ts';
 import type { Call } from '../../history/call.ts';
 import type { Exchange } from '../../history/exchange.ts';
@@ -58,7 +58,11 @@ export class ActiveActor {
   }
 
   get hasWritten(): boolean {
-    return this.hasEffects || this.calls.some(({ call, reply }) => call.kind === 'write' && reply?.rows !== 0);
+    const { actor, calls, profile } = this;
+    // A poller that stops after its first call has not got its lock or its work. Redis does not say if that call has written.
+    const hasGivenUp = isJob(actor) && actor.isPoller && calls.length === 1 && (profile?.calls.length ?? 0) > 1;
+    if (hasGivenUp && calls[0]!.reply?.rows === undefined) return this.hasEffects;
+    return this.hasEffects || calls.some(({ call, reply }) => call.kind === 'write' && reply?.rows !== 0);
   }
 
   /** The time after which it is taken to be waiting for another actor. */

@@ -44,7 +44,7 @@ function mayHaveSent(active: ActiveActor, call: Call, actors: readonly ActiveAct
     // A job has no reply, so its end was only inferred.
     return active.expects(call.name) || (!hasEnded && !hasDequeued);
   }
-  if (!isRunning) return false;
+  if (!isRunning || active.avoided.has(call.from)) return false;
   if (active.expects(call.name)) return true;
   if (!isJob(actor)) return active.countUsualCalls(call.name) > 0 && !isDue;
   // A job may repeat its first call in a loop. For a poller, that is its next round.

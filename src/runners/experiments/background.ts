@@ -16,7 +16,7 @@ export async function findPollers(service: ServiceUnderTest, millis: number): Pr
   while (environment.nowMillis() < deadline) {
     await waiter.sleep(Math.min(STALL_MILLIS, deadline - environment.nowMillis()));
     for (const { job } of traffic.ready) {
-      if (!traffic.pollers.has(job)) traffic.pollers.set(job, { periodMillis: millis, copies: 1 });
+      if (!traffic.pollers.has(job)) traffic.pollers.set(job, { copies: 1 });
       traffic.jobs.add(job);
     }
     const { router } = await runJobs(service, [...traffic.ready]);
@@ -38,11 +38,12 @@ export async function runWaitingJobs(service: ServiceUnderTest): Promise<void> {
 /** Waits for the pollers whose first call a request may make too. Once they are held, such a call is the request's. */
 export async function awaitPollers({ traffic, waiter, profiles }: ServiceUnderTest, requests: readonly Request[]): Promise<void> {
   const calls = requests.flatMap((request) => profiles.of(request)?.calls ?? []);
+  const isFirstRun = requests.some((request) => profiles.of(request) === undefined);
   for (const [job, poller] of traffic.pollers) {
-    if (!calls.some((call) => traffic.jobOf(call) === job)) continue;
+    if (!isFirstRun && !calls.some((call) => traffic.jobOf(call) === job)) continue;
     const count = (): number => traffic.ready.filter((one) => one.job === job).length;
     const copies = Math.min(poller.copies, MAX_WAITING_ROUNDS);
-    if (!(await waiter.until(() => count() >= copies, poller.periodMillis))) poller.copies = count();
+    if (!(await waiter.until(() => count() >= copies, IDLE_MILLIS))) poller.copies = count();
   }
 }
 

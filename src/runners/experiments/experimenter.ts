@@ -12,7 +12,7 @@ import { type Comparison, Specification } from '../../checkers/atomicity/specifi
 import { EXPERIMENTER, isComparable, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
 import type { Pace } from './scheduler.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
-import { IDLE_MILLIS, REPAIR_MILLIS, TICK_MILLIS } from './timing.ts';
+import { IDLE_MILLIS, TICK_MILLIS } from './timing.ts';
 import { runTrial, type TrialResult } from './trial-run.ts';
 
 /** The most trials of one experiment, and of a serial order that does not repeat. */
@@ -146,7 +146,7 @@ export class Experimenter {
       trial.changes.some(({ isRetried }) => isRetried) ||
       trial.calls!.some(({ actor, reply }) => isJob(trial.actors[actor]!) && reply?.isError);
     if (!hasFailedJob && !(trial.experiment.kind === 'interruption' && (isPolled || repairMillis))) return [];
-    const limit = repairMillis ?? REPAIR_MILLIS;
+    const limit = this.service.repairMillis;
     return limit > IDLE_MILLIS ? [IDLE_MILLIS, limit] : [limit];
   }
 

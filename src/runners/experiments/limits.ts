@@ -25,7 +25,7 @@ export async function limitsOf(
     interleaved.length === 0 &&
     Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
   const skipped = results.reduce((sum, [, result]) => sum + result.skipped, 0);
-  const rare = [...traffic.seen].filter((job) => !traffic.jobs.has(job));
+  const rare = [...traffic.seen].filter((job) => !traffic.jobs.has(job) || traffic.rare.has(job));
 
   const gaps = [
     ...(await describeStores(service, profiles)),

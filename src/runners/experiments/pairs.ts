@@ -93,7 +93,7 @@ export class Pairs {
     const jobs = [...new Set(service.profiles.of(request)!.jobs)].map((job): Job => ({ job, caller: 0 }));
     for (const job of service.traffic.pollers.keys()) {
       const poller: Job = { job, caller: 0, isPoller: true };
-      if (!this.#meet(request, poller)) continue;
+      if (service.traffic.rare.has(job) || !this.#meet(request, poller)) continue;
       const { trial } = await this.#experimenter.runOrder(inOrder(request, poller));
       const alone = specification.runsOf(inOrder(request)).at(-1)!;
       if (specification.compareData(trial, alone).length === 0) continue;

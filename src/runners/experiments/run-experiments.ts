@@ -10,7 +10,7 @@ import { MAX_OCCURRENCES, type Pair, type PairResult, type RaceOptions, racePair
 import { Pairs, requestOf, usageWritesOf } from './pairs.ts';
 import { pointOf } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
-import { IDLE_MILLIS, REPAIR_MILLIS, STEP_MILLIS, TICK_MILLIS } from './timing.ts';
+import { IDLE_MILLIS, STEP_MILLIS, TICK_MILLIS } from './timing.ts';
 
 const PAIRS_PER_LINE = 10;
 
@@ -33,6 +33,7 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   // The work that `setup` has caused belongs to the saved data.
   await traffic.runFreely(TICK_MILLIS, 2 * STEP_MILLIS);
   await service.save();
+  const startMillis = environment.nowMillis();
   await findPollers(service, IDLE_MILLIS);
 
   environment.progress('running each operation alone');
@@ -50,17 +51,16 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
     }
   };
   await raceAll('requests', pairs.ofRequests());
-  await findSlowPollers(service);
+  await findSlowPollers(service, startMillis);
   await raceAll('background work', await pairs.withJobs());
   // Interruptions come last, since a service may never recover from one.
   const interruptions = scope.hasInterruptions ? interruptionsOf(service, usable, options).filter(isWanted) : [];
   if (interruptions.length > 0) environment.progress('interrupting each operation');
   for (const interruption of interruptions) await experimenter.perform(interruption);
   // If a session has expired or a rate limit was reached meanwhile, the later experiments have tested nothing.
-  for (const order of usable.map((name) => inOrder(requestOf(name, 0)))) {
-    await experimenter.runOrder(order);
-    await experimenter.stabilize(order);
-  }
+  for (const name of usable) await experimenter.runOrder(inOrder(requestOf(name, 0)));
+  for (const order of experimenter.specification.orders)
+    if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);
   environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(service, operations, results));
 }
 
@@ -109,13 +109,14 @@ async function race(experimenter: Experimenter, pair: Pair, options: RaceOptions
   }
 }
 
-/** Work that has appeared without a known cause may be a poller with a long period. */
-async function findSlowPollers(service: ServiceUnderTest): Promise<void> {
-  const { traffic, environment, test } = service;
-  const { repairMillis } = test.workload.atomic!;
-  if (repairMillis === undefined && [...traffic.seen].every((job) => traffic.jobs.has(job))) return;
+/** Watches for pollers with a long period, unless the races so far have taken that long and shown no unknown work. */
+async function findSlowPollers(service: ServiceUnderTest, startMillis: number): Promise<void> {
+  const { traffic, environment, repairMillis } = service;
+  const hasUnknownWork = [...traffic.seen].some((job) => !traffic.jobs.has(job));
+  const millis = repairMillis - (hasUnknownWork ? 0 : environment.nowMillis() - startMillis);
+  if (millis <= 0) return;
   environment.progress('watching for slow pollers');
-  await findPollers(service, repairMillis ?? REPAIR_MILLIS);
+  await findPollers(service, millis);
 }
 
 /** Loses each write of each request, and the reply of each that is not undone with its connection. */

@@ -9,6 +9,8 @@ import type { ReadyJob } from './traffic.ts';
 
 /** A job that always causes another one would never let a trial end. */
 const MAX_ACTORS = 100;
+/** If a request is still stalled after it was given this many equal calls, they were a poller's after all. */
+const MAX_RECLAIMED = 3;
 
 /** How long a trial waits for work that may not come. A trial that decides a verdict must also be right on a busy machine. */
 export type Pace = 'quick' | 'usual' | 'careful';
@@ -123,15 +125,20 @@ export class Scheduler {
   }
 
   async #awaitJob({ job, caller, isPoller }: Job, afterMillis = -Infinity): Promise<ReadyJob | undefined> {
-    const { traffic, waiter } = this.#service;
+    const { traffic, waiter, repairMillis } = this.#service;
     const find = (): ReadyJob | undefined =>
       isPoller
         ? traffic.ready.findLast((one) => one.job === job && one.sinceMillis >= afterMillis)
         : traffic.ready.find((one) => one.job === job && one.caller === caller);
     const causes = this.router.actors.filter(({ actor }) => actor.caller === caller);
-    const millis = traffic.pollers.get(job)?.periodMillis ?? Math.max(0, ...causes.map((one) => this.#jobWaitMillis(one)));
-    await waiter.until(() => find() !== undefined, millis);
+    const millis = isPoller ? repairMillis + IDLE_MILLIS : Math.max(0, ...causes.map((one) => this.#jobWaitMillis(one)));
+    // Its period is too long to race it, or it was the last work of `setup`.
+    if (!(await waiter.until(() => find() !== undefined, millis)) && isPoller && !this.#isRunning(job)) traffic.rare.add(job);
     return find();
+  }
+
+  #isRunning(job: string): boolean {
+    return this.router.actors.some(({ actor, hasEnded }) => isJob(actor) && actor.job === job && !hasEnded);
   }
 
   #startJob(job: Job, ready: ReadyJob | undefined, stop?: ActiveActor['stop']): ActiveActor {
@@ -188,7 +195,9 @@ export class Scheduler {
     const isWaiting = active.openCall !== undefined;
     if (traffic.ready.length === 0 || (isWaiting ? this.#now() - active.activeMillis < IDLE_MILLIS : isJob(active.actor)))
       return false;
-    const own = isWaiting ? undefined : traffic.ready.find(({ sinceMillis }) => sinceMillis >= active.activeMillis);
+    const mayBeOwn = ({ sinceMillis, held: { call } }: ReadyJob): boolean =>
+      sinceMillis >= active.activeMillis && !active.avoided.has(call.from) && active.countCalls(call.name) < MAX_RECLAIMED;
+    const own = isWaiting ? undefined : traffic.ready.find(mayBeOwn);
     if (own === undefined) active.needsJobs = true;
     else {
       if (active.jobs.includes(own.job)) active.jobs.splice(active.jobs.lastIndexOf(own.job), 1);

@@ -14,7 +14,7 @@ import type { ActiveActor } from './active-actor.ts';
 import { type Environment, Waiter } from './environment.ts';
 import { type Profile, Profiles, usesData } from './profile.ts';
 import { describeFailure, describeResult, type Ending } from './reply.ts';
-import { STALL_MILLIS, STEP_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
+import { REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
 import { Traffic } from './traffic.ts';
 
 const MAX_ERROR_LENGTH = 240;
@@ -47,6 +47,10 @@ export class ServiceUnderTest {
     this.#atomic = atomic;
     this.#contract = new ClientContract(test, { connects: 0, writes: 0 });
     this.#setup = setup;
+  }
+
+  get repairMillis(): number {
+    return this.#atomic.repairMillis ?? REPAIR_MILLIS;
   }
 
   /** Saves the data of each store. The first host of a role is its primary. */

@@ -16,9 +16,7 @@ export interface ReadyJob {
 
 /** A job that runs without any request. */
 interface Poller {
-  /** An upper bound of the time between its rounds. */
-  readonly periodMillis: number;
-  /** The most rounds that have been ready at once. */
+  /** The most rounds that have been ready at once; 0 after it has failed to appear. */
   copies: number;
 }
 
@@ -42,6 +40,8 @@ export class Traffic {
   /** The names of the known jobs, including pollers. Their first calls are recognized even while a request runs. */
   readonly jobs: Set<string> = new Set();
   readonly pollers: Map<string, Poller> = new Map();
+  /** The pollers for whose next round a trial has waited in vain. */
+  readonly rare: Set<string> = new Set();
   /** The names of all jobs that have ever been ready. */
   readonly seen: Set<string> = new Set();
   /** Set by each call that may change data. */

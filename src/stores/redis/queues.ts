@@ -5,7 +5,7 @@ import type { Call } from '../../history/call.ts';
 const CELERY_ACKS = /^unacked(_index)?$/;
 const CELERY_RESULT = /^celery-task-meta-/;
 /** Workers write these once, or by their own timers. */
-const CELERY_SETUP = /^(_kombu\.binding\.|unacked_mutex$)|\.celery\.pidbox/;
+const CELERY_SETUP = /^(_kombu\.|unacked_mutex$)|\.celery\.pidbox/;
 /** A queue of BullMQ has keys `PREFIX:NAME:…`, among them this hash. */
 const BULLMQ_META = ':meta';
 const BULLMQ_META_FIELD = 'opts.maxLenEvents';
@@ -17,7 +17,7 @@ export function queueRoleOf(command: string, keys: readonly string[]): Call['que
   if (keys.length === 0) return undefined;
   if (keys.every((key) => CELERY_RESULT.test(key))) return command === 'get' ? 'bookkeeping' : 'dequeue';
   if (keys.every((key) => CELERY_ACKS.test(key))) return command === 'hdel' ? 'dequeue' : 'bookkeeping';
-  return keys.every((key) => CELERY_SETUP.test(key)) ? 'bookkeeping' : undefined;
+  return keys.some((key) => CELERY_SETUP.test(key)) ? 'bookkeeping' : undefined;
 }
 
 /** Whether a key must be left as it is, since its owner would not write it again. */
