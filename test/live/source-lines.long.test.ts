@@ -69,7 +69,13 @@ describe.skipIf(!hasProgram(pathOf('postgres')))('source lines', () => {
     mkdirSync(join(cwd, 'app'));
     writeFileSync(join(cwd, file), program);
     if (interpreter === PYTHON) writeFileSync(join(cwd, 'source_lines.py'), recipe('Python') + recipe(name));
-    const env = { ...process.env, PGHOST: data, PGPORT: new URL(server.urls.admin).port, PGUSER: 'postgres', DATABASE_URL: server.urls.admin };
+    const env = {
+      ...process.env,
+      PGHOST: data,
+      PGPORT: new URL(server.urls.admin).port,
+      PGUSER: 'postgres',
+      DATABASE_URL: server.urls.admin,
+    };
     const sql = execFileSync(interpreter, [join(cwd, file)], { cwd, env, encoding: 'utf8' });
     expect(lineOf(sqlRequest(sql, 'postgres').source ?? sql, cwd)).toBe(`${file}:${program.split('\n').length}`);
   });

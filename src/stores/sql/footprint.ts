@@ -3,7 +3,7 @@ import type { Call } from '../../history/call.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { isBuiltIn } from './functions.ts';
 
-/** What a database says about its schema. Names are in lower case, and lack their schema. */
+/** The schema of a database. Names are in lower case, and lack their schema. */
 export interface Catalogue {
   readonly relations: readonly Relation[];
   readonly foreignKeys: readonly ForeignKey[];
