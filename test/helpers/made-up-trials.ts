@@ -1,18 +1,19 @@
-// Trials from short forms. Requests are written as `pay0 cancel1:refused`: operation, caller, and an outcome other than ok.
+// Trials from short forms. Requests are written as `pay0 cancel1:409`: operation, caller, and any status of failure or `timeout`.
 import { atomicity } from '../../src/checkers/atomicity/atomicity.ts';
 import {
-  type Baseline,
-  BASELINE,
   EXPERIMENTER,
+  FIRST_TRIAL,
   LAST_TRIAL,
+  repliesOf,
   type Reply,
   type Row,
   type RowChange,
+  type Scope,
   TRIAL,
   type Trial,
   type TrialCall,
-} from '../../src/checkers/atomicity/experiment.ts';
-import type { AtomicityOptions } from '../../src/checkers/atomicity/options.ts';
+} from '../../src/checkers/atomicity/trial.ts';
+import type { Accepted } from '../../src/checkers/atomicity/accept.ts';
 import { History } from '../../src/history/history.ts';
 import { sqlRequest } from '../../src/stores/sql/statement.ts';
 import { operationsOf } from './operations.ts';
@@ -25,39 +26,50 @@ export function updated(table: string, values: Row, id = 1): RowChange {
   return { table, key: ['id'], before, after: { id, ...values } };
 }
 
+/** Each trial takes place ten seconds after the previous one, and draws from a sequence that `nextId` advances. */
+const state = { nowMillis: Date.UTC(2040, 0, 1), firstId: 1_000, nextId: 1_000 };
+
+export const nextId = (): number => state.nextId++;
+export const nowMillis = (): number => state.nowMillis;
+
 /** It reads all tables that it changes, except `log`. */
 export function serial(text: string, changes: readonly RowChange[]): Trial {
-  const replies = [...text.matchAll(/([a-z]+)(\d)(?::(\w+))?/g)].map(
-    ([, operation, caller, outcome = 'ok']) =>
-      ({ operation, caller: Number(caller), instance: 0, outcome, text: outcome }) as Reply,
-  );
-  const requests = replies.map(({ operation, caller, instance }) => ({ operation, caller, instance }));
-  const writes = changes.map(({ table }) => table).filter((table) => !/^effect:|^heartbeats$/.test(table));
-  const reads = writes.filter((table) => table !== 'log');
-  return { experiment: { kind: 'serial', requests }, replies, changes, isSerial: true, reads, writes };
+  const replies = [...text.matchAll(/([a-z]+)(\d)(?::(\w+))?/g)].map(([, operation, caller, end]): Reply => {
+    const status = Number(end);
+    const outcome = end === undefined ? 'ok' : end === 'timeout' ? end : status < 500 ? 'refused' : 'error';
+    return { operation: operation!, caller: Number(caller), instance: 0, outcome, ...(status && { status }), body: null, methods: ['POST'] };
+  });
+  const trial: Trial = {
+    experiment: { kind: 'serial', actors: replies.map(({ operation, caller, instance }) => ({ operation, caller, instance })) },
+    actors: replies,
+    changes,
+    drawn: [[state.firstId, state.nextId - 1]],
+    startMillis: state.nowMillis,
+    endMillis: state.nowMillis + 20,
+    isDisturbed: false,
+    reads: changes.map(({ table }) => table).filter((table) => table !== 'log'),
+    unlockedRows: [],
+  };
+  state.nowMillis += 10_000;
+  state.firstId = state.nextId;
+  return trial;
 }
 
 export function race(text: string, changes: readonly RowChange[], calls: readonly TrialCall[] = []): Trial {
   const trial = serial(text, changes);
-  return {
-    ...trial,
-    isSerial: false,
-    calls,
-    experiment: {
-      kind: 'race',
-      requests: trial.experiment.requests,
-      steps: [{ request: 0, until: { name: 'COMMIT', occurrence: 0 } }],
-    },
-  };
+  const steps = [{ actor: 0, until: { name: 'COMMIT', occurrence: 0 } }];
+  return { ...trial, isDisturbed: true, calls, experiment: { ...trial.experiment, kind: 'race', before: [], steps } };
 }
 
 export function interruption(text: string, changes: readonly RowChange[], calls: readonly TrialCall[] = []): Trial {
   const trial = race(text, changes, calls);
-  const requests = trial.experiment.requests.slice(0, 1);
-  return {
-    ...trial,
-    experiment: { kind: 'interruption', requests, at: { name: 'COMMIT', occurrence: 0 }, loses: 'call' },
-  };
+  const actors = trial.experiment.actors.slice(0, 1);
+  return { ...trial, experiment: { kind: 'interruption', actors, at: { name: 'COMMIT', occurrence: 0 }, loses: 'call' } };
+}
+
+/** Sets further fields of the replies, in their order. */
+export function withReplies(trial: Trial, ...fields: readonly Partial<Reply>[]): Trial {
+  return { ...trial, actors: repliesOf(trial).map((reply, i) => ({ ...reply, ...fields[i] })) };
 }
 
 export const times = (count: number, make: (i: number) => Trial): Trial[] =>
@@ -71,37 +83,39 @@ export function serialRuns(text: string, changesOf: (callers: readonly number[])
   );
 }
 
-export function statement(request: number, sql: string, fields: Partial<TrialCall> = {}): TrialCall {
+export function statement(actor: number, sql: string, fields: Partial<TrialCall> = {}): TrialCall {
   return {
     from: 'api',
     to: 'db',
-    connection: request,
-    request,
+    connection: actor,
+    actor,
     reply: { text: '', rows: 1 },
     ...sqlRequest(sql, 'postgres'),
     ...fields,
   };
 }
 
-export function checkTrials(
-  trials: readonly Trial[],
-  {
-    baseline,
-    isCutOff = false,
-    ...options
-  }: AtomicityOptions & { baseline?: Partial<Baseline>; isCutOff?: boolean } = {},
-) {
+interface Options extends Partial<Accepted> {
+  readonly scope?: Partial<Scope>;
+  readonly isCutOff?: boolean;
+}
+
+export function checkTrials(trials: readonly Trial[], { scope, isCutOff = false, ...accepted }: Options = {}) {
+  const operations = [...new Set(trials.flatMap(repliesOf).map(({ operation }) => operation))];
   const entries: (readonly [string, unknown])[] = [
-    [BASELINE, { reads: [], writes: [], changed: [], nowMillis: Date.UTC(2030, 0, 1), isCase: false, ...baseline }],
+    [FIRST_TRIAL, { operations, omitted: [], hasInterruptions: true, isCase: false, ...scope }],
     ...trials.map((trial) => [TRIAL, trial] as const),
-    ...(isCutOff ? [] : [[LAST_TRIAL, []] as const]),
+    ...(isCutOff ? [] : [[LAST_TRIAL, { gaps: [], untested: [] }] as const]),
   ];
   const history = new History(operationsOf(...entries.map(([f, value]) => [EXPERIMENTER, 'info', f, value] as const)));
-  const guarantee = atomicity(
-    [...new Set(trials.flatMap(({ replies }) => replies.map(({ operation }) => operation)))],
-    options,
-  );
+  const guarantee = atomicity({ accept: [], ...accepted });
   const result = guarantee.check(history);
-  const kinds = result.verdict === 'violated' ? result.anomalies.map(({ kind }) => kind) : [];
-  return { verdict: result.verdict, kinds, notes: guarantee.notes!(history).join('\n') };
+  const anomalies = result.verdict === 'violated' ? result.anomalies : [];
+  return {
+    verdict: result.verdict,
+    anomalies,
+    kinds: anomalies.map(({ kind }) => kind),
+    notes: guarantee.notes!(history).join('\n'),
+    analysis: guarantee.analyze(history)!,
+  };
 }

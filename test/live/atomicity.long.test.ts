@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { checkTwins, TWINS } from '../helpers/race-twins.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
 
 const SERVICES = 'bench/atomicity/services/tests.ts';
@@ -15,4 +16,14 @@ test('a missing lock is found on MariaDB, beside a busy worker', async (context)
   const env = { WITHOUT: 'wallet-lock', OPERATIONS: 'withdraw' };
   const output = await runVariant(context, SERVICES, 'mariadb-polling', { command: 'live', needs: ['mariadbd'], env });
   expect(output).toMatch(/withdraw \+ withdraw in wallets.*exit 1$/s);
+});
+
+test.for(Object.keys(TWINS))('%s is found, and its correct twin is not', (name, context) => checkTwins(context, name, 'live'));
+
+test.for([
+  ['buggy', /job of start \+ job of start.*UniqueViolation.*exit 1$/s],
+  ['correct', /racing background work.*exit 0$/s],
+] as const)('the tasks of a Celery worker are raced: %s', async ([variant, expected], context) => {
+  const options = { command: 'live', needs: [serverOf('postgres'), serverOf('redis'), 'celery'] } as const;
+  expect(await runVariant(context, 'test/fixtures/services/races/celery.ts', variant, options)).toMatch(expected);
 });

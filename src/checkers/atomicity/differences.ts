@@ -103,6 +103,13 @@ export function rowOf({ actual, expected }: Difference): MaskedRow {
   return (actual ?? expected)!;
 }
 
+/** Whether both values are times that are no deadlines, or the lack of one. */
+export function isInTimestamp({ column, actual, expected }: Difference): boolean {
+  if (column === undefined) return false;
+  const cells = [actual!, expected!].map((row) => cellAfter(row, column));
+  return cells.every((cell) => cell.shape === 'null' || (isTime(cell) && cell.measures[0]!.low <= 0));
+}
+
 /** Those in rows and effects, as opposed to replies. */
 export function inData(differences: readonly Difference[]): readonly Difference[] {
   return differences.filter(({ table }) => !isReplyTable(table));

@@ -54,6 +54,8 @@ export interface Race extends Actors {
   readonly kind: 'race';
   /** Requests that run first, to cause the jobs among the two. */
   readonly before: readonly Request[];
+  /** Set if the second of those runs only after the first step, so that its job can overtake the held one. */
+  readonly isStaggered?: true;
   readonly steps: readonly ScheduleStep[];
 }
 

@@ -1,3 +1,4 @@
+import { keepingViolation } from '../../actions/keep-violation.ts';
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
 import { printable } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
@@ -28,6 +29,7 @@ export async function showExperiments({ given, terminal }: CommandInput, opened:
     `reproduce this one experiment: ${caseCommand(system, 'replay', causeFile(path, run.plan, i))}`,
     '',
   ]);
-  terminal.out(`${lines.map(printable).join('\n')}\npage: ${writeCasePage(path, failure, system)}\n`);
+  const page = await keepingViolation(result.claimResult.verdict, terminal, () => writeCasePage(path, failure, system));
+  terminal.out(`${lines.map(printable).join('\n')}\npage: ${page ?? 'not written'}\n`);
   return exitCodeOf(result.claimResult.verdict);
 }

@@ -11,6 +11,13 @@ export interface Footprint {
   readonly runsCode: boolean;
 }
 
+/** Writes that wait inside of a store. */
+export interface Stall {
+  /** Lets each waiting statement continue until its next write. */
+  step(): Promise<unknown>;
+  end(): Promise<unknown>;
+}
+
 /** The saved data of a host that capcheck has started. Calls must not overlap. */
 export interface Snapshot {
   /**
@@ -24,8 +31,8 @@ export interface Snapshot {
   hasLockWait?(): Promise<boolean>;
   /** Set for a substitute in which transactions cannot overlap. */
   readonly hasOneSession?: boolean;
-  /** Makes each statement wait after it has changed rows and before it commits, until the result is called. */
-  stallWrites?(): Promise<() => Promise<unknown>>;
+  /** Makes each statement wait after it has changed rows and before it commits. */
+  stallWrites?(): Promise<Stall>;
   /** Adds to the tables of a call those behind views, and those that foreign keys read or cascade to. */
   footprintOf?(call: Call): Footprint;
   /** The tables that have been created since, which are neither compared nor restored. */

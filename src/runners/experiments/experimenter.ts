@@ -176,6 +176,6 @@ export class Experimenter {
 /** Whether two values may differ only in the order of a list, which may be sorted by random ids. */
 function isReordering({ column, actual, expected }: Difference): boolean {
   if (column === undefined) return false;
-  const [one, other] = [actual!, expected!].map((row) => cellAfter(row, column).shape.split('').sort().join(''));
-  return one === other;
+  const [one, other] = [actual!, expected!].map((row) => cellAfter(row, column).shape);
+  return one !== other && one!.split('').sort().join('') === other!.split('').sort().join('');
 }

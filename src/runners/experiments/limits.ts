@@ -12,7 +12,7 @@ export async function limitsOf(
   operations: readonly string[],
   results: readonly (readonly [string, PairResult])[],
 ): Promise<Limits> {
-  const { test, traffic } = service;
+  const { test, traffic, environment } = service;
   const profiles = operations.map((name) => service.profiles.of(requestOf(name, 0))!);
   const namesOf = (fits: (result: PairResult) => unknown): readonly string[] => [
     ...new Set(results.flatMap(([name, result]) => (fits(result) ? [name] : []))),
@@ -34,6 +34,10 @@ export async function limitsOf(
     ),
   ];
   const untested = [...describeNodes(service, profiles)];
+  const usesSqlServer = profiles.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
+  for (const host of environment.sqliteHosts())
+    if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);
+    else gaps.push(`${host} keeps its data in SQLite, which cannot be tested; configure it for postgres() or mariadb()`);
   if (isSingleThreaded)
     gaps.push('the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()');
   else if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one request at a time`);
@@ -59,9 +63,6 @@ async function describeStores(service: ServiceUnderTest, profiles: readonly Prof
   const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
   const transactional = profiles.flatMap(({ calls }) => calls.filter(({ transaction }) => transaction !== undefined));
   return [
-    ...environment
-      .sqliteHosts()
-      .map((host) => `${host} writes to SQLite, whose calls and rows cannot be tested; configure it for postgres() or mariadb()`),
     ...stores
       .filter((host) => service.hasOneSession(host) && transactional.some(({ to }) => to === host))
       .map(

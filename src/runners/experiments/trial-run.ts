@@ -20,6 +20,7 @@ import { STEP_MILLIS } from './timing.ts';
 
 /** A pool may hand out the broken connection once more. */
 const MAX_ATTEMPTS = 3;
+const MAX_STALLED_WRITES = 16;
 
 export interface TrialResult extends Pick<Performed, 'detached'> {
   /** With all its calls. */
@@ -127,14 +128,15 @@ async function runInOrder(service: ServiceUnderTest, scheduler: Scheduler, actor
   return all;
 }
 
-async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, actors, steps }: Race): Promise<Performed> {
-  const earlier = await runInOrder(service, scheduler, before);
+async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, actors, steps, isStaggered }: Race): Promise<Performed> {
+  const earlier = [...(await runInOrder(service, scheduler, isStaggered ? before.slice(0, 1) : before))];
   const pair = steps.length > 0 ? [] : actors.filter(isRequest).map((request) => scheduler.startRequest(request));
   let isDisturbed = pair.length === 2;
   for (const { actor, until, holdsReply } of steps) {
     const stop = until && { at: until, fate: holdsReply ? ('reply-held' as const) : ('held' as const) };
     const started = pair[actor];
     if (started === undefined) {
+      if (pair.length > 0) for (const request of before.slice(earlier.length)) earlier.push(await scheduler.run(request));
       const overlaps = pair[1 - actor]?.hasEnded === false;
       pair[actor] = await scheduler.run(actors[actor]!, stop);
       isDisturbed = overlaps && (isRequest(actors[actor]!) || pair[actor].calls.length > 0);
@@ -151,15 +153,18 @@ async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, a
   return { listed: [...earlier, ...pair], isDisturbed: isDisturbed && !detached, detached: detached?.actor as Request | undefined };
 }
 
-/** Two statements that commit by themselves would rarely overlap, so their store lets neither end before both have begun. */
+/** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
 async function releaseTogether(service: ServiceUnderTest, pair: readonly ActiveActor[]): Promise<void> {
   const held = pair.filter(({ release }) => release !== undefined);
-  const [one, other] = held.map(({ openCall }) => openCall?.call.to);
-  const resume = one !== undefined && one === other ? await service.stallWrites(one) : undefined;
+  const calls = held.flatMap(({ openCall }) => openCall ?? []);
+  const [one, other] = calls.map(({ call }) => call.to);
+  const stall = one !== undefined && one === other ? await service.stallWrites(one) : undefined;
   for (const active of held) active.release?.();
-  if (resume === undefined) return;
-  await service.waiter.sleep(2 * STEP_MILLIS);
-  await resume();
+  if (stall === undefined) return;
+  const hasOneEnded = (): boolean => calls.some(({ hasEnded }) => hasEnded);
+  for (let step = 0; step < MAX_STALLED_WRITES && !(await service.waiter.until(hasOneEnded, 2 * STEP_MILLIS)); step++)
+    await stall.step();
+  await stall.end();
 }
 
 async function interrupt(service: ServiceUnderTest, scheduler: Scheduler, { actors, at, loses }: Interruption): Promise<Performed> {

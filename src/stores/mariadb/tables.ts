@@ -49,7 +49,8 @@ export async function saveTables(host: string): Promise<Snapshot> {
         ? `do get_lock('${own}', 1)`
         : `lock tables ${paths.map((path) => `${path} read`).join()}`;
       await unlessRefused(query(stall), ERROR.lockWaitTimeout);
-      return () => query(hasTriggers ? `do release_lock('${own}')` : 'unlock tables');
+      const resume = hasTriggers ? `do release_lock('${own}')` : 'unlock tables';
+      return { step: () => unlessRefused(query(`${resume}; ${stall}`), ERROR.lockWaitTimeout), end: () => query(resume) };
     },
     hasLockWait: () => hasLockWait(session),
     newTables: async () =>

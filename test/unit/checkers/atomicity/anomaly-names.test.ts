@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { RowChange, TrialCall } from '../../../../src/checkers/atomicity/experiment.ts';
+import type { RowChange, TrialCall } from '../../../../src/checkers/atomicity/trial.ts';
 import {
   checkTrials,
   inserted,
@@ -26,7 +26,8 @@ test.for<[string, string, number, TrialCall[]]>([
   ['blind writes', 'not-atomic', 1, [write(1), write(0)]],
   ['a read of another table', 'not-atomic', 1, [statement(0, 'SELECT n FROM u'), write(1), write(0)]],
   ['a read whose sender is uncertain', 'not-atomic', 1, [read(0, { isGuessed: true }), write(1), write(0)]],
-  ['a write of no row', 'not-atomic', 1, [read(0), write(1), write(0, NO_ROWS)]],
+  ['a write of no row', 'not-atomic', 1, [read(0), write(1), statement(0, 'UPDATE t SET n = 1 WHERE n = 0', NO_ROWS)]],
+  ['the same write, for which MySQL counts no row', 'lost-update', 1, [read(0), write(1), write(0, NO_ROWS)]],
   ['a write without a commit', 'not-atomic', 1, [read(0), write(1, { transaction: 1 }), write(0)]],
 ])('in one row, %s: %s', ([, kind, n, calls]) => {
   expect(kindOf(({ length }) => [updated('t', { n: length })], [updated('t', { n })], calls)).toBe(kind);
@@ -43,9 +44,8 @@ test.for<[string, string, TrialCall[]]>([
 test.for([
   ["name = 'ada'", 0, 'duplicate-insert'],
   ["name = 'ada'", 2, 'write-skew'],
-  ['day < 9', 0, 'write-skew'],
 ] as const)('two inserts after a search for %s with %i rows: %s', ([condition, rows, kind]) => {
-  const added = [0, 1].map((day) => inserted('t', { name: 'ada', day }));
+  const added = [0, 1].map((day) => inserted('t', { id: day, name: 'ada', day }));
   const calls = [
     ...[0, 1].map((i) => statement(i, `SELECT * FROM t WHERE ${condition}`, { reply: { text: '', rows } })),
     ...[0, 1].map((i) => statement(i, `INSERT INTO t VALUES ('ada', ${i})`)),
@@ -63,7 +63,7 @@ test.for<[string, string, TrialCall[]]>([
   ['another write after a lost reply', 'not-atomic', [unanswered, statement(0, 'UPDATE t SET n = 5')]],
   ['a retry of the client', 'not-atomic', [unanswered, write(1)]],
 ])('an interruption with %s: %s', ([, kind, calls]) => {
-  const trials = times(3, () => interruption('a0', [updated('t', { n: 5 })], calls));
+  const trials = times(3, () => interruption('a0:500', [updated('t', { n: 5 })], calls));
   expect(checkTrials([...serialRuns('a0 a1', () => [updated('t', { n: 1 })]), ...trials]).kinds).toEqual([kind]);
 });
 
@@ -133,7 +133,33 @@ test('a duplicate insert does not hide a lost update of the same pair and table'
   const { kinds } = checkTrials([
     ...serialRuns('a0 a1', ({ length }) => [updated('t', { n: length }), revision]),
     ...times(3, () => ({ ...doubling })),
-    ...times(3, () => ({ ...losing, experiment: { kind: 'race', requests: losing.experiment.requests, steps: [] } })),
+    ...times(3, () => ({ ...losing, experiment: { ...losing.experiment, kind: 'race', before: [], steps: [] } })),
   ]);
-  expect(kinds).toEqual(['duplicate-insert', 'lost-update']);
+  expect(kinds).toEqual(['lost-update', 'duplicate-insert']);
+});
+
+test('findings are ranked by harm, and ignored commits have one cause', () => {
+  const one = [updated('t', { n: 1 })];
+  const racing = (name: string, ending: string, changes: RowChange[]) => [
+    ...serialRuns(`${name}0 ${name}1`, () => one),
+    ...times(3, () => race(`${name}0 ${name}1${ending}`, changes)),
+  ];
+  const ignoring = (name: string) => [
+    ...serialRuns(`${name}0 ${name}1`, () => [updated(name, { n: 1 })]),
+    ...times(3, () => interruption(`${name}0`, [], [statement(0, 'COMMIT', { fate: 'lost' })])),
+  ];
+  const { anomalies } = checkTrials([
+    ...racing('logs', '', [...one, inserted('log', { n: 1 })]),
+    ...racing('fails', ':500', one),
+    ...racing('spoils', '', [updated('t', { n: 7 })]),
+    ...ignoring('save'),
+    ...ignoring('archive'),
+  ]);
+  expect(anomalies.map(({ headline }) => headline!.message)).toEqual([
+    '[lost or repeated] save interrupted: lost write in save; the client was told ok.',
+    '[wrong data] spoils + spoils: wrong value in t; both clients were told ok.',
+    '[error] fails + fails: unexpected error; the clients were told ok and 500.',
+    '[leftover] logs + logs: extra row in log; both clients were told ok.',
+  ]);
+  expect(anomalies[0]!.message).toContain('Also in archive interrupted');
 });

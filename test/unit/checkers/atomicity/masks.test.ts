@@ -1,11 +1,13 @@
+import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { MIN_GENERATED_ID, type RowChange } from '../../../../src/checkers/atomicity/experiment.ts';
-import { checkTrials, inserted, race, serialRuns, times, updated } from '../../../helpers/made-up-trials.ts';
+import type { RowChange } from '../../../../src/checkers/atomicity/trial.ts';
+import { checkTrials, inserted, nextId as id, nowMillis, race, serialRuns, times, updated } from '../../../helpers/made-up-trials.ts';
 
 let counter = 0;
-const id = () => MIN_GENERATED_ID + ++counter;
-const uuid = () => `00000000-0000-4000-8000-000${id()}`;
-const time = () => new Date(1_700_000_000_000 + 1000 * ++counter).toISOString();
+const bytes = () => createHash('sha256').update(String(++counter)).digest();
+const token = () => bytes().toString('base64');
+const uuid = () => bytes().toString('hex', 0, 16).replace(/(.{8})(....)(....)(....)/, '$1-$2-$3-$4-');
+const time = (laterMillis = 0) => new Date(nowMillis() + laterMillis).toISOString();
 
 type Changes = (callers: readonly number[]) => readonly RowChange[];
 
@@ -21,14 +23,21 @@ test.for<[string, () => unknown]>([
   ['a time', time],
   ['a time as a number', () => Date.parse(time())],
   ['a token', () => `token-${++counter}`],
+  ['Base64', token],
+  ['a padded number', () => `INV-00${id()}`],
+  ['a deadline', () => time(60_000)],
   ['a field of JSON text', () => JSON.stringify({ at: time(), n: 1 })],
   ['a key of a map', () => ({ [uuid()]: 1 })],
-  ['the order of a set', () => (++counter % 4 < 2 ? ['a', 'b'] : ['b', 'a'])],
+  ['the order of a set', () => (++counter % 2 === 0 ? ['a', 'b'] : ['b', 'a'])],
 ])('masks %s', ([, value]) => {
   expect(verdictOf(rowWith(value))).toBe('holds');
 });
 
 test.for<[string, () => unknown, () => unknown]>([
+  ['a deadline that is five seconds short', () => time(65_000), () => time(60_000)],
+  ['a line of a dated text', () => `${time()} by ada\n${time()} by bob`, () => `${time()} by bob`],
+  ['a word beside a token', () => `key ${token()} of ada`, () => `key ${token()} of bob`],
+  ['the equality of two tokens', () => Array<string>(2).fill(token()), () => [token(), token()]],
   ['a missing time', time, () => null],
   ['a date that is not generated', () => '2030-03-01', () => '2030-02-01'],
   ['a field beside a generated one', () => `{"at":"${time()}","n":2}`, () => `{"at":"${time()}","n":1}`],
@@ -57,7 +66,7 @@ test('a column may have a time in one row, and data in another', () => {
   expect(verdictOf(settings('a,b'), settings('b'))).toBe('violated');
 });
 
-test.for([id, uuid])('references between new rows are kept, but not the order of ids (%#)', (next) => {
+test.for([id, uuid, token])('references between new rows are kept, but not the order of ids (%#)', (next) => {
   const orders =
     (ownerOf: (caller: number) => number, isReversed = false): Changes =>
     (callers) => {
@@ -88,31 +97,25 @@ test.for([id, uuid])('references between new rows are kept, but not the order of
   ).toBe('violated');
 });
 
-test('equal small ids in two tables are no reference', () => {
-  const rows =
-    (isCrossed: boolean): Changes =>
-    (callers) => {
-      const ids = [++counter, ++counter];
-      return callers.flatMap((caller) => [
-        inserted('rooms', { id: ids[caller], caller }),
-        inserted('desks', { id: ids[isCrossed ? 1 - caller : caller], caller }),
-      ]);
-    };
-  expect(verdictOf(rows(false), rows(true))).toBe('holds');
+test.for<[string, () => string]>([
+  ['serialized data', () => `a:1:{i:${nowMillis() / 1000};b:1;}`],
+  ['a header', () => new Date(nowMillis()).toUTCString()],
+  ['digits', () => time().slice(0, 19).replaceAll(/\D/g, '')],
+  ['another time zone', () => time(5 * 3_600_000).replace('Z', '')],
+])('masks a time in %s', ([, format]) => {
+  expect(verdictOf(() => [updated('t', { value: format() })])).toBe('holds');
 });
 
-test.for<[string, (second: number) => string]>([
-  ['serialized data', (second) => `a:1:{i:180000000${second};b:1;}`],
-  ['a header', (second) => `Fri, 01 Jan 2027 10:00:0${second} GMT`],
-  ['digits', (second) => `2027010110000${second}`],
-])('masks a time in %s, although the runs of a pair fell into one second', ([, format]) => {
-  let second = 0;
-  const inOrder: Changes = ({ length }) => [updated('t', { value: format(length === 1 ? second++ : 8) })];
-  expect(verdictOf(inOrder, () => [updated('t', { value: format(9) })])).toBe('holds');
+test('an operation that only stores a generated text cannot pass, unless that column is accepted', () => {
+  const changes = () => [updated('t', { sealed: token(), at: time() })];
+  const trials = [...serialRuns('a0 a1', changes), race('a0 a1', changes())];
+  expect(checkTrials(trials).verdict).toBe('unknown');
+  const { verdict, notes } = checkTrials(trials, { accept: [{ column: 'sealed', reason: 'encrypted' }] });
+  expect([verdict, notes]).toEqual(['holds', expect.not.stringContaining('matched nothing')]);
 });
 
 const replaced = (...names: string[]): readonly RowChange[] => [
-  { table: 'tags', key: ['id'], before: { id: 1, name: 'red', at: '2020-01-01' }, after: null },
+  { table: 'tags', key: ['id'], before: { id: 1, name: 'red', at: '2020-01-01T10:00:00Z' }, after: null },
   ...names.map((name) => inserted('tags', { id: id(), name, at: time() })),
 ];
 
