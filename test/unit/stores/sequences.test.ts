@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Sequences } from '../../../src/stores/sql/sequences.ts';
 
-test('a sequence moves only if it is used and near another, in whole increments, and within its type', async () => {
+test('a sequence moves only after its first use or near another, in whole increments, and within its type', async () => {
   const moves = new Map<string, bigint>();
   const sequence = (id: string, next: string, increment = '1', max = '32767') => ({ id, next, increment, max });
   const sequences = new Sequences(
@@ -16,8 +16,12 @@ test('a sequence moves only if it is used and near another, in whole increments,
   );
   await sequences.update({ low: '2', narrow: '3', near: '17', idle: '4', far: '901' });
   expect(sequences.drawn.join(' ')).toBe('1,1 2,2 3,10 900,900');
+  expect([...moves.keys()]).toEqual(['low', 'near', 'far']);
+  const positions = { low: String(moves.get('near')! - 1n), far: String(moves.get('far')! + 1n) };
+  moves.clear();
+  await sequences.update(positions);
   expect([...moves.keys()]).toEqual(['near']);
   expect(moves.get('near')! % 7n).toBe(3n);
-  await sequences.update({ near: String(moves.get('near')) });
+  await sequences.update(positions);
   expect(sequences.drawn).toEqual([]);
 });
