@@ -12,6 +12,8 @@ const PERF_STAT = 'stat --event task-clock --interval-print 250 --field-separato
 interface Options extends Pick<SpawnOptions, 'cwd' | 'env'> {
   /** The CPU time after which the command is interrupted. It still finishes its report. */
   readonly maxSeconds?: number;
+  /** Gets each line of standard error. */
+  readonly onProgress?: (line: string) => void;
 }
 
 /**
@@ -24,7 +26,7 @@ interface Options extends Pick<SpawnOptions, 'cwd' | 'env'> {
 export async function runCapcheck(
   checkout: string,
   args: readonly string[],
-  { maxSeconds = Infinity, ...options }: Options = {},
+  { maxSeconds = Infinity, onProgress, ...options }: Options = {},
 ): Promise<{ readonly document: unknown; readonly cpuSeconds: number }> {
   const command = [process.execPath, join(checkout, 'dist/cli/main.js'), ...args, '--workers', '1', '--json'];
   const perf = spawn('perf', [...PERF_STAT, ...command], { ...options, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
@@ -35,7 +37,12 @@ export async function runCapcheck(
     cpuSeconds += (Number.parseFloat(line.split(';')[1]?.replace(',', '.') ?? '') || 0) / 1000;
     if (wasWithinBudget && cpuSeconds >= maxSeconds) interruptChildOf(perf.pid!);
   });
-  const [stdout, stderr] = await Promise.all([text(perf.stdout!), text(perf.stderr!), once(perf, 'close')]);
+  let stderr = '';
+  createInterface(perf.stderr!).on('line', (line) => {
+    stderr += `${line}\n`;
+    onProgress?.(line);
+  });
+  const [stdout] = await Promise.all([text(perf.stdout!), once(perf, 'close')]);
   if (stdout === '') throw new Error(stderr);
   if (cpuSeconds === 0) throw new Error('perf counted no CPU time; check the setting kernel.perf_event_paranoid');
   return { document: JSON.parse(stdout), cpuSeconds };

@@ -30,7 +30,10 @@ const statement = fc.record<Statement>({
   row: fc.constantFrom(0, 0, 1),
   value: fc.constantFrom(0, 1, 2),
 });
-const block = fc.record({ isTransaction: fc.boolean(), statements: fc.array(statement, { minLength: 1, maxLength: 3 }) });
+const block = fc.record({
+  isTransaction: fc.boolean(),
+  statements: fc.array(statement, { minLength: 1, maxLength: 3 }),
+});
 const handler = fc.record({ blocks: fc.array(block, { minLength: 1, maxLength: 2 }), replies: fc.boolean() });
 
 export const generatedService: fc.Arbitrary<GeneratedService> = fc.record({

@@ -37,10 +37,21 @@ export function serial(text: string, changes: readonly RowChange[]): Trial {
   const replies = [...text.matchAll(/([a-z]+)(\d)(?::(\w+))?/g)].map(([, operation, caller, end]): Reply => {
     const status = Number(end);
     const outcome = end === undefined ? 'ok' : end === 'timeout' ? end : status < 500 ? 'refused' : 'error';
-    return { operation: operation!, caller: Number(caller), instance: 0, outcome, ...(status && { status }), body: null, methods: ['POST'] };
+    return {
+      operation: operation!,
+      caller: Number(caller),
+      instance: 0,
+      outcome,
+      ...(status && { status }),
+      body: null,
+      methods: ['POST'],
+    };
   });
   const trial: Trial = {
-    experiment: { kind: 'serial', actors: replies.map(({ operation, caller, instance }) => ({ operation, caller, instance })) },
+    experiment: {
+      kind: 'serial',
+      actors: replies.map(({ operation, caller, instance }) => ({ operation, caller, instance })),
+    },
     actors: replies,
     changes,
     drawn: [[state.firstId, state.nextId - 1]],
@@ -64,7 +75,10 @@ export function race(text: string, changes: readonly RowChange[], calls: readonl
 export function interruption(text: string, changes: readonly RowChange[], calls: readonly TrialCall[] = []): Trial {
   const trial = race(text, changes, calls);
   const actors = trial.experiment.actors.slice(0, 1);
-  return { ...trial, experiment: { kind: 'interruption', actors, at: { name: 'COMMIT', occurrence: 0 }, loses: 'call' } };
+  return {
+    ...trial,
+    experiment: { kind: 'interruption', actors, at: { name: 'COMMIT', occurrence: 0 }, loses: 'call' },
+  };
 }
 
 /** Sets further fields of the replies, in their order. */

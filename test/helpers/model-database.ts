@@ -27,7 +27,10 @@ export class ModelDatabase {
     for (const [i, { blocks }] of service.handlers.entries())
       for (const { isTransaction, statements } of blocks) {
         const unit = isTransaction ? { transaction: ++transactions } : {};
-        this.#sessions[i]!.steps.push(...statements.map((statement) => ({ ...unit, statement })), ...(isTransaction ? [unit] : []));
+        this.#sessions[i]!.steps.push(
+          ...statements.map((statement) => ({ ...unit, statement })),
+          ...(isTransaction ? [unit] : []),
+        );
       }
   }
 
@@ -85,13 +88,19 @@ export class ModelDatabase {
     const { statement, transaction } = steps[0]!;
     const { verb, table = 0, row, value = 0 } = statement ?? {};
     const fires = call.kind === 'write' && table === 2 && this.#service.hasTrigger;
-    const needed = call.kind === 'write' || call.locks ? [table, ...(fires ? [1] : [])].map((one) => `${one} ${row}`) : [];
+    const needed =
+      call.kind === 'write' || call.locks ? [table, ...(fires ? [1] : [])].map((one) => `${one} ${row}`) : [];
     session.wasBlocked = needed.some((key) => this.#sessions[1 - actor]!.locks.has(key));
     if (session.wasBlocked) return false;
     for (const key of needed) locks.add(key);
     steps.shift();
     const read = (from: number): number => uncommitted.get(`${from} ${row}`) ?? this.#rows.get(`${from} ${row}`) ?? 0;
-    const bases: Record<string, number> = { set: 0, add: read(table), store: seen.at(-1) ?? 0, copy: read((table + 1) % 3) };
+    const bases: Record<string, number> = {
+      set: 0,
+      add: read(table),
+      store: seen.at(-1) ?? 0,
+      copy: read((table + 1) % 3),
+    };
     if (call.kind === 'read') seen.push(read(table));
     if (call.kind === 'write') uncommitted.set(`${table} ${row}`, bases[verb!]! + value);
     if (fires) uncommitted.set(`1 ${row}`, read(1) + read(0));

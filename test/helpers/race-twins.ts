@@ -4,19 +4,19 @@ import { runVariant, serverOf } from './run-variant.ts';
 
 /** For each service, a part of the headline that its bug must give. */
 export const TWINS: Readonly<Record<string, string>> = {
-  'accrual': 'deliver + overview: lost update in planets',
-  'advisory': 'lost update in parts',
+  accrual: 'deliver + overview: lost update in planets',
+  advisory: 'lost update in parts',
   'attempt-counter': 'lost update in parts',
   'audit-txid': 'lost update in parts',
-  'batch': 'add + add: wrong value in albums',
-  'blob': 'choose + ping: lost update in visits',
+  batch: 'add + add: wrong value in albums',
+  blob: 'choose + ping: lost update in visits',
   'both-booked': 'book + book: double success',
   'both-saved': 'save + save: double success',
   'cache-500': 'create + create: unexpected error',
-  'collection': 'link + link',
+  collection: 'link + link',
   'deadlock-500': 'fetch + send: unexpected error',
-  'deferred': 'append + append',
-  'duplicate': 'duplicate insert in downloads',
+  deferred: 'append + append',
+  duplicate: 'duplicate insert in downloads',
   'function-reads': 'extra row in enrolments',
   'idempotency-key': 'extra row in orders',
   'idempotency-lease': 'extra row in effect:parcel',
@@ -30,32 +30,32 @@ export const TWINS: Readonly<Record<string, string>> = {
   'masked-hours': 'lost update in rentals',
   'masked-text': 'lost update in tickets',
   'number-500': 'order + order: unexpected error',
-  'optimistic': 'restock + restock',
+  optimistic: 'restock + restock',
   'optional-cache': 'rename + show',
-  'outbox': 'partial write in outbox',
+  outbox: 'partial write in outbox',
   'outbox-slow': 'partial write in outbox',
   'outside-twice': 'apply + apply: extra row in effect:comment',
   'padded-number': 'duplicate insert in invoices',
   'parent-500': 'comment + remove: unexpected error',
-  'partitions': 'lost update in tickets',
-  'pipeline': 'add + add',
+  partitions: 'lost update in tickets',
+  pipeline: 'add + add',
   'poller-request': 'poller + withdraw: lost update in articles',
   'poller-twice': 'poller + poller: extra row in effect:mail',
-  'positions': 'top + top',
-  'procedure': 'take + take',
+  positions: 'top + top',
+  procedure: 'take + take',
   'procedure-writes-first': 'take + take',
   'random-pick': 'assign + assign',
   'reader-500': 'board + join: unexpected error',
   'reader-total': 'move + total: wrong reply',
-  'rebuild': 'reset + reset',
+  rebuild: 'reset + reset',
   'refused-but-applied': 'take + take: failed but applied',
   'request-job': 'assign + job of upload',
   'retry-by-client': 'pay interrupted',
   'retry-inside': 'repeated write in effect:charge',
   'retry-unrecorded': 'pay interrupted',
-  'saga': 'book interrupted',
+  saga: 'book interrupted',
   'saga-grace': 'book interrupted',
-  'schemas': 'north + south',
+  schemas: 'north + south',
   'serialization-500': 'restock + restock: unexpected error',
   'shared-variable': 'show + show: wrong reply',
   'skip-locked': 'claim + claim',
@@ -74,7 +74,8 @@ const UNKNOWN: readonly string[] = ['accrual/correct', 'random-pick/buggy'];
 export async function checkTwins(context: TestContext, name: string, command: 'run' | 'live' = 'run'): Promise<void> {
   const needs = [serverOf('postgres'), serverOf('redis')];
   const file = `test/fixtures/services/races/${name}.ts`;
-  const run = (variant: string) => runVariant(context, file, variant, { command, needs, env: { CAPCHECK_REDIS: 'server' } });
+  const run = (variant: string) =>
+    runVariant(context, file, variant, { command, needs, env: { CAPCHECK_REDIS: 'server' } });
   const buggy = await run('buggy');
   expect(buggy).toContain(TWINS[name]);
   expect(buggy).toMatch(UNKNOWN.includes(`${name}/buggy`) ? /exit [12]$/ : /exit 1$/);

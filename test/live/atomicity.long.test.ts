@@ -18,7 +18,9 @@ test('a missing lock is found on MariaDB, beside a busy worker', async (context)
   expect(output).toMatch(/withdraw \+ withdraw in wallets.*exit 1$/s);
 });
 
-test.for(Object.keys(TWINS))('%s is found, and its correct twin is not', (name, context) => checkTwins(context, name, 'live'));
+test.for(Object.keys(TWINS))('%s is found, and its correct twin is not', (name, context) =>
+  checkTwins(context, name, 'live'),
+);
 
 test.for([
   ['buggy', /job of start \+ job of start.*UniqueViolation.*exit 1$/s],

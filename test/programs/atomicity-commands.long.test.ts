@@ -44,9 +44,15 @@ test.each(['--ops 5', '--clients 3', '--faults crash'])('%s is refused', async (
 
 test('an unknown operation and an invalid baseline are refused', async () => {
   const { cli, write } = copyCourses();
-  expect(await cli('run --only enrol')).toMatchObject({ code: 254, err: expect.stringContaining('unknown operation "enrol"') });
+  expect(await cli('run --only enrol')).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('unknown operation "enrol"'),
+  });
   write('atomic.baseline.json', '{ "format": "capcheck-baseline/1", "accept": [{ "table": "courses" }] }');
-  expect(await cli('run')).toMatchObject({ code: 254, err: expect.stringMatching(/atomic.baseline.json: accept\[0\] needs a "reason"/) });
+  expect(await cli('run')).toMatchObject({
+    code: 254,
+    err: expect.stringMatching(/atomic.baseline.json: accept\[0\] needs a "reason"/),
+  });
 });
 
 test.for(['run', 'live'])('Ctrl-C keeps what %s has found', async (command, { skip }) => {

@@ -67,7 +67,13 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
   const caseFile = failures[1]!.caseFile!;
   expect((JSON.parse(read(caseFile)) as CaseFile).plan.experiments).toHaveLength(1);
   const explained = await cli(`explain ${caseFile}`);
-  expectInOrder(explained.out, ['write skew', 'POST http://api:3000/courses/1/students', 'A  SELECT count', 'B  INSERT', 'A  INSERT']);
+  expectInOrder(explained.out, [
+    'write skew',
+    'POST http://api:3000/courses/1/students',
+    'A  SELECT count',
+    'B  INSERT',
+    'A  INSERT',
+  ]);
   expect(explained.out).not.toContain('lost update');
   write('typo.json', read(caseFile).replace('"enroll"', '"enrol"'));
   expect((await cli('replay typo.json')).err).toContain('field "plan.experiments": unknown operation "enrol"');

@@ -4,9 +4,18 @@ import { runVariant } from '../helpers/run-variant.ts';
 import { IS_FULL } from '../helpers/scale.ts';
 
 /** One for each way of scheduling. */
-const SAMPLE = ['deadlock-500', 'job-dies', 'late-lost-update', 'poller-request', 'procedure-writes-first', 'shared-variable'];
+const SAMPLE = [
+  'deadlock-500',
+  'job-dies',
+  'late-lost-update',
+  'poller-request',
+  'procedure-writes-first',
+  'shared-variable',
+];
 
-test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) => checkTwins(context, name));
+test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) =>
+  checkTwins(context, name),
+);
 
 test('a service on SQLite is told so', async (context) => {
   const output = await runVariant(context, 'test/fixtures/services/races/sqlite.ts', 'buggy', { needs: ['python3'] });

@@ -21,6 +21,8 @@ export function updateBaseline(system: System, history: History, terminal: Termi
   writeBaseline(file, entries);
   const kept = entries.filter((entry) => old.includes(entry)).length;
   const changes = `${entries.length - kept} new, ${old.length - kept} removed`;
-  terminal.err(`baseline: ${relative('.', file)} accepts ${countOf(entries.length, 'difference')} (${changes}). Check it in.\n`);
+  terminal.err(
+    `baseline: ${relative('.', file)} accepts ${countOf(entries.length, 'difference')} (${changes}). Check it in.\n`,
+  );
   return exitCodeOf('holds');
 }

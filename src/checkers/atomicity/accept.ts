@@ -6,9 +6,18 @@ import { type Experiment, operationsOf } from './experiment.ts';
  * The kind of a difference from a serial order. The last four concern replies: an `error`, a `refusal` or a `success` that
  * the order does not have, and a `failure-with-effect` of a request whose changes remain.
  */
-export type Damage = 'wrong-value' | 'missing-row' | 'extra-row' | 'error' | 'refusal' | 'success' | 'failure-with-effect';
+export type Damage =
+  'wrong-value' | 'missing-row' | 'extra-row' | 'error' | 'refusal' | 'success' | 'failure-with-effect';
 
-const DAMAGES: readonly Damage[] = ['wrong-value', 'missing-row', 'extra-row', 'error', 'refusal', 'success', 'failure-with-effect'];
+const DAMAGES: readonly Damage[] = [
+  'wrong-value',
+  'missing-row',
+  'extra-row',
+  'error',
+  'refusal',
+  'success',
+  'failure-with-effect',
+];
 
 /** A difference that does not fail the test. It applies where all of its fields match. */
 export interface AcceptedDifference<Name extends string = string> {

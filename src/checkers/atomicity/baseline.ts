@@ -27,7 +27,8 @@ export function nextBaseline(analysis: Analysis): readonly AcceptedDifference[] 
   const old = baseline?.entries ?? [];
   const unused = unusedAmong(old, analysis);
   const all = distinct([...old.filter((entry) => !unused.includes(entry)), ...causes.flatMap(entriesFor), ...rare]);
-  const keyOf = ({ operations, table, column, damage }: AcceptedDifference): string => [operations, table, column, damage].join(' ');
+  const keyOf = ({ operations, table, column, damage }: AcceptedDifference): string =>
+    [operations, table, column, damage].join(' ');
   return all.toSorted((a, b) => compareCanonically(keyOf(a), keyOf(b)));
 }
 
@@ -53,7 +54,13 @@ export function unusedAmong(entries: readonly AcceptedDifference[], analysis: An
 function entriesOfTrial({ trial, differences }: Comparison, { diagnosis }: Finding): readonly AcceptedDifference[] {
   const operations = operationsOf(trial.experiment) as readonly [string] | readonly [string, string];
   const reason = `known: ${words(diagnosis.kind)}`;
-  return differences.map(({ table, column, damage }) => ({ operations, table, ...(column && { column }), damage, reason }));
+  return differences.map(({ table, column, damage }) => ({
+    operations,
+    table,
+    ...(column && { column }),
+    damage,
+    reason,
+  }));
 }
 
 function distinct(entries: readonly AcceptedDifference[]): readonly AcceptedDifference[] {

@@ -11,7 +11,8 @@ export class CallLog {
   /** The committed writes of an actor. MySQL counts no row for an update that sets the value which is there. */
   writesOf(actor: number, table?: string): readonly TrialCall[] {
     const writes = this.#calls.filter(
-      (call) => call.kind === 'write' && (table === undefined || includes(call.writes, table)) && this.commitOf(call) >= 0,
+      (call) =>
+        call.kind === 'write' && (table === undefined || includes(call.writes, table)) && this.commitOf(call) >= 0,
     );
     const hasRows = ({ reply }: TrialCall): boolean => reply!.rows !== 0;
     return writes.filter(

@@ -73,7 +73,7 @@ function overlap(one: Finding, other: Finding): boolean {
   // Wherever a request without a transaction is cut off, the fix is the same.
   if (kinds.size === 1 && kinds.has('partial-write')) return true;
   if (dataTables(one).length === 0 && kinds.size === 1) return true;
-  const explained = one.diagnosis.table === undefined ? tablesOf(one.differences) : [one.diagnosis.table];
+  const explained = one.diagnosis.table === undefined ? tablesOf(inData(one.differences)) : [one.diagnosis.table];
   return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));
 }
 
@@ -93,5 +93,7 @@ function suspectOf(finding: Finding): string {
   if (experiment.kind === 'interruption') return `losing ${experiment.at.name} damages ${damage}`;
   const [held] = experiment.kind === 'race' ? experiment.steps : [];
   if (held?.until === undefined) return `${nameExperiment(experiment)} damages ${damage}`;
-  return `${nameActor(experiment.actors[held.actor]!, actors)} before ${held.until.name} damages ${damage}`;
+  // Operations that share a write share its code. A commit or a query says less.
+  const isWrite = finding.trial.calls!.some((call) => call.kind === 'write' && call.name === held.until!.name);
+  return `${isWrite ? 'any' : nameActor(experiment.actors[held.actor]!, actors)} before ${held.until.name} damages ${damage}`;
 }

@@ -44,7 +44,10 @@ function diagnoseReplies(differences: readonly Difference[], calls: readonly Tri
   if (damages.has('failure-with-effect')) return { kind: 'failed-but-applied', calls: [] };
   if (damages.has('success')) return { kind: 'double-success', calls: [] };
   if (!damages.has('error') && !damages.has('refusal')) return { kind: 'wrong-reply', calls: [] };
-  return { kind: 'unexpected-error', calls: calls.filter(({ reply, isGuessed }) => reply?.isError && !isGuessed).slice(0, 1) };
+  return {
+    kind: 'unexpected-error',
+    calls: calls.filter(({ reply, isGuessed }) => reply?.isError && !isGuessed).slice(0, 1),
+  };
 }
 
 function sidesOf({ before, actors }: Race, specification: Specification): Sides {
@@ -68,12 +71,16 @@ function lostUpdate(log: CallLog, { table, column, actual }: Difference, sides: 
   if (column === undefined || actual === undefined) return undefined;
   const assigns = (call: TrialCall): boolean => includes(call.assigns ?? [], column.split('.')[0]!);
   const [own, other] = sides.map(({ alone }) => alone.find((row) => isSameRow(row, actual)));
-  const [write, missed] = sides.map(({ actor }) => log.writesOf(actor, table)).map((all) => all.findLast(assigns) ?? all.at(-1));
-  if (own?.cells === null || !other?.cells?.has(column) || write === undefined || missed === undefined) return undefined;
+  const [write, missed] = sides
+    .map(({ actor }) => log.writesOf(actor, table))
+    .map((all) => all.findLast(assigns) ?? all.at(-1));
+  if (own?.cells === null || !other?.cells?.has(column) || write === undefined || missed === undefined)
+    return undefined;
   // An actor that writes back what it has read changes nothing when it runs alone.
   if (log.commitOf(write) < log.commitOf(missed) || (own === undefined && !assigns(write))) return undefined;
   const read = log.staleReads(write, missed).at(-1);
-  if (read === undefined || !areAlike(cellAfter(actual, column), cellAfter(own ?? unchanged(other), column))) return undefined;
+  if (read === undefined || !areAlike(cellAfter(actual, column), cellAfter(own ?? unchanged(other), column)))
+    return undefined;
   return { kind: 'lost-update', table, calls: [read, missed, write] };
 }
 
@@ -85,7 +92,11 @@ function isSameRow(one: MaskedRow, other: MaskedRow): boolean {
   return one.change.table === table && hasKey;
 }
 
-function pairsOfWrites(log: CallLog, [one, other]: Sides, table?: string): readonly (readonly [TrialCall, TrialCall])[] {
+function pairsOfWrites(
+  log: CallLog,
+  [one, other]: Sides,
+  table?: string,
+): readonly (readonly [TrialCall, TrialCall])[] {
   const others = log.writesOf(other.actor, table);
   return log.writesOf(one.actor, table).flatMap((write) => others.map((twin) => [write, twin] as const));
 }
@@ -108,11 +119,14 @@ function duplicateInsert(log: CallLog, differences: readonly Difference[], sides
 function writeSkew(log: CallLog, differences: readonly Difference[], sides: Sides): Diagnosis | undefined {
   const [first, second] = sides;
   if (first.alone.some((row) => second.alone.some((other) => isSameRow(row, other)))) return undefined;
-  const isUsual = ({ writes }: TrialCall, { alone }: Side): boolean => alone.some(({ change }) => includes(writes, change.table));
+  const isUsual = ({ writes }: TrialCall, { alone }: Side): boolean =>
+    alone.some(({ change }) => includes(writes, change.table));
   const countDiffering = (pair: readonly TrialCall[]): number =>
     pair.filter(({ writes }) => differences.some(({ table }) => includes(writes, table))).length;
   // An unusual write reacts to the other actor, and may well undo its change.
-  if (sides.some((side) => log.writesOf(side.actor).some((write) => countDiffering([write]) > 0 && !isUsual(write, side))))
+  if (
+    sides.some((side) => log.writesOf(side.actor).some((write) => countDiffering([write]) > 0 && !isUsual(write, side)))
+  )
     return undefined;
   const pairs = pairsOfWrites(log, sides).filter(([one, other]) => isUsual(one, first) && isUsual(other, second));
   for (const [one, other] of pairs.toSorted((a, b) => countDiffering(b) - countDiffering(a))) {

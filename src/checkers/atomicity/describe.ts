@@ -61,10 +61,13 @@ export function headlineOf(finding: Finding): string {
 function describeReplies({ trial }: Comparison): string {
   const replies = repliesOf(trial);
   const told = replies.map(nameOutcome);
-  if (trial.experiment.kind === 'interruption' || told.length === 1) return `the client was told ${told.join(', then ')}`;
+  if (trial.experiment.kind === 'interruption' || told.length === 1)
+    return `the client was told ${told.join(', then ')}`;
   if (told[0] === told[1]) return `both clients were told ${told[0]}`;
   const [one, other] = replies.map(({ operation }) => operation);
-  return one === other ? `the clients were told ${told.join(' and ')}` : `${one} was told ${told[0]}, and ${other} ${told[1]}`;
+  return one === other
+    ? `the clients were told ${told.join(' and ')}`
+    : `${one} was told ${told[0]}, and ${other} ${told[1]}`;
 }
 
 /** `ok`, the status of a failure, or its kind. */
@@ -77,7 +80,9 @@ export function adviceOn({ trial, differences, diagnosis }: Finding): readonly s
   const advice: string[] = [];
   // Only Redis has such keys.
   if (differences.every((one) => one.damage === 'missing-row' && rowOf(one).change.key.includes('(key)')))
-    advice.push(`If this is a cache, add { table: '${differences[0]!.table}', damage: 'missing-row', reason: 'a cache' } to "accept".`);
+    advice.push(
+      `If this is a cache, add { table: '${differences[0]!.table}', damage: 'missing-row', reason: 'a cache' } to "accept".`,
+    );
   else if (trial.experiment.kind === 'interruption' && ['partial-write', 'not-atomic'].includes(diagnosis.kind))
     advice.push('If background work repairs this later, set "repairMillis" to the time that it needs.');
   if (diagnosis.kind === 'lost-write' && differences.some(({ table }) => isReplyTable(table)))
@@ -93,7 +98,9 @@ export function describeDifferences(finding: Finding, specification: Specificati
     replies.find(([, { change }]) => change === row?.change)?.[0];
   const ranked = [...new Set([...mainDifferences(finding), ...differences])];
   // A wrong reference also marks the values to which it should refer.
-  const visible = ranked.filter(({ column, actual, expected }) => !column || valueOf(actual!, column) !== valueOf(expected!, column));
+  const visible = ranked.filter(
+    ({ column, actual, expected }) => !column || valueOf(actual!, column) !== valueOf(expected!, column),
+  );
   const rows = [...groupBy(visible.length > 0 ? visible : ranked, (one) => rowOf(one).change).values()];
   const shown = rows.slice(0, MAX_ROWS).map((own) => describeRowDifference(own, replyOf));
   if (rows.length > MAX_ROWS) shown.push(sentence`and ${cite.count(rows.length - MAX_ROWS, 'more row')}`);
@@ -103,8 +110,13 @@ export function describeDifferences(finding: Finding, specification: Specificati
   return sentence`Compared with the nearest serial order (${nameExperiment(serial.experiment)}): ${cite.join(shown, '; ')}.`;
 }
 
-function describeRowDifference(own: readonly Difference[], replyOf: (row: MaskedRow | undefined) => Reply | undefined): Sentence {
+function describeRowDifference(
+  own: readonly Difference[],
+  replyOf: (row: MaskedRow | undefined) => Reply | undefined,
+): Sentence {
   const { table, damage, actual, expected } = own[0]!;
+  if (damage === 'extra-row' && actual!.identity !== undefined)
+    return sentence`${table} still has a deleted row (${describeRow(actual!)})`;
   if (damage === 'extra-row') return sentence`${table} has an extra row (${describeRow(actual!)})`;
   if (damage === 'missing-row') return sentence`${table} lacks a row (${describeRow(expected!)})`;
   const [reply, twin] = [replyOf(actual), replyOf(expected)];
@@ -113,8 +125,11 @@ function describeRowDifference(own: readonly Difference[], replyOf: (row: Masked
     const message = reply.outcome === 'ok' ? '' : ` (${clipped(String(reply.body), MAX_ERROR_LENGTH)})`;
     return sentence`${reply.operation} was told ${nameOutcome(reply)}${message} ${usual}`;
   }
-  const values = own.map(({ column }) => `${column} ${contrast(valueOf(actual!, column!), valueOf(expected!, column!))}`);
-  const row = actual!.identity === undefined ? `a new row of ${table}` : `${table} (${describeRow(actual!, actual!.change.key)})`;
+  const values = own.map(
+    ({ column }) => `${column} ${contrast(valueOf(actual!, column!), valueOf(expected!, column!))}`,
+  );
+  const row =
+    actual!.identity === undefined ? `a new row of ${table}` : `${table} (${describeRow(actual!, actual!.change.key)})`;
   return sentence`${reply === undefined ? row : `the reply to ${reply.operation}`} has ${cite.list(values, MAX_COLUMNS)}`;
 }
 
@@ -124,7 +139,9 @@ function contrast(actual: string, expected: string): string {
   while (common < actual.length && actual[common] === expected[common]) common++;
   const start = Math.max(actual.length, expected.length) > MAX_VALUE_LENGTH ? common - MAX_VALUE_LENGTH / 2 : 0;
   const shorten = (text: string): string => clipped(start > 0 ? `…${text.slice(start)}` : text, MAX_VALUE_LENGTH);
-  return actual === expected ? `${shorten(actual)}, which other rows refer to` : `${shorten(actual)} instead of ${shorten(expected)}`;
+  return actual === expected
+    ? `${shorten(actual)}, which other rows refer to`
+    : `${shorten(actual)} instead of ${shorten(expected)}`;
 }
 
 /** Placeholders and empty columns say little, so they come last. */

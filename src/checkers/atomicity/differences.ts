@@ -82,7 +82,9 @@ function withoutRewrites(differences: readonly Difference[]): readonly Differenc
   const rest = new Set(differences);
   const whole = differences.filter(({ column }) => column === undefined);
   for (const one of whole) {
-    const copy = whole.find((other) => rest.has(other) && other.damage !== one.damage && isCopy(rowOf(other), rowOf(one)));
+    const copy = whole.find(
+      (other) => rest.has(other) && other.damage !== one.damage && isCopy(rowOf(other), rowOf(one)),
+    );
     if (copy !== undefined && rest.delete(copy)) rest.delete(one);
   }
   return [...rest];
@@ -122,5 +124,7 @@ export function tablesOf(differences: readonly Pick<Difference, 'table'>[]): rea
 
 /** Each differing column as `table.column`, and each other table with a difference. */
 export function placesOf(differences: readonly Difference[]): readonly string[] {
-  return [...new Set(differences.map(({ table, column }) => (column === undefined ? table : `${table}.${column}`)))].sort();
+  return [
+    ...new Set(differences.map(({ table, column }) => (column === undefined ? table : `${table}.${column}`))),
+  ].sort();
 }

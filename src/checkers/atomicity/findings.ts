@@ -44,7 +44,9 @@ export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[]
   const [alike = []] = [...groups.values()].sort((a, b) => b.length - a.length);
   // Free background work also changes other tables, by amounts that depend on its timing.
   const damaged = tablesOf(alike[0]?.differences ?? []);
-  const isRepaired = all.some((one) => !isImmediate(one) && !one.differences.some(({ table }) => damaged.includes(table)));
+  const isRepaired = all.some(
+    (one) => !isImmediate(one) && !one.differences.some(({ table }) => damaged.includes(table)),
+  );
   return isRepaired ? [] : alike;
 }
 

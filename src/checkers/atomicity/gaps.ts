@@ -45,7 +45,8 @@ export function describeGaps(analysis: Analysis): readonly string[] {
 export function whyVacuous({ compared, scope }: Analysis): string | undefined {
   const usesData = (trial: Trial): boolean =>
     trial.changes.length > 0 || (trial.reads.length > 0 && repliesOf(trial).some(({ body }) => !hasNoData(body)));
-  if (compared.some(({ trial }) => (scope.isCase || trial.experiment.kind === 'race') && usesData(trial))) return undefined;
+  if (compared.some(({ trial }) => (scope.isCase || trial.experiment.kind === 'race') && usesData(trial)))
+    return undefined;
   return 'no two requests that change or return data were raced';
 }
 
@@ -115,12 +116,14 @@ export function hiddenPlaces(specification: Specification): readonly Place[] {
     const { rows } = specification.outcomeOf(run);
     const isCounted = ({ cells, change: { before, key } }: MaskedRow): boolean =>
       cells === null || (before === null && (key.length === 0 || key.some((one) => cells.get(one)?.generated.length)));
-    if (order.actors.length > 1 || rows.some(isCounted) || !repliesOf(run).every(({ body }) => hasNoData(body))) return [];
+    if (order.actors.length > 1 || rows.some(isCounted) || !repliesOf(run).every(({ body }) => hasNoData(body)))
+      return [];
     const places = rows.flatMap((row) =>
       placesIn(order, [row]).filter(({ column, cell }) => !row.change.key.includes(column) && !isTime(cell)),
     );
     // Text with spaces has words that are compared. A prefix such as that of a hash says nothing.
-    const isRandomText = ({ cell }: Place): boolean => cell.generated.some(({ kind }) => kind === 'text') && !/[ []/.test(cell.shape);
+    const isRandomText = ({ cell }: Place): boolean =>
+      cell.generated.some(({ kind }) => kind === 'text') && !/[ []/.test(cell.shape);
     const values = places.flatMap(({ cell }) => cell.generated.map(({ value }) => value));
     const hasReferences = new Set(values).size < values.length;
     return places.every(isRandomText) && !hasReferences ? places : [];

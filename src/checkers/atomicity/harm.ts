@@ -6,7 +6,7 @@ import { isJob } from './experiment.ts';
 import { inOrder } from './orders.ts';
 import { isReplyTable, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
-import type { Trial } from './trial.ts';
+import { repliesOf, type Trial } from './trial.ts';
 
 /** The classes of findings, the worst first. */
 export const HARMS = ['lost or repeated', 'wrong data', 'error', 'leftover'] as const;
@@ -23,8 +23,14 @@ export function harmOf(comparison: Comparison, { kind }: Diagnosis, specificatio
   if (serious.every(({ damage }) => damage === 'error' || damage === 'refusal')) return 'error';
   const isLost = ['lost-update', 'lost-write', 'repeated-write'].includes(kind) && inData(serious).length > 0;
   const extra = differences.filter(({ damage }) => damage === 'extra-row');
-  const isDoneTwice = extra.length > 0 && kind !== 'duplicate-insert' && serious.some(({ damage }) => damage === 'success');
-  return isLost || isDoneTwice || extra.some(({ table }) => isEffect(table)) ? 'lost or repeated' : 'wrong data';
+  const isDoneTwice =
+    extra.length > 0 && kind !== 'duplicate-insert' && serious.some(({ damage }) => damage === 'success');
+  const isUndeleted =
+    extra.some(({ actual }) => actual!.identity !== undefined) &&
+    repliesOf(trial).every(({ outcome }) => outcome === 'ok');
+  return isLost || isUndeleted || isDoneTwice || extra.some(({ table }) => isEffect(table))
+    ? 'lost or repeated'
+    : 'wrong data';
 }
 
 /** If so, and only one of their changes remains, the other is lost. */
@@ -51,4 +57,3 @@ function isMinor(difference: Difference, { trial }: Comparison, specification: S
 function generatedIn({ cells }: MaskedRow): readonly string[] {
   return [...(cells?.values() ?? [])].flatMap(({ generated }) => generated.map(({ value }) => value));
 }
-

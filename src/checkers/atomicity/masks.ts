@@ -142,7 +142,11 @@ function maskText(text: string, known: PathVariation, trial: Trial): readonly Pa
   return [...parts, text.slice(done)].filter((part) => part !== '');
 }
 
-function recognize({ text, name }: Token, { constants, generated }: PathVariation, trial: Trial): Generated | undefined {
+function recognize(
+  { text, name }: Token,
+  { constants, generated }: PathVariation,
+  trial: Trial,
+): Generated | undefined {
   if (constants.has(name)) return undefined;
   if (generated.has('number') && isNumber(text)) return { kind: 'number', value: text };
   if (generated.has('id') && isDrawn(text, trial)) return { kind: 'id', value: `#${Number(text)}` };

@@ -21,7 +21,9 @@ export function notesOf(analysis: Analysis): readonly string[] {
         ? `the entry ${nameEntry(entry)} of "accept" matched nothing; remove it, or check its names`
         : `accepted ${nameEntry(entry)}: ${entry.reason}`,
     ),
-    ...(known.length > fixed.length ? [`the baseline accepts ${countOf(known.length - fixed.length, 'known difference')}`] : []),
+    ...(known.length > fixed.length
+      ? [`the baseline accepts ${countOf(known.length - fixed.length, 'known difference')}`]
+      : []),
     ...list('fixed since the baseline (remove them with --update-baseline)', fixed.map(nameEntry)),
     ...list('differed once, but not when repeated', once),
     ...list('not tested', [

@@ -20,9 +20,9 @@ export function ordersOf(trial: Trial): readonly SerialOrder[] {
   if (experiment.kind === 'race' && experiment.isStaggered)
     for (const request of subsetsOf([actors[1]!])) starts.push([actors[0]!, disturbed[0]!, ...request, disturbed[1]!]);
   const orders = starts.map((first): SerialOrder => {
-      const all = areInOrder(jobs, first) ? first : [...first, ...jobs];
-      return { kind: 'serial', actors: all.map(plainActor), ...(repairMillis && { repairMillis }) };
-    });
+    const all = areInOrder(jobs, first) ? first : [...first, ...jobs];
+    return { kind: 'serial', actors: all.map(plainActor), ...(repairMillis && { repairMillis }) };
+  });
   const distinct = new Map(orders.map((order) => [keyOf(order), order]));
   return [...distinct.values()].sort((a, b) => a.actors.length - b.actors.length);
 }

@@ -50,7 +50,14 @@ export function outcomeOf(options: MaskOptions): Outcome {
     const changed = columns.filter((column) => !sameValue(before.get(column) ?? null, after.get(column) ?? null));
     const cells = change.after && new Map(changed.map((column) => [column, cellOf(column, false)]));
     for (const cell of cells?.values() ?? []) cell.generated.forEach(numberOf);
-    return { change, identity, cells, columns, old: (column) => cellOf(column, true), show: (cell) => showCell(cell, numberOf) };
+    return {
+      change,
+      identity,
+      cells,
+      columns,
+      old: (column) => cellOf(column, true),
+      show: (cell) => showCell(cell, numberOf),
+    };
   };
   return {
     rows: trial.changes.map((change) => maskRow(change, identityOf(change))),

@@ -22,7 +22,10 @@ export function withReferences(all: readonly MaskedRow[]): readonly MaskedRow[] 
       const own = cell.generated.map(({ value }) => colours.get(value)!);
       return { ...cell, shape: cell.shape + String(cell.isUnordered ? own.sort((a, b) => a - b) : own) };
     };
-    rows = rows.map((row) => ({ ...row, cells: new Map(cellsOf(row).map(([column, cell]) => [column, refine(cell)])) }));
+    rows = rows.map((row) => ({
+      ...row,
+      cells: new Map(cellsOf(row).map(([column, cell]) => [column, refine(cell)])),
+    }));
     if (new Set(colours.values()).size === colours.size) break;
   }
   return rows;

@@ -20,7 +20,8 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
   for (const [i, [reply, actual]] of [...own.replies].entries()) {
     // An interrupted request may fail, whether or not it has taken effect.
     if (kind === 'interruption' && reply.outcome !== 'ok') continue;
-    const [twin, expected] = (kind === 'serial' ? others[i] : others.findLast(([one]) => one.caller === reply.caller)) ?? [];
+    const [twin, expected] =
+      (kind === 'serial' ? others[i] : others.findLast(([one]) => one.caller === reply.caller)) ?? [];
     if (reply.outcome === 'ok' && twin?.outcome === 'ok') {
       paired.actual.push(actual);
       paired.expected.push(expected!);

@@ -150,7 +150,9 @@ export class Specification {
 /** Rows and the success of requests count far more than the bodies of replies, and those more than columns or timestamps. */
 function sizeOf(differences: readonly Difference[]): number {
   const weights = new Map(
-    differences.filter((one) => !isInTimestamp(one)).map((one) => [rowOf(one), isReplyTable(one.table) && one.column !== undefined ? 100 : 1_000]),
+    differences
+      .filter((one) => !isInTimestamp(one))
+      .map((one) => [rowOf(one), isReplyTable(one.table) && one.column !== undefined ? 100 : 1_000]),
   );
   return [...weights.values()].reduce((sum, weight) => sum + weight, differences.length);
 }

@@ -57,7 +57,8 @@ export const RUN: CommandDefinition<'seeds'> = {
 /** Runs seeds, and reports their results. Returns the exit code. */
 export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const { args, flags, given, terminal } = input;
-  if (flags.exhaustive === true && flags.live !== true && !(await namesAtomicityTest(input))) return runExhaustive(input);
+  if (flags.exhaustive === true && flags.live !== true && !(await namesAtomicityTest(input)))
+    return runExhaustive(input);
   const reporters = chooseReporters(flags);
   refuseFlags(given, ['maxFaults'], 'requires --exhaustive and a small model');
   if (flags.bin === undefined) refuseFlags(given, ['nodeCount'], 'requires --bin or `run --exhaustive`');

@@ -11,8 +11,8 @@ export interface Secrets {
 
 /** Fields of histories and traces, which would become unreadable. */
 const RESERVED_NAMES =
-  `after before body calls changes error f from index key kind message method name node operation outcome
-  process replies reply request rows source status table text time to type url value`.split(/\s+/);
+  `actor actors after before body caller calls changes drawn error experiment f from index instance job key kind message method name node operation outcome
+  process reply request response rows source status table text time to type url value`.split(/\s+/);
 
 /** @throws TypeError or UnknownNameError for an invalid option `secrets`; the message never has a value */
 export function checkSecrets(secrets: Secrets | false = false): void {

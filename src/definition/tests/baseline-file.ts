@@ -21,12 +21,15 @@ export function readBaseline({ file: testFile, exportName }: TestOrigin): NonNul
   if (!existsSync(file)) return { file, entries: [] };
   try {
     const { format, accept } = Object(JSON.parse(readFileSync(file, 'utf8'))) as Record<string, unknown>;
-    if (format !== FORMAT || !Array.isArray(accept)) throw new Error(`expected { "format": "${FORMAT}", "accept": [ … ] }.`);
+    if (format !== FORMAT || !Array.isArray(accept))
+      throw new Error(`expected { "format": "${FORMAT}", "accept": [ … ] }.`);
     const entries = accept as readonly AcceptedDifference[];
     for (const [i, entry] of entries.entries()) checkEntry(`accept[${i}]`, entry);
     return { file, entries };
   } catch (error) {
-    throw new ModuleError(`${file}: ${(error as Error).message}\nFix the file, or delete it and run with --update-baseline.`);
+    throw new ModuleError(
+      `${file}: ${(error as Error).message}\nFix the file, or delete it and run with --update-baseline.`,
+    );
   }
 }
 

@@ -151,7 +151,9 @@ function runLines(
 ): readonly string[] {
   return [
     `${signature.cause ?? nameSetting(fastest)}, seed ${fastest.seed}:`,
-    ...[...(headline === undefined || signature.cause !== undefined ? [] : [headline]), ...witnesses].map((line) => line.replaceAll(/^(?=.)/gm, '  ')),
+    ...[...(headline === undefined || signature.cause !== undefined ? [] : [headline]), ...witnesses].map((line) =>
+      line.replaceAll(/^(?=.)/gm, '  '),
+    ),
     ...(shrunk === undefined
       ? []
       : [`shrunk to ${sizeText(shrunk.after)}, from ${sizeText(shrunk.before)} in ${caseFile}`]),

@@ -120,7 +120,11 @@ function composeCause(group: KeptGroup): Case {
   return { name: `${signature.guarantee}: ${signature.cause}`, outcome: 'failure', title: headline, text };
 }
 
-function groupsOf({ name }: GuaranteeScore, { setting }: SettingScore, groups: readonly KeptGroup[]): readonly KeptGroup[] {
+function groupsOf(
+  { name }: GuaranteeScore,
+  { setting }: SettingScore,
+  groups: readonly KeptGroup[],
+): readonly KeptGroup[] {
   return groups.filter(({ signature }) => signature.guarantee === name && isOf(setting, signature));
 }
 

@@ -52,6 +52,9 @@ function mayHaveSent(active: ActiveActor, call: Call, actors: readonly ActiveAct
 }
 
 /** Applies each clue that leaves a candidate. */
-function narrow(all: readonly ActiveActor[], clues: readonly ((active: ActiveActor) => boolean)[]): readonly ActiveActor[] {
+function narrow(
+  all: readonly ActiveActor[],
+  clues: readonly ((active: ActiveActor) => boolean)[],
+): readonly ActiveActor[] {
   return clues.reduce((rest, fits) => (rest.some(fits) ? rest.filter(fits) : rest), all);
 }

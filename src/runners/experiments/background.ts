@@ -36,7 +36,10 @@ export async function runWaitingJobs(service: ServiceUnderTest): Promise<void> {
 }
 
 /** Waits for the pollers whose first call a request may make too. Once they are held, such a call is the request's. */
-export async function awaitPollers({ traffic, waiter, profiles }: ServiceUnderTest, requests: readonly Request[]): Promise<void> {
+export async function awaitPollers(
+  { traffic, waiter, profiles }: ServiceUnderTest,
+  requests: readonly Request[],
+): Promise<void> {
   const calls = requests.flatMap((request) => profiles.of(request)?.calls ?? []);
   const isFirstRun = requests.some((request) => profiles.of(request) === undefined);
   for (const [job, poller] of traffic.pollers) {

@@ -50,7 +50,8 @@ export class CallRouter implements Listener {
   /** Notes that the latest actor has had consequences until now. */
   noteTail(): void {
     const [latest] = this.byActivity;
-    if (latest !== undefined && (latest.hasEnded || isJob(latest.actor))) latest.tailMillis = this.#now() - latest.activeMillis;
+    if (latest !== undefined && (latest.hasEnded || isJob(latest.actor)))
+      latest.tailMillis = this.#now() - latest.activeMillis;
   }
 
   admit(held: HeldCall, { owner, isGuessed }: Sender): void {

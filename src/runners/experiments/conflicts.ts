@@ -66,7 +66,9 @@ export function conflictsOf(sides: readonly [Side, Side], ordered: Tables): read
     if (!mayWait && !overlap(one.locks, other.locks)) return false;
     return derived[0][i]! || derived[1][j]! || overlap(one.locks, ordered) || overlap(other.locks, ordered);
   };
-  return ones.flatMap((one, i) => others.flatMap((other, j): Conflict[] => (conflicts(one, other, i, j) ? [[i, j]] : [])));
+  return ones.flatMap((one, i) =>
+    others.flatMap((other, j): Conflict[] => (conflicts(one, other, i, j) ? [[i, j]] : [])),
+  );
 }
 
 function accessesOf(side: Side, other: Side): readonly Access[] {
@@ -97,14 +99,19 @@ function isAffected(call: UsualCall, { asFirst, asSecond }: Side, published: rea
   if (first.rows !== second?.rows || first.checksum !== second.checksum) return true;
   // Two changes of the other actor may cancel out, and an own write may have covered one.
   const reads = readsOf(call);
-  return published.filter((tables) => overlap(tables, reads)).length > 1 || overlap(asFirst.slice(0, at).flatMap(writesOf), reads);
+  return (
+    published.filter((tables) => overlap(tables, reads)).length > 1 ||
+    overlap(asFirst.slice(0, at).flatMap(writesOf), reads)
+  );
 }
 
 /** The calls of a call's transaction, in either order of the actors. */
 function transactionOf(call: UsualCall, { asFirst, asSecond }: Side): readonly UsualCall[] {
   if (call.transaction === undefined) return [call];
   const twin = asSecond.find((one) => isSamePoint(one, call))?.transaction ?? call.transaction;
-  return [...asFirst, ...asSecond].filter(({ transaction }) => transaction === call.transaction || transaction === twin);
+  return [...asFirst, ...asSecond].filter(
+    ({ transaction }) => transaction === call.transaction || transaction === twin,
+  );
 }
 
 function publishedBy(call: UsualCall, side: Side): Tables {

@@ -3,7 +3,13 @@ import { groupByCause } from '../../checkers/atomicity/causes.ts';
 import { classify } from '../../checkers/atomicity/classify.ts';
 import { summarize } from '../../checkers/atomicity/describe.ts';
 import type { Difference } from '../../checkers/atomicity/differences.ts';
-import { type Experiment, isJob, nameExperiment, operationsOf, type SerialOrder } from '../../checkers/atomicity/experiment.ts';
+import {
+  type Experiment,
+  isJob,
+  nameExperiment,
+  operationsOf,
+  type SerialOrder,
+} from '../../checkers/atomicity/experiment.ts';
 import { type Finding, findingOf, isRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
 import { inOrder, ordersOf } from '../../checkers/atomicity/orders.ts';
@@ -67,7 +73,8 @@ export class Experimenter {
   async perform(experiment: Experiment): Promise<Examined> {
     const result = await this.#run(experiment, 'usual');
     const first = await this.#compareAndRecord(result.trial);
-    if (first === undefined || first.differences.length === 0) return { ...result, differs: Boolean(first?.accepted.length) };
+    if (first === undefined || first.differences.length === 0)
+      return { ...result, differs: Boolean(first?.accepted.length) };
     // The name of an anomaly depends on what each actor does without the other.
     if (experiment.kind === 'race')
       for (const actor of experiment.actors) await this.#runOnce(inOrder(...experiment.before, actor));
@@ -90,14 +97,16 @@ export class Experimenter {
       service.environment.calls.findsSources = false;
       await this.#compareAndRecord(trials.at(-1)!);
     };
-    for (const repairMillis of this.#repairTimes(first)) if (repeats() > 0) await repeat({ ...experiment, repairMillis });
+    for (const repairMillis of this.#repairTimes(first))
+      if (repeats() > 0) await repeat({ ...experiment, repairMillis });
     let attempts = 1;
     for (; attempts < MAX_TRIALS && repeats() > 0 && repeats() < MIN_REPEATS; attempts++) {
       service.environment.calls.findsSources = repeats() === MIN_REPEATS - 1;
       await repeat(experiment);
     }
     if (repeats() < 2) return;
-    const mayBeChance = (): boolean => attempts > MIN_REPEATS || first.differences.every(isReordering) || isRandom(first, specification);
+    const mayBeChance = (): boolean =>
+      attempts > MIN_REPEATS || first.differences.every(isReordering) || isRandom(first, specification);
     do for (const order of orders) await this.runOrder(order, 'careful');
     while (repeats() > 0 && mayBeChance() && specification.runsOf(orders.at(-1)!).length < MAX_RANDOM_RUNS);
     for (const order of orders) await this.stabilize(order);
@@ -105,7 +114,8 @@ export class Experimenter {
     if (repeats() >= MIN_REPEATS) for (const key of this.#keysOf(finding ?? first)) this.#confirmed.add(key);
     if (finding === undefined) return;
     this.findings.push(finding);
-    if (groupByCause(this.findings).some(([one]) => one === finding)) service.environment.progress(`found ${summarize(finding)}`);
+    if (groupByCause(this.findings).some(([one]) => one === finding))
+      service.environment.progress(`found ${summarize(finding)}`);
   }
 
   /** Runs serial orders until one explains a trial: first those that have never run, and then again, to learn what varies. */
@@ -140,7 +150,9 @@ export class Experimenter {
     const { repairMillis } = test.workload.atomic!;
     const tables = new Set([...trial.changes, ...differences].map(({ table }) => table.toLowerCase()));
     const isPolled = [...traffic.pollers.keys()].some((job) =>
-      profiles.of({ job, caller: 0 })?.calls.some(({ reads, runsCode }) => runsCode || reads.some((one) => tables.has(one))),
+      profiles
+        .of({ job, caller: 0 })
+        ?.calls.some(({ reads, runsCode }) => runsCode || reads.some((one) => tables.has(one))),
     );
     const hasFailedJob =
       trial.changes.some(({ isRetried }) => isRetried) ||

@@ -37,10 +37,14 @@ export async function limitsOf(
   const usesSqlServer = profiles.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
   for (const host of environment.sqliteHosts())
     if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);
-    else gaps.push(`${host} keeps its data in SQLite, which cannot be tested; configure it for postgres() or mariadb()`);
+    else
+      gaps.push(`${host} keeps its data in SQLite, which cannot be tested; configure it for postgres() or mariadb()`);
   if (isSingleThreaded)
-    gaps.push('the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()');
-  else if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one request at a time`);
+    gaps.push(
+      'the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()',
+    );
+  else if (sequential.length > 0)
+    untested.push(`${sequential.join(', ')}, which the service handled one request at a time`);
   if (skipped > 0) untested.push(`${countOf(skipped, 'long schedule')} (add --exhaustive)`);
   if (rare.length > 0) untested.push(`${countOf(rare.length, 'kind')} of rare background work`);
   return { gaps, untested };

@@ -49,7 +49,9 @@ export async function racePair(experimenter: Experimenter, pair: Pair, options: 
   const runs = [forward, backward];
   // A job that changes nothing in either order has no result that could be wrong.
   const isIdle = (side: number): boolean =>
-    [runs[side]!.trial.actors[first]!, runs[1 - side]!.trial.actors[second]!].every((one) => isJob(one) && !one.hasWritten);
+    [runs[side]!.trial.actors[first]!, runs[1 - side]!.trial.actors[second]!].every(
+      (one) => isJob(one) && !one.hasWritten,
+    );
   if (!options.isExhaustive && (isIdle(0) || isIdle(1))) return { skipped: 0 };
   const sideOf = (side: number): Side => ({
     asFirst: withoutUsage(runs[side]!.profiles[first]!.calls, options),
@@ -146,9 +148,14 @@ class PairRaces {
     const { length: start } = this.#pair.before;
     for (const side of [0, 1]) {
       const calls = withoutUsage(result.profiles[start + side]!.calls, this.#options);
-      this.#reduction.learn(side, calls.filter(({ occurrence }) => occurrence < MAX_OCCURRENCES));
+      this.#reduction.learn(
+        side,
+        calls.filter(({ occurrence }) => occurrence < MAX_OCCURRENCES),
+      );
     }
-    const calls = result.trial.calls!.filter((call) => call.actor === start + other && (usesData(call) || call.kind === 'commit'));
+    const calls = result.trial.calls!.filter(
+      (call) => call.actor === start + other && (usesData(call) || call.kind === 'commit'),
+    );
     const at = calls.findIndex(({ fate }) => fate === 'blocked');
     const hasErrors = result.trial.calls!.some(({ reply }) => reply?.isError);
     const isLock = at >= 0 && calls[at]!.name === this.#reduction.calls[other]![at]?.name && !hasErrors;
@@ -160,7 +167,10 @@ class PairRaces {
     for (const first of [0, 1]) {
       const own = holds.filter((cut) => cut.first === first && this.#callAt(cut).occurrence < MAX_OCCURRENCES);
       for (const cut of own.slice(0, Math.max(1, own.length - 1))) {
-        await this.#perform([{ actor: first, until: pointOf(this.#callAt(cut)), holdsReply: true }, { actor: 1 - first }]);
+        await this.#perform([
+          { actor: first, until: pointOf(this.#callAt(cut)), holdsReply: true },
+          { actor: 1 - first },
+        ]);
         if (this.#result.isSequential) break;
       }
     }
@@ -170,7 +180,9 @@ class PairRaces {
   async #overlapStatements(): Promise<void> {
     const { isExhaustive } = this.#options;
     const isWhole = (call: UsualCall): boolean =>
-      (call.kind === 'write' || call.runsCode) && call.transaction === undefined && (isExhaustive || call.occurrence === 0);
+      (call.kind === 'write' || call.runsCode) &&
+      call.transaction === undefined &&
+      (isExhaustive || call.occurrence === 0);
     const hasSteps = (call: UsualCall): boolean => call.isCompound === true || call.runsCode;
     for (const [i, one] of this.#reduction.sides[0].asFirst.entries())
       for (const [j, other] of this.#reduction.sides[1].asFirst.entries()) {
@@ -195,10 +207,14 @@ class PairRaces {
 
   async #holdBoth(holds: readonly Cut[]): Promise<void> {
     const { isExhaustive } = this.#options;
-    const all = holds.flatMap((cut) => this.#reduction.calls[1 - cut.first]!.map((_, otherAt) => ({ ...cut, otherAt })));
+    const all = holds.flatMap((cut) =>
+      this.#reduction.calls[1 - cut.first]!.map((_, otherAt) => ({ ...cut, otherAt })),
+    );
     const distinct = this.#reduction.distinctAmong(all);
     const stride = Math.ceil(distinct.length / MAX_DOUBLE_HOLDS);
-    const chosen = isExhaustive ? all.filter(({ at, otherAt }) => at > 0 && otherAt > 0) : distinct.filter((_, i) => i % stride === 0);
+    const chosen = isExhaustive
+      ? all.filter(({ at, otherAt }) => at > 0 && otherAt > 0)
+      : distinct.filter((_, i) => i % stride === 0);
     if (!isExhaustive) this.#result.skipped += distinct.length - chosen.length;
     for (const cut of chosen) await this.#race(cut);
   }

@@ -19,16 +19,25 @@ export function requestOf(operation: string, caller: number): Request {
  * The names of the statements with which every operation only records the current time, as of the last use of a token. They
  * would make all operations conflict, so they are raced only when an operation meets itself.
  */
-export function usageWritesOf({ service, specification }: Experimenter, operations: readonly string[]): ReadonlySet<string> {
+export function usageWritesOf(
+  { service, specification }: Experimenter,
+  operations: readonly string[],
+): ReadonlySet<string> {
   const [names = [], ...others] = operations.map((operation) => {
     const request = requestOf(operation, 0);
     const { rows } = specification.outcomeOf(specification.runsOf(inOrder(request)).at(-1)!);
     const isSetToNow = (tables: readonly string[], column: string): boolean => {
-      const cells = rows.flatMap((row) => (tables.includes(row.change.table.toLowerCase()) && row.cells?.get(column)) || []);
+      const cells = rows.flatMap(
+        (row) => (tables.includes(row.change.table.toLowerCase()) && row.cells?.get(column)) || [],
+      );
       return cells.length > 0 && cells.every((cell) => isTime(cell) && isNow(cell.measures[0]!));
     };
     const isUsage = ({ assigns, writes, transaction, runsCode, isCompound, inserts }: UsualCall): boolean =>
-      transaction === undefined && !runsCode && !isCompound && !inserts && (assigns?.every((one) => isSetToNow(writes, one)) ?? false);
+      transaction === undefined &&
+      !runsCode &&
+      !isCompound &&
+      !inserts &&
+      (assigns?.every((one) => isSetToNow(writes, one)) ?? false);
     return service.profiles.of(request)!.calls.flatMap((call) => (isUsage(call) ? [call.name] : []));
   });
   if (operations.length < MIN_OPERATIONS_FOR_USAGE) return new Set();
@@ -57,8 +66,13 @@ export class Pairs {
     };
     const sizeOf = (requests: readonly Request[]): number => requests.flatMap((one) => this.#callsOf(one)).length;
     return this.#operations
-      .flatMap((first, i) => this.#operations.slice(i).map((second) => [requestOf(first, 0), requestOf(second, 1)] as const))
-      .filter(([one, other]) => one.operation === other.operation || isReader(one) || isReader(other) || this.#meet(one, other))
+      .flatMap((first, i) =>
+        this.#operations.slice(i).map((second) => [requestOf(first, 0), requestOf(second, 1)] as const),
+      )
+      .filter(
+        ([one, other]) =>
+          one.operation === other.operation || isReader(one) || isReader(other) || this.#meet(one, other),
+      )
       .sort((a, b) => riskOf(b) - riskOf(a) || sizeOf(a) - sizeOf(b))
       .flatMap(([one, other]) => {
         const instances = profiles.of(one)!.picksHost && profiles.of(other)!.picksHost ? [1, 0] : [1];
@@ -81,7 +95,8 @@ export class Pairs {
         for (const other of [...siblings, ...requests]) pairs.push({ before: [cause], actors: [job, other] });
         for (const request of requests.slice(i))
           for (const other of work.get(request.operation)!)
-            if (!job.isPoller || !other.isPoller) pairs.push({ before: [cause, request], actors: [job, { ...other, caller: 1 }] });
+            if (!job.isPoller || !other.isPoller)
+              pairs.push({ before: [cause, request], actors: [job, { ...other, caller: 1 }] });
       }
     }
     return pairs.filter(({ actors }) => this.#meet(...actors));

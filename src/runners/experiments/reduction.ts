@@ -47,7 +47,8 @@ export class Reduction {
 
   /** Notes a schedule that has run. @param blockedAt the call at which the other actor has waited for a lock */
   add(cut: Cut, blockedAt: number | undefined): void {
-    if (blockedAt !== undefined && this.#transactionAt(cut) !== undefined) this.#blocking.push({ ...cut, otherAt: blockedAt + 1 });
+    if (blockedAt !== undefined && this.#transactionAt(cut) !== undefined)
+      this.#blocking.push({ ...cut, otherAt: blockedAt + 1 });
     this.#performed.push(this.#asBlocked(cut));
     this.#covered.add(this.#traceOf(this.#asBlocked(cut)));
   }

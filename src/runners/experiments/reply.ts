@@ -36,6 +36,8 @@ function toData(result: unknown): unknown {
   try {
     return JSON.parse(JSON.stringify(result, convert) ?? 'null');
   } catch {
-    throw new TypeError(`its result cannot be compared; return the body of the reply, not ${inspect(result, { depth: -1 })}`);
+    throw new TypeError(
+      `its result cannot be compared; return the body of the reply, not ${inspect(result, { depth: -1 })}`,
+    );
   }
 }

@@ -1,4 +1,10 @@
-import { type Experiment, type Interruption, nameExperiment, operationsOf, type Race } from '../../checkers/atomicity/experiment.ts';
+import {
+  type Experiment,
+  type Interruption,
+  nameExperiment,
+  operationsOf,
+  type Race,
+} from '../../checkers/atomicity/experiment.ts';
 import { inOrder } from '../../checkers/atomicity/orders.ts';
 import { EXPERIMENTER, FIRST_TRIAL, LAST_TRIAL, type Scope } from '../../checkers/atomicity/trial.ts';
 import type { Plan } from '../../definition/plan.ts';
@@ -72,7 +78,8 @@ async function observeAll(experimenter: Experimenter, operations: readonly strin
     const isFirst = service.profiles.of(request) === undefined;
     await observe(experimenter, request);
     const { jobs, hasDequeued } = service.profiles.of(request)!;
-    if ((isFirst && hasDequeued) || jobs.some((job) => !service.traffic.jobs.has(job))) await findJobs(service, request);
+    if ((isFirst && hasDequeued) || jobs.some((job) => !service.traffic.jobs.has(job)))
+      await findJobs(service, request);
   };
   for (const request of requests) await learn(request);
   const usable = new Set(operations);
@@ -129,13 +136,20 @@ function interruptionsOf(
     const request = requestOf(operation, 0);
     const { calls } = profiles.of(request)!;
     const writes = calls.filter(({ kind }) => kind === 'write');
-    const commits = calls.filter((call) => call.kind === 'commit' && writes.some((one) => one.transaction === call.transaction));
+    const commits = calls.filter(
+      (call) => call.kind === 'commit' && writes.some((one) => one.transaction === call.transaction),
+    );
     return [...writes, ...commits]
       .filter(({ occurrence }) => isExhaustive || occurrence < MAX_OCCURRENCES)
       .flatMap((call) => {
         const isDurable = (call.kind === 'commit' || call.transaction === undefined) && !usageWrites.has(call.name);
         const losses = isDurable ? (['call', 'reply'] as const) : (['call'] as const);
-        return losses.map((loses): Interruption => ({ kind: 'interruption', actors: [request], at: pointOf(call), loses }));
+        return losses.map((loses): Interruption => ({
+          kind: 'interruption',
+          actors: [request],
+          at: pointOf(call),
+          loses,
+        }));
       });
   });
 }

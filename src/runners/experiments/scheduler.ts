@@ -36,7 +36,8 @@ export class Scheduler {
   /** Starts an actor, and waits until it stops. A job that does not appear ends at once. */
   async run(actor: Actor, stop?: ActiveActor['stop']): Promise<ActiveActor> {
     const ready = isJob(actor) ? await this.#awaitJob(actor) : undefined;
-    const isStale = ready !== undefined && this.router.actors.some(({ activeMillis }) => ready.sinceMillis < activeMillis);
+    const isStale =
+      ready !== undefined && this.router.actors.some(({ activeMillis }) => ready.sinceMillis < activeMillis);
     const active = isJob(actor) ? this.#startJob(actor, ready, stop) : this.startRequest(actor, stop);
     await this.awaitStop(active);
     // A poll that has waited since before the last request asks for the work that was due back then.
@@ -82,7 +83,9 @@ export class Scheduler {
     for (const active of actors) active.stop = undefined;
     for (;;) {
       const running = actors.filter(({ isRunning }) => isRunning);
-      const held = actors.filter(({ release }) => release !== undefined).sort((a, b) => a.activeMillis - b.activeMillis);
+      const held = actors
+        .filter(({ release }) => release !== undefined)
+        .sort((a, b) => a.activeMillis - b.activeMillis);
       const next = held[0] ?? running[0];
       if (next === undefined) return;
       if (held.length === 0 && running.length > 1) await this.#awaitAny(running);
@@ -131,9 +134,12 @@ export class Scheduler {
         ? traffic.ready.findLast((one) => one.job === job && one.sinceMillis >= afterMillis)
         : traffic.ready.find((one) => one.job === job && one.caller === caller);
     const causes = this.router.actors.filter(({ actor }) => actor.caller === caller);
-    const millis = isPoller ? repairMillis + IDLE_MILLIS : Math.max(0, ...causes.map((one) => this.#jobWaitMillis(one)));
+    const millis = isPoller
+      ? repairMillis + IDLE_MILLIS
+      : Math.max(0, ...causes.map((one) => this.#jobWaitMillis(one)));
     // Its period is too long to race it, or it was the last work of `setup`.
-    if (!(await waiter.until(() => find() !== undefined, millis)) && isPoller && !this.#isRunning(job)) traffic.rare.add(job);
+    if (!(await waiter.until(() => find() !== undefined, millis)) && isPoller && !this.#isRunning(job))
+      traffic.rare.add(job);
     return find();
   }
 
@@ -168,7 +174,8 @@ export class Scheduler {
   async #isBlocked(active: ActiveActor, isStalled: boolean): Promise<boolean> {
     const open = active.openCall;
     const silentMillis = this.#now() - active.activeMillis;
-    const isLocked = open !== undefined && silentMillis >= STEP_MILLIS && (await this.#service.hasLockWait(open.call.to));
+    const isLocked =
+      open !== undefined && silentMillis >= STEP_MILLIS && (await this.#service.hasLockWait(open.call.to));
     if (!active.isRunning || !(isLocked || isStalled)) return false;
     if (open === undefined) this.wasQueued ||= silentMillis >= STALL_MILLIS / 2;
     else if (open.hasEnded) return false;
@@ -181,7 +188,8 @@ export class Scheduler {
     const sinceMillis = this.#now();
     while (!(await this.#service.waiter.until(() => running.some(({ isRunning }) => !isRunning), STEP_MILLIS))) {
       this.#endFinishedJobs();
-      if (this.#now() - sinceMillis >= IDLE_MILLIS || running.some(({ needsJobs }) => needsJobs)) this.#startReadyJobs();
+      if (this.#now() - sinceMillis >= IDLE_MILLIS || running.some(({ needsJobs }) => needsJobs))
+        this.#startReadyJobs();
     }
     if (running.every(({ hasEnded }) => hasEnded)) await this.#awaitTail(running[0]!);
   }
@@ -193,10 +201,15 @@ export class Scheduler {
   #unstall(active: ActiveActor): boolean {
     const { traffic } = this.#service;
     const isWaiting = active.openCall !== undefined;
-    if (traffic.ready.length === 0 || (isWaiting ? this.#now() - active.activeMillis < IDLE_MILLIS : isJob(active.actor)))
+    if (
+      traffic.ready.length === 0 ||
+      (isWaiting ? this.#now() - active.activeMillis < IDLE_MILLIS : isJob(active.actor))
+    )
       return false;
     const mayBeOwn = ({ sinceMillis, held: { call } }: ReadyJob): boolean =>
-      sinceMillis >= active.activeMillis && !active.avoided.has(call.from) && active.countCalls(call.name) < MAX_RECLAIMED;
+      sinceMillis >= active.activeMillis &&
+      !active.avoided.has(call.from) &&
+      active.countCalls(call.name) < MAX_RECLAIMED;
     const own = isWaiting ? undefined : traffic.ready.find(mayBeOwn);
     if (own === undefined) active.needsJobs = true;
     else {

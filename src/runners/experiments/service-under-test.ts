@@ -158,9 +158,10 @@ export class ServiceUnderTest {
       describeResult(await this.#atomic.operations[operation]!(this.#contextOf(request, avoided)), exchanges);
     this.environment.record(process, 'invoke', operation, null);
     if (this.#running++ === 0) EXCHANGES.subscribe(this.#listen);
-    const ending = await within(this.test.timeoutMillis, call().catch(describeFailure)).catch(
-      (): Ending => ({ outcome: 'timeout', body: 'timeout' }),
-    );
+    const ending = await within(this.test.timeoutMillis, call().catch(describeFailure)).catch((): Ending => ({
+      outcome: 'timeout',
+      body: 'timeout',
+    }));
     if (--this.#running === 0) EXCHANGES.unsubscribe(this.#listen);
     const type = ending.outcome === 'ok' ? 'ok' : ending.outcome === 'refused' ? 'fail' : 'info';
     const fields = type === 'ok' ? {} : { error: clipped(String(ending.body), MAX_ERROR_LENGTH) };

@@ -90,8 +90,10 @@ export class Traffic {
     this.#isFree = true;
     for (const { held } of this.ready.splice(0)) this.send(held, 'forward');
     await this.#waiter.sleep(millis);
-    const isQuiet = (): boolean => this.#unanswered.size === 0 && this.#environment.nowMillis() - this.#callMillis >= quietMillis;
-    for (let waited = 0; waited < TICK_MILLIS && !isQuiet(); waited += quietMillis) await this.#waiter.sleep(quietMillis);
+    const isQuiet = (): boolean =>
+      this.#unanswered.size === 0 && this.#environment.nowMillis() - this.#callMillis >= quietMillis;
+    for (let waited = 0; waited < TICK_MILLIS && !isQuiet(); waited += quietMillis)
+      await this.#waiter.sleep(quietMillis);
     this.#isFree = false;
     await this.drain();
   }

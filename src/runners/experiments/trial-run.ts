@@ -90,7 +90,10 @@ export async function beginTrial(service: ServiceUnderTest, actors: readonly Act
 }
 
 /** Returns the changes of a trial, and undoes them. */
-export async function endTrial(service: ServiceUnderTest, scheduler: Scheduler): Promise<Pick<Trial, 'changes' | 'drawn'>> {
+export async function endTrial(
+  service: ServiceUnderTest,
+  scheduler: Scheduler,
+): Promise<Pick<Trial, 'changes' | 'drawn'>> {
   await service.traffic.drain();
   service.traffic.listener = undefined;
   const { changes, drawn } = await service.restore();
@@ -118,7 +121,11 @@ async function perform(service: ServiceUnderTest, scheduler: Scheduler, experime
   return performed;
 }
 
-async function runInOrder(service: ServiceUnderTest, scheduler: Scheduler, actors: readonly Actor[]): Promise<readonly ActiveActor[]> {
+async function runInOrder(
+  service: ServiceUnderTest,
+  scheduler: Scheduler,
+  actors: readonly Actor[],
+): Promise<readonly ActiveActor[]> {
   const all: ActiveActor[] = [];
   for (const actor of actors) {
     all.push(await scheduler.run(actor));
@@ -128,7 +135,11 @@ async function runInOrder(service: ServiceUnderTest, scheduler: Scheduler, actor
   return all;
 }
 
-async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, actors, steps, isStaggered }: Race): Promise<Performed> {
+async function race(
+  service: ServiceUnderTest,
+  scheduler: Scheduler,
+  { before, actors, steps, isStaggered }: Race,
+): Promise<Performed> {
   const earlier = [...(await runInOrder(service, scheduler, isStaggered ? before.slice(0, 1) : before))];
   const pair = steps.length > 0 ? [] : actors.filter(isRequest).map((request) => scheduler.startRequest(request));
   let isDisturbed = pair.length === 2;
@@ -136,7 +147,8 @@ async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, a
     const stop = until && { at: until, fate: holdsReply ? ('reply-held' as const) : ('held' as const) };
     const started = pair[actor];
     if (started === undefined) {
-      if (pair.length > 0) for (const request of before.slice(earlier.length)) earlier.push(await scheduler.run(request));
+      if (pair.length > 0)
+        for (const request of before.slice(earlier.length)) earlier.push(await scheduler.run(request));
       const overlaps = pair[1 - actor]?.hasEnded === false;
       pair[actor] = await scheduler.run(actors[actor]!, stop);
       isDisturbed = overlaps && (isRequest(actors[actor]!) || pair[actor].calls.length > 0);
@@ -150,7 +162,11 @@ async function race(service: ServiceUnderTest, scheduler: Scheduler, { before, a
   if (steps.at(-1)?.until !== undefined) await releaseTogether(service, pair);
   await scheduler.finish();
   for (const [i, actor] of actors.entries()) pair[i] ??= (await runInOrder(service, scheduler, [actor]))[0]!;
-  return { listed: [...earlier, ...pair], isDisturbed: isDisturbed && !detached, detached: detached?.actor as Request | undefined };
+  return {
+    listed: [...earlier, ...pair],
+    isDisturbed: isDisturbed && !detached,
+    detached: detached?.actor as Request | undefined,
+  };
 }
 
 /** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
@@ -167,7 +183,11 @@ async function releaseTogether(service: ServiceUnderTest, pair: readonly ActiveA
   await stall.end();
 }
 
-async function interrupt(service: ServiceUnderTest, scheduler: Scheduler, { actors, at, loses }: Interruption): Promise<Performed> {
+async function interrupt(
+  service: ServiceUnderTest,
+  scheduler: Scheduler,
+  { actors, at, loses }: Interruption,
+): Promise<Performed> {
   const fate = loses === 'call' ? 'lost' : 'reply-lost';
   const attempts: ActiveActor[] = [];
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {

@@ -75,7 +75,7 @@ export class RunThread {
     for (let wait = waits.next(); ; wait = waits.next()) {
       if (wait.done) return wait.value;
       // A thread without any progress is left to the watchdog.
-      for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS; ) {
+      for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS;) {
         const progress = read(PROGRESS);
         await sleep(POLL_MILLIS);
         idleMillis = read(PROGRESS) === progress && read(SUPERVISED) === 0 ? idleMillis + POLL_MILLIS : 0;

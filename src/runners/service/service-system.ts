@@ -48,7 +48,11 @@ export function serviceSystem(test: ServiceTest): System {
     },
   } as const;
   if (isAtomic(test))
-    return atomicSystem(test, { ...runner, run: (plan, options) => options.signal ? thread().simulateUntil(options.signal, plan, options) : thread().simulate(plan, options) });
+    return atomicSystem(test, {
+      ...runner,
+      run: (plan, options) =>
+        options.signal ? thread().simulateUntil(options.signal, plan, options) : thread().simulate(plan, options),
+    });
   return defineSystem({
     ...basics,
     workload: {

@@ -96,7 +96,8 @@ function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void
     throw new UsageError(`${flagOf(atomic)} applies to atomicity tests, not to ${name}.`);
   const only = source?.options['only'];
   if (only !== undefined)
-    for (const operation of String(only).split(',')) parseName('operation', operation, Object.keys(system.claim.operations));
+    for (const operation of String(only).split(','))
+      parseName('operation', operation, Object.keys(system.claim.operations));
   const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)
     throw new UsageError(`${flagOf(unread)} applies only to the tests of defineTest and --bin, not to ${name}.`);

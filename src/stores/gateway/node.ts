@@ -60,6 +60,7 @@ export function runningStore(
     ...parts,
     count: 1,
     isStore: true,
+    configuration: { url: server.url },
     live: { ...hooks, server, storePort: STORES[store].port, processes: () => [], ready: () => true },
     prepare: ({ role }) =>
       Promise.reject(

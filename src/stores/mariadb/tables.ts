@@ -50,7 +50,10 @@ export async function saveTables(host: string): Promise<Snapshot> {
         : `lock tables ${paths.map((path) => `${path} read`).join()}`;
       await unlessRefused(query(stall), ERROR.lockWaitTimeout);
       const resume = hasTriggers ? `do release_lock('${own}')` : 'unlock tables';
-      return { step: () => unlessRefused(query(`${resume}; ${stall}`), ERROR.lockWaitTimeout), end: () => query(resume) };
+      return {
+        step: () => unlessRefused(query(`${resume}; ${stall}`), ERROR.lockWaitTimeout),
+        end: () => query(resume),
+      };
     },
     hasLockWait: () => hasLockWait(session),
     newTables: async () =>

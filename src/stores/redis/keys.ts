@@ -156,7 +156,8 @@ function compareEntries(
   const place = { ...(database > 0 && { '(database)': database }), '(key)': decode(name) };
   const expiryOf = ({ ttlMillis }: Entry): string | null => {
     if (ttlMillis < 0) return null;
-    const isAsSaved = old !== undefined && old.ttlMillis >= 0 && Math.abs(ttlMillis - old.ttlMillis) < TTL_TOLERANCE_MILLIS;
+    const isAsSaved =
+      old !== undefined && old.ttlMillis >= 0 && Math.abs(ttlMillis - old.ttlMillis) < TTL_TOLERANCE_MILLIS;
     return isAsSaved ? 'as saved' : new Date(Date.now() + ttlMillis).toISOString();
   };
   const rowsOf = (entry: Entry | undefined): readonly Row[] =>

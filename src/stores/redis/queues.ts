@@ -13,7 +13,8 @@ const BULLMQ_META_FIELD = 'opts.maxLenEvents';
 /** See `Call.queue`. Adding a job is an ordinary write. */
 export function queueRoleOf(command: string, keys: readonly string[]): Call['queue'] {
   const has = (name: string): boolean => keys.some((key) => key.endsWith(`:${name}`));
-  if (command.startsWith('eval') && has('stalled')) return has('active') && !has('stalled-check') ? 'dequeue' : 'bookkeeping';
+  if (command.startsWith('eval') && has('stalled'))
+    return has('active') && !has('stalled-check') ? 'dequeue' : 'bookkeeping';
   if (keys.length === 0) return undefined;
   if (keys.every((key) => CELERY_RESULT.test(key))) return command === 'get' ? 'bookkeeping' : 'dequeue';
   if (keys.every((key) => CELERY_ACKS.test(key))) return command === 'hdel' ? 'dequeue' : 'bookkeeping';
@@ -26,8 +27,12 @@ export function isQueueSetup(key: string, content: readonly unknown[]): boolean 
 }
 
 /** The prefixes of the keys of all BullMQ queues. */
-export function bullmqQueuesIn(entries: ReadonlyMap<string, { readonly content: readonly unknown[] }>): readonly string[] {
-  return [...entries].flatMap(([key, { content }]) => (isBullmqMeta(key, content) ? [key.slice(0, -BULLMQ_META.length)] : []));
+export function bullmqQueuesIn(
+  entries: ReadonlyMap<string, { readonly content: readonly unknown[] }>,
+): readonly string[] {
+  return [...entries].flatMap(([key, { content }]) =>
+    isBullmqMeta(key, content) ? [key.slice(0, -BULLMQ_META.length)] : [],
+  );
 }
 
 function isBullmqMeta(key: string, content: readonly unknown[]): boolean {
@@ -38,7 +43,11 @@ function isBullmqMeta(key: string, content: readonly unknown[]): boolean {
  * Reduces the changes of a queue's key to the jobs that have failed or have yet to run, as rows of the table `jobs:QUEUE`.
  * The changes of any other key stay as they are.
  */
-export function withoutBookkeeping(key: string, changes: readonly RowChange[], queues: readonly string[]): readonly RowChange[] {
+export function withoutBookkeeping(
+  key: string,
+  changes: readonly RowChange[],
+  queues: readonly string[],
+): readonly RowChange[] {
   if (CELERY_ACKS.test(key) || CELERY_SETUP.test(key)) return [];
   const queue = queues.find((prefix) => key.startsWith(`${prefix}:`));
   if (queue === undefined && !CELERY_RESULT.test(key)) return changes;
@@ -61,5 +70,8 @@ function celeryJobOf({ value }: Row): Row | null {
   // Other serializers than JSON have these words too.
   const status = /status\W+(FAILURE|RETRY)/.exec(String(value))?.[1];
   if (status === undefined) return null;
-  return { state: status === 'RETRY' ? 'retrying' : 'failed', error: /exc_type\W+(\w+)/.exec(String(value))?.[1] ?? null };
+  return {
+    state: status === 'RETRY' ? 'retrying' : 'failed',
+    error: /exc_type\W+(\w+)/.exec(String(value))?.[1] ?? null,
+  };
 }

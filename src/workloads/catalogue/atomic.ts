@@ -61,7 +61,13 @@ export function atomic<Name extends string, Setup = Untyped>(
     name: 'atomic',
     operations: Object.fromEntries(names.map((name) => [name, { access: 'write' }])),
     guarantees: [atomicity({ accept })],
-    atomic: { operations, accept, ...(reset && { reset }), ...(repairMillis && { repairMillis }), ...(compare !== undefined && { whyOutdated: 'every table is compared now; remove "compare"' }) },
+    atomic: {
+      operations,
+      accept,
+      ...(reset && { reset }),
+      ...(repairMillis && { repairMillis }),
+      ...(compare !== undefined && { whyOutdated: 'every table is compared now; remove "compare"' }),
+    },
     generator() {
       throw invalid('it can only be the workload of a defineTest() with node() or command()');
     },

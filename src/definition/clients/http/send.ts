@@ -43,7 +43,11 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     // The hosts of a test have no domain. Any other name is an outside service, which gets no cookies.
     const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
     const isText = typeof body === 'string' || body instanceof URLSearchParams;
-    const exchange: Exchange = { method, url: url.href, ...(body !== null && { body: isText ? String(body) : '(binary)' }) };
+    const exchange: Exchange = {
+      method,
+      url: url.href,
+      ...(body !== null && { body: isText ? String(body) : '(binary)' }),
+    };
     EXCHANGES.publish(exchange);
     const response = await fetch(url, {
       method,

@@ -12,9 +12,7 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
   const actors = shownActors(trial);
   const steps = stepsOf(finding);
   const transactionsOf = (actor: number, part: readonly Step[]): readonly number[] =>
-    part.flatMap((step) =>
-      step.actor === actor ? step.calls.flatMap(({ transaction }) => transaction ?? []) : [],
-    );
+    part.flatMap((step) => (step.actor === actor ? step.calls.flatMap(({ transaction }) => transaction ?? []) : []));
   const isInTransaction = (actor: number, at: number): boolean => {
     const later = new Set(transactionsOf(actor, steps.slice(at)));
     return transactionsOf(actor, steps.slice(0, at + 1)).some((transaction) => later.has(transaction));
@@ -24,8 +22,11 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
     calls.some(({ transaction }) => transaction !== undefined)
       ? 'A bar marks a transaction.'
       : calls.some(({ isBatched }) => isBatched)
- ? 'Statements that are sent together are one transaction.' : 'None is in a transaction.',
-    ...(experiment.kind === 'race' && experiment.steps.at(-1)?.until ? ['The held calls were released together, and overlapped in their store.'] : []),
+        ? 'Statements that are sent together are one transaction.'
+        : 'None is in a transaction.',
+    ...(experiment.kind === 'race' && experiment.steps.at(-1)?.until
+      ? ['The held calls were released together, and overlapped in their store.']
+      : []),
     ...(diagnosis.calls.length > 0 ? ['Those in a frame prove the anomaly.'] : []),
   ];
   return (
@@ -34,7 +35,7 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
         <tr>
           {actors.map((actor) => (
             <th key={actor} scope="col">
-<b>{titleOf(trial, actor)}</b>
+              <b>{titleOf(trial, actor)}</b>
               {calls
                 .filter((call) => call.actor === actor)
                 .slice(0, 1)

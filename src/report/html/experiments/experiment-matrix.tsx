@@ -24,7 +24,10 @@ export function ExperimentMatrix({ analysis: { scope, compared, causes } }: { re
     );
   };
   return (
-    <ScrollTable caption="The number of trials, including those with jobs. Schedules that cannot change the outcome are skipped." class="heat matrix">
+    <ScrollTable
+      caption="The number of trials, including those with jobs. Schedules that cannot change the outcome are skipped."
+      class="heat matrix"
+    >
       <thead>
         <tr>
           {['operation', 'interrupted', ...names].map((name, i) => (

@@ -3,7 +3,12 @@ import type { VNode } from 'preact';
 import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
 import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
 import { entriesFor } from '../../../checkers/atomicity/baseline.ts';
-import { adviceOn, anomaliesOf, headlineOf as headlineOfFinding, otherExperiments } from '../../../checkers/atomicity/describe.ts';
+import {
+  adviceOn,
+  anomaliesOf,
+  headlineOf as headlineOfFinding,
+  otherExperiments,
+} from '../../../checkers/atomicity/describe.ts';
 import { asSentence, countOf, words } from '../../../history/text/plain-text.ts';
 import { causeFile } from '../../../search/cases/cause-file.ts';
 import { caseCommand } from '../../command-line.ts';
@@ -96,7 +101,10 @@ function Cause({
         {others.length > 0 && `, and also in ${others.join(', ')}`}. {adviceOn(finding).join(' ')}
       </p>
       <Snippet title="As Markdown, for a bug report" text={findingAsMarkdown(finding, analysis.specification)} />
-      <Snippet title='If it is harmless: entries for "accept" (or run with --update-baseline)' text={entries.join('\n')} />
+      <Snippet
+        title='If it is harmless: entries for "accept" (or run with --update-baseline)'
+        text={entries.join('\n')}
+      />
       <p class="reproduce">
         <span>Reproduce:</span>{' '}
         <code>

@@ -32,16 +32,22 @@ interface Content {
 /** The rows and replies in which a trial differs, beside the same ones before it and after each serial order. */
 export function RowsTable({ finding, specification }: Props): VNode {
   const { trial } = finding;
-  const serial = ordersOf(trial).flatMap((order) => (order.actors.length > 0 ? specification.runsOf(order).slice(-1) : []));
+  const serial = ordersOf(trial).flatMap((order) =>
+    order.actors.length > 0 ? specification.runsOf(order).slice(-1) : [],
+  );
   const outcomes = [trial, ...serial].map((one) => specification.outcomeOf(one));
   const lineOf = (difference: Difference): string => rowOf(difference).identity ?? difference.table;
   const lines = new Map([...groupBy(finding.differences, lineOf)].map(([line, [first]]) => [line, rowOf(first!)]));
   // Each serial order needs a line that rules it out.
   for (const { differences } of serial.map((one) => specification.compareWith(trial, one)))
-    if (differences[0] && !differences.some((one) => lines.has(lineOf(one)))) lines.set(lineOf(differences[0]), rowOf(differences[0]));
+    if (differences[0] && !differences.some((one) => lines.has(lineOf(one))))
+      lines.set(lineOf(differences[0]), rowOf(differences[0]));
   const omitted = lines.size > MAX_LINES ? ` The history has ${lines.size - MAX_LINES} more.` : '';
   return (
-    <ScrollTable caption={`The rows and replies that differ. Generated values have placeholders.${omitted}`} class="states">
+    <ScrollTable
+      caption={`The rows and replies that differ. Generated values have placeholders.${omitted}`}
+      class="states"
+    >
       <thead>
         <tr>
           <th scope="col">row</th>
@@ -82,7 +88,10 @@ function contentOf({ rows, replies }: Outcome, example: MaskedRow): Content {
   const { identity, change } = example;
   if (isReplyTable(change.table)) {
     const [reply, row] = [...replies].findLast(([, one]) => one.identity === identity) ?? [];
-    return { summary: reply === undefined ? 'not sent' : nameOutcome(reply), rows: reply?.outcome === 'ok' ? [row!] : [] };
+    return {
+      summary: reply === undefined ? 'not sent' : nameOutcome(reply),
+      rows: reply?.outcome === 'ok' ? [row!] : [],
+    };
   }
   const own = rows.filter((row) => row.change.table === change.table && row.identity === identity);
   if (identity === undefined) return { summary: countOf(own.length, 'new row'), rows: own };
@@ -104,7 +113,8 @@ function Line({ trial, example, outcomes }: LineProps): VNode {
   const contents = outcomes.map((outcome) => contentOf(outcome, example));
   const actual = contents[0]!;
   const all = [old, ...contents].flatMap(({ rows }) => rows);
-  const valuesOf = (rows: readonly MaskedRow[], column: string): readonly string[] => rows.map((row) => valueOf(row, column)).sort();
+  const valuesOf = (rows: readonly MaskedRow[], column: string): readonly string[] =>
+    rows.map((row) => valueOf(row, column)).sort();
   const hasSummary = contents.some(({ summary }) => summary !== old.summary);
   const hasContext = hasSummary && !isReplyTable(table);
   const columns = [...new Set(all.flatMap((row) => row.columns))]

@@ -1,12 +1,24 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import type { RowChange } from '../../../../src/checkers/atomicity/trial.ts';
-import { checkTrials, inserted, nextId as id, nowMillis, race, serialRuns, times, updated } from '../../../helpers/made-up-trials.ts';
+import {
+  checkTrials,
+  inserted,
+  nextId as id,
+  nowMillis,
+  race,
+  serialRuns,
+  times,
+  updated,
+} from '../../../helpers/made-up-trials.ts';
 
 let counter = 0;
 const bytes = () => createHash('sha256').update(String(++counter)).digest();
 const token = () => bytes().toString('base64');
-const uuid = () => bytes().toString('hex', 0, 16).replace(/(.{8})(....)(....)(....)/, '$1-$2-$3-$4-');
+const uuid = () =>
+  bytes()
+    .toString('hex', 0, 16)
+    .replace(/(.{8})(....)(....)(....)/, '$1-$2-$3-$4-');
 const time = (laterMillis = 0) => new Date(nowMillis() + laterMillis).toISOString();
 
 type Changes = (callers: readonly number[]) => readonly RowChange[];

@@ -192,12 +192,17 @@ test.for([
   [[2, 1], 0, 'holds'],
   [[2, 2], 1, 'violated'],
   [[1, 2], 0, 'violated'],
-] as const)('replies and rows must fit the same order: the tickets %j, and %i as the last caller: %s', ([tickets, last, verdict]) => {
-  const row = (caller: number) => [updated('desk', { last: `caller ${caller}` })];
-  const runs = serialRuns('a0 a1', (callers) => row(callers.at(-1)!)).map((run) => withReplies(run, { body: 1 }, { body: 2 }));
-  const raced = times(3, () => withReplies(race('a0 a1', row(last)), ...tickets.map((body) => ({ body }))));
-  expect(checkTrials([...runs, ...raced]).verdict).toBe(verdict);
-});
+] as const)(
+  'replies and rows must fit the same order: the tickets %j, and %i as the last caller: %s',
+  ([tickets, last, verdict]) => {
+    const row = (caller: number) => [updated('desk', { last: `caller ${caller}` })];
+    const runs = serialRuns('a0 a1', (callers) => row(callers.at(-1)!)).map((run) =>
+      withReplies(run, { body: 1 }, { body: 2 }),
+    );
+    const raced = times(3, () => withReplies(race('a0 a1', row(last)), ...tickets.map((body) => ({ body }))));
+    expect(checkTrials([...runs, ...raced]).verdict).toBe(verdict);
+  },
+);
 
 test.for([
   ['a deletion', null, { methods: ['DELETE'], body: { id: 1 } }, 'holds'],
@@ -226,7 +231,9 @@ describe('a baseline', () => {
   const baseline = { file: '', entries: nextBaseline(checkTrials(losing('a0 b1')).analysis) };
 
   test('accepts the findings from which it was made', () => {
-    expect(baseline.entries).toMatchObject([{ operations: ['a', 'b'], table: 'totals', column: 'n', damage: 'wrong-value' }]);
+    expect(baseline.entries).toMatchObject([
+      { operations: ['a', 'b'], table: 'totals', column: 'n', damage: 'wrong-value' },
+    ]);
     const { verdict, analysis } = checkTrials(losing('a0 b1'), { baseline });
     expect([verdict, nextBaseline(analysis)]).toEqual(['holds', baseline.entries]);
   });
@@ -244,6 +251,8 @@ describe('a baseline', () => {
   test('loses a fixed finding, but not one whose operations were left out', () => {
     const { notes, analysis } = checkTrials(CORRECT, { baseline });
     expect([notes, nextBaseline(analysis)]).toEqual([expect.stringContaining('fixed since the baseline'), []]);
-    expect(nextBaseline(checkTrials(adding('a0 a1'), { baseline, scope: { omitted: ['b'] } }).analysis)).toEqual(baseline.entries);
+    expect(nextBaseline(checkTrials(adding('a0 a1'), { baseline, scope: { omitted: ['b'] } }).analysis)).toEqual(
+      baseline.entries,
+    );
   });
 });

@@ -35,7 +35,9 @@ function hasRace(service: GeneratedService): boolean {
 async function explore(service: GeneratedService, isExhaustive: boolean) {
   const serial = [0, 1].map((first) => runInOrder(service, first));
   const callsOf = (first: number, own: number) => serial[first]!.calls.filter(({ actor }) => actor === own);
-  const differences = [0, 1, 2].flatMap((i) => (serial[0]!.tables[i] === serial[1]!.tables[i] ? [] : [{ table: `t${i}` }]));
+  const differences = [0, 1, 2].flatMap((i) =>
+    serial[0]!.tables[i] === serial[1]!.tables[i] ? [] : [{ table: `t${i}` }],
+  );
   const found = { hasRace: false, races: 0, skipped: 0 };
   const experimenter = {
     specification: { compareData: () => differences },
@@ -56,7 +58,10 @@ async function explore(service: GeneratedService, isExhaustive: boolean) {
   };
   if (!isExhaustive && !shareData(callsOf(0, 0), callsOf(1, 1))) return found;
   const pair = { before: [], actors: [requestOf('a', 0), requestOf('b', 1)] } as const;
-  const { skipped } = await racePair(experimenter as unknown as Experimenter, pair, { isExhaustive, usageWrites: new Set() });
+  const { skipped } = await racePair(experimenter as unknown as Experimenter, pair, {
+    isExhaustive,
+    usageWrites: new Set(),
+  });
   return { ...found, skipped };
 }
 
