@@ -12,12 +12,13 @@ import { CREATE_SUSPEND } from './suspend.ts';
 const MAX_REWRITTEN_ROWS = 100;
 /** An advisory lock that each write must pass. */
 const STALL_LOCK = "hashtext('capcheck'), 0";
+const PASS_STALL_LOCK = `perform pg_advisory_lock_shared(${STALL_LOCK}), pg_advisory_unlock_shared(${STALL_LOCK});`;
 
 const USER_TABLES = `
   select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind = 'r' and nspname !~ '^(pg_|information_schema$|capcheck$)'`;
 
-const SAVE = `
+const saveScript = (canStall: boolean): string => `
 set local lock_timeout = '10s';
 do $$ begin set local session_replication_role = replica; exception when insufficient_privilege then end $$;
 create schema capcheck;
@@ -28,7 +29,7 @@ $$ begin
   if tg_nargs = 0 then insert into capcheck.dirty values (tg_relid);
   else insert into capcheck.dirty select tg_relid, r ->> tg_argv[0] from unnest(array[to_jsonb(old), to_jsonb(new)]) r where r is not null;
   end if;
-  perform pg_advisory_lock_shared(${STALL_LOCK}), pg_advisory_unlock_shared(${STALL_LOCK});
+  ${canStall ? PASS_STALL_LOCK : ''}
   return null;
 end $$;
 
@@ -111,12 +112,12 @@ const HAS_LOCK_WAIT = `select exists (select from pg_locks group by pid
 
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
+  const hasOneSession = /emscripten/i.test(await query('select version()'));
   // The estimated cost of the query would have it compiled, which takes longer than running it.
   const catalogue = JSON.parse(await query(`set local jit = off; ${CATALOGUE}`)) as Catalogue;
-  const sequences = new Sequences(JSON.parse(await query(SAVE)) as Sequence[], (id, next) =>
+  const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
   );
-  const hasOneSession = /emscripten/i.test(await query('select version()'));
   return {
     footprintOf: footprintsIn(catalogue),
     takeDrawn: () => sequences.drawn,
@@ -129,11 +130,14 @@ export async function saveTables(host: string): Promise<Snapshot> {
     },
     // In PGlite, the question would itself wait for the session.
     hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',
-    async stallWrites() {
-      const [lock, unlock] = [`select pg_advisory_lock(${STALL_LOCK})`, `select pg_advisory_unlock(${STALL_LOCK})`];
-      await query(lock);
-      return { step: () => query(`${unlock}; ${lock}`), end: () => query(unlock) };
-    },
+    // PGlite refuses advisory locks, and its statements cannot overlap anyway.
+    ...(!hasOneSession && {
+      async stallWrites() {
+        const [lock, unlock] = [`select pg_advisory_lock(${STALL_LOCK})`, `select pg_advisory_unlock(${STALL_LOCK})`];
+        await query(lock);
+        return { step: () => query(`${unlock}; ${lock}`), end: () => query(unlock) };
+      },
+    }),
     newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
   };
 }
