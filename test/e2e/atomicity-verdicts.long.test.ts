@@ -12,6 +12,7 @@ test.for([
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
   ['early-reply', /job of addLater \+ job of addLater.*exit 1/s],
   ['single-thread', /atomicity +unknown.*one request at a time.*exit 2/s],
+  ['restarts', HOLDS],
   ['coarse-time', HOLDS],
   ['sweeper', HOLDS],
   ['idle-sweeper', /partial-write.*exit 1/s],

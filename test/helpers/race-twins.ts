@@ -71,7 +71,7 @@ export const TWINS: Readonly<Record<string, string>> = {
 /** An amount that grows with time, or a random choice, cannot be compared exactly. */
 const UNKNOWN: readonly string[] = ['accrual/correct', 'random-pick/buggy'];
 
-export async function checkTwins(context: TestContext, name: string, command: 'run' | 'live' = 'run'): Promise<void> {
+export async function expectTwins(context: TestContext, name: string, command: 'run' | 'live' = 'run'): Promise<void> {
   const needs = [serverOf('postgres'), serverOf('redis')];
   const file = `test/fixtures/services/races/${name}.ts`;
   const run = (variant: string) =>

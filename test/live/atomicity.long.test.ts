@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkTwins, TWINS } from '../helpers/race-twins.ts';
+import { expectTwins, TWINS } from '../helpers/race-twins.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
 
 const SERVICES = 'bench/atomicity/services/tests.ts';
@@ -19,7 +19,7 @@ test('a missing lock is found on MariaDB, beside a busy worker', async (context)
 });
 
 test.for(Object.keys(TWINS))('%s is found, and its correct twin is not', (name, context) =>
-  checkTwins(context, name, 'live'),
+  expectTwins(context, name, 'live'),
 );
 
 test.for([

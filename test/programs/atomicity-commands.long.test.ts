@@ -44,7 +44,7 @@ test.each(['--ops 5', '--clients 3', '--faults crash'])('%s is refused', async (
 
 test('an unknown operation and an invalid baseline are refused', async () => {
   const { cli, write } = copyCourses();
-  expect(await cli('run --only enrol')).toMatchObject({
+  expect(await cli('run --select enrol')).toMatchObject({
     code: 254,
     err: expect.stringContaining('unknown operation "enrol"'),
   });

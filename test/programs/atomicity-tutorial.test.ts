@@ -78,7 +78,7 @@ test('the tutorial leads from two reports to a pass', async ({ skip }) => {
   write('typo.json', read(caseFile).replace('"enroll"', '"enrol"'));
   expect((await cli('replay typo.json')).err).toContain('field "plan.experiments": unknown operation "enrol"');
 
-  expect((await cli('run --only rename,move --update-baseline')).code).toBe(0);
+  expect((await cli('run --select rename,move --update-baseline')).code).toBe(0);
   const later = JSON.parse((await cli('run --seed 2 --json')).out) as RunDocument;
   expect(later.failures.map(({ cause }) => cause)).toEqual(CAUSES.slice(1));
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkTwins, TWINS } from '../helpers/race-twins.ts';
+import { expectTwins, TWINS } from '../helpers/race-twins.ts';
 import { runVariant } from '../helpers/run-variant.ts';
 import { IS_FULL } from '../helpers/scale.ts';
 
@@ -14,7 +14,7 @@ const SAMPLE = [
 ];
 
 test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) =>
-  checkTwins(context, name),
+  expectTwins(context, name),
 );
 
 test('a service on SQLite is told so', async (context) => {

@@ -38,7 +38,8 @@ export function atomicity(accepted: Accepted): AtomicityGuarantee {
     },
     notes(history) {
       const analysis = history.view(view);
-      return analysis?.limits === undefined ? [] : [...describeGaps(analysis), ...notesOf(analysis)];
+      if (analysis === undefined) return [];
+      return [...describeGaps(analysis), ...(analysis.limits === undefined ? [] : notesOf(analysis))];
     },
   };
 }

@@ -40,7 +40,9 @@ export function mainDifferences({ trial, differences: all }: Comparison): readon
   const differences = all.every(isInTimestamp) ? all : all.filter((one) => !isInTimestamp(one));
   const read = differences.filter(({ table }) => isEffect(table) || trial.reads.includes(table.toLowerCase()));
   const outcomes = differences.filter(({ column }) => column === undefined);
-  return [read, inData(differences), outcomes].find(({ length }) => length > 0) ?? differences;
+  const main = [read, inData(differences), outcomes].find(({ length }) => length > 0) ?? differences;
+  // A whole row says more than a column.
+  return main.toSorted((a, b) => Number(a.column !== undefined) - Number(b.column !== undefined));
 }
 
 /** Within a class of harm: data before replies, a known pattern before none, and races before the rarer interruptions. */
@@ -71,8 +73,9 @@ function overlap(one: Finding, other: Finding): boolean {
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
   if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;
   // Wherever a request without a transaction is cut off, the fix is the same.
-  if (kinds.size === 1 && kinds.has('partial-write')) return true;
-  if (dataTables(one).length === 0 && kinds.size === 1) return true;
+  if (one.diagnosis.kind === 'partial-write' && ['partial-write', 'not-atomic'].includes(other.diagnosis.kind)) return true;
+  if (dataTables(one).length === 0 && kinds.size === 1) return !kinds.has('unexpected-error') || suspectOf(one) === suspectOf(other);
+  if (kinds.has('repeated-write') && kinds.size > 1) return false;
   const explained = one.diagnosis.table === undefined ? tablesOf(inData(one.differences)) : [one.diagnosis.table];
   return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));
 }
@@ -83,6 +86,7 @@ function suspectOf(finding: Finding): string {
   const { kind, calls } = finding.diagnosis;
   const [first, last] = [calls[0], calls.at(-1)];
   const main = mainDifferences(finding);
+  if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
   if (kind === 'lost-update') return `${nameActor(actors[last!.actor]!, actors)} overwrites ${last!.writes.join()}`;
   if (kind === 'duplicate-insert') return `${first!.name} before ${last!.writes.join()}`;
   // Retries and commits are usually the work of one function, whatever the statement.

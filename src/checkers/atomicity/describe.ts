@@ -96,7 +96,8 @@ export function describeDifferences(finding: Finding, specification: Specificati
   const replies = [...specification.outcomeOf(trial).replies, ...specification.outcomeOf(serial).replies];
   const replyOf = (row: MaskedRow | undefined): Reply | undefined =>
     replies.find(([, { change }]) => change === row?.change)?.[0];
-  const ranked = [...new Set([...mainDifferences(finding), ...differences])];
+  const named = differences.filter(({ table }) => table === diagnosis.table);
+  const ranked = [...new Set([...named, ...mainDifferences(finding), ...differences])];
   // A wrong reference also marks the values to which it should refer.
   const visible = ranked.filter(
     ({ column, actual, expected }) => !column || valueOf(actual!, column) !== valueOf(expected!, column),

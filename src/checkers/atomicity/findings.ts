@@ -6,7 +6,9 @@ import { type Difference, placesOf, tablesOf } from './differences.ts';
 import { actorsOf, isRequest } from './experiment.ts';
 import { type Harm, harmOf } from './harm.ts';
 import { inOrder, ordersOf } from './orders.ts';
+import { isReplyTable } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
+import { repliesOf, type Trial } from './trial.ts';
 
 /** The number of trials of one experiment that must differ from all serial orders, before it fails a test. */
 export const MIN_REPEATS = 3;
@@ -54,10 +56,17 @@ export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[]
 export function isRandom({ trial, differences }: Comparison, specification: Specification): boolean {
   const alone = actorsOf(trial.experiment).flatMap((actor) => (isRequest(actor) ? [inOrder(actor)] : []));
   const varying = [...ordersOf(trial), ...alone].flatMap((order): readonly Difference[] => {
-    // The first run often fills a cache.
-    const [latest, ...others] = specification.variantsOf(order).map(([run]) => run!);
-    const later = others.filter((run) => run !== specification.runsOf(order)[0]);
-    return later.flatMap((run) => specification.compareWith(latest!, run).differences);
+    const [usual, ...others] = specification
+      .variantsOf(order)
+      .toSorted((a, b) => b.length - a.length)
+      .map(([run]) => run!);
+    // The first run often fills a cache, and one that has failed says nothing about the data of the others.
+    const isTypical = (run: Trial): boolean =>
+      run !== specification.runsOf(order)[0] && repliesOf(run).every(({ outcome }) => outcome !== 'error');
+    return others.flatMap((run) => {
+      const found = specification.compareWith(run, usual!).differences;
+      return isTypical(run) ? found : found.filter(({ column, table }) => column === undefined && isReplyTable(table));
+    });
   });
   return placesOf(differences).every((place) => placesOf(varying).includes(place));
 }

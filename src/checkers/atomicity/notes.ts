@@ -1,4 +1,4 @@
-// What a result says besides its verdict: what was accepted, and what was not tested.
+// The notes of a result: the accepted differences, and the parts that were not tested.
 import { countOf } from '../../history/text/plain-text.ts';
 import { nameEntry } from './accept.ts';
 import type { Analysis } from './analysis.ts';

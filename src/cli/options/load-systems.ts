@@ -81,7 +81,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
 /** The flags that a plan records, in the order of the table. */
 function recordFlags(typed: TypedFlags): RecordedOptions {
   const { nodesFile, ...others } = typed;
-  if (typed.only === '') throw new UsageError('--only needs the name of an operation.');
+  if (typed.select === '') throw new UsageError('--select needs the name of an operation.');
   if (typed.bin === undefined) refuseFlags(typed, PROGRAM_NAMES, 'requires --bin; a test file has its own settings');
   if ([typed.node, typed.nodes, nodesFile, typed.nodeCount].filter((given) => given !== undefined).length > 1)
     throw new UsageError('--node, --nodes, --nodes-file and --node-count are mutually exclusive.');
@@ -114,7 +114,7 @@ function chooseModules(
   code: NamedCode & WantedCode,
 ): readonly Module[] {
   const flags = parseFlags(options);
-  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, archiveData, only, exhaustive } = flags;
+  const { live: isLive = false, timeLimit, recovery, clients, pace, proxies, archiveData, select, exhaustive } = flags;
   if (!isLive) refuseFlags(options, ['pace', 'proxies', 'archiveData'], 'requires --live');
   const overrides: TestOverrides = {
     ...(timeLimit !== undefined && { timeLimitMillis: timeLimit }),
@@ -122,7 +122,7 @@ function chooseModules(
     ...(clients !== undefined && { clients }),
     ...(pace !== undefined && { paceMillis: pace }),
     ...(proxies !== undefined && { proxies }),
-    ...(only !== undefined && { operations: [...new Set(only.split(','))] }),
+    ...(select !== undefined && { operations: [...new Set(select.split(','))] }),
     ...(exhaustive === true && { isExhaustive: true }),
     ...(archiveData !== undefined && { archivesData: archiveData }),
   };

@@ -29,7 +29,7 @@ export interface TestFlags {
   readonly clients: string;
   readonly pace: number;
   readonly proxies: boolean;
-  readonly only: string;
+  readonly select: string;
   readonly exhaustive: boolean;
   readonly archiveData: boolean;
 }
@@ -64,7 +64,7 @@ export const TEST_OPTIONS: Table<TestFlags> = inGroup('Test:', {
     '--proxies',
     'with --live: connect hosts by loopback proxies even if network namespaces are available',
   ),
-  only: text('--only <operations>', 'test only these operations of an atomicity test, separated by commas'),
+  select: text('--select <operations>', 'test only these operations of an atomicity test, separated by commas'),
   exhaustive: toggle(
     '--exhaustive',
     'skip no race of an atomicity test; with `run` and a small model, run every schedule (default: --node-count 3 --ops 2)',

@@ -2,7 +2,7 @@ import { type Actor, type CallPoint, isJob } from '../../checkers/atomicity/expe
 import type { Reply, TrialCall } from '../../checkers/atomicity/trial.ts';
 import type { Call } from '../../history/call.ts';
 import type { Exchange } from '../../history/exchange.ts';
-import type { Profile } from './profile.ts';
+import { type Profile, usesData } from './profile.ts';
 import { STALL_MILLIS } from './timing.ts';
 
 /** A call of a trial that is in progress. */
@@ -55,6 +55,11 @@ export class ActiveActor {
   /** Its latest call that is held or has no reply yet. */
   get openCall(): LoggedCall | undefined {
     return this.calls.findLast(({ hasEnded }) => !hasEnded);
+  }
+
+  /** Whether it has only read and written as it does alone. */
+  get isUsual(): boolean {
+    return this.calls.every(({ call }) => !usesData(call) || this.countUsualCalls(call.name) > 0);
   }
 
   get hasWritten(): boolean {

@@ -12,7 +12,7 @@ export interface Side {
 /** A position in `callsOf` each side. */
 export type Conflict = readonly [number, number];
 
-/** What one call means to the other actor. */
+/** The meaning of one call for the other actor. */
 interface Access {
   /** The tables in which a change by the other actor may alter the call's result. */
   readonly observes: Tables;

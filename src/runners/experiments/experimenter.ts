@@ -49,8 +49,6 @@ export class Experimenter {
 
   async runOrder(order: SerialOrder, pace: Pace = 'usual'): Promise<TrialResult> {
     const result = await this.#run(order, pace);
-    for (const [i, actor] of result.trial.actors.entries())
-      if (isJob(actor)) this.service.profiles.learn(actor, result.profiles[i]!);
     this.#record(result.trial, false);
     return result;
   }
@@ -173,9 +171,13 @@ export class Experimenter {
     if (this.specification.runsOf(order).length === 0) await this.runOrder(order);
   }
 
-  #run(experiment: Experiment, pace: Pace): Promise<TrialResult> {
+  async #run(experiment: Experiment, pace: Pace): Promise<TrialResult> {
     if (this.service.environment.isStopped?.()) throw new Stopped();
-    return runTrial(this.service, experiment, pace);
+    const { profiles } = this.service;
+    const result = await runTrial(this.service, experiment, pace);
+    for (const [i, actor] of result.trial.actors.entries())
+      if (isJob(actor) && (experiment.kind === 'serial' || !profiles.of(actor))) profiles.learn(actor, result.profiles[i]!);
+    return result;
   }
 
   /** The calls of all trials would be most of the history. */

@@ -6,7 +6,7 @@ import { requestOf } from './pairs.ts';
 import type { Profile } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 
-/** What the experiments could not cover. @param results those of all pairs, with their names */
+/** The parts that the experiments could not cover. @param results those of all pairs, with their names */
 export async function limitsOf(
   service: ServiceUnderTest,
   operations: readonly string[],

@@ -45,7 +45,8 @@ async function isAwaited(service: ServiceUnderTest, request: Request, at: UsualC
   const active = await scheduler.run(request, { at, fate: 'held' });
   await service.waiter.until(() => active.hasEnded, 2 * (active.profile!.durationMillis + STEP_MILLIS));
   const job = service.traffic.jobOf(at);
-  const isDetached = active.hasEnded && (active.release !== undefined || active.jobs.includes(job));
+  // A request that makes other calls instead has waited, and given up.
+  const isDetached = active.hasEnded && active.isUsual && (active.release !== undefined || active.jobs.includes(job));
   await scheduler.finish();
   await scheduler.runCausedJobs();
   await endTrial(service, scheduler);

@@ -86,7 +86,8 @@ class PairRaces {
   readonly #reduction: Reduction;
   readonly #result: PairResult = { skipped: 0 };
   #differs = false;
-  #wasQueued = false;
+  /** The hosts to which a held call has stopped the other actor too. */
+  readonly #queuedAt = new Set<string>();
 
   constructor(experimenter: Experimenter, pair: Pair, reduction: Reduction, options: PairOptions) {
     this.#experimenter = experimenter;
@@ -108,7 +109,7 @@ class PairRaces {
       if (isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES) await this.#race(cut);
       else this.#result.skipped++;
     }
-    if (this.#wasQueued) await this.#holdReplies(holds);
+    await this.#holdReplies(holds.filter((cut) => this.#queuedAt.has(this.#callAt(cut).to)));
     if (this.#result.isSequential && !isExhaustive) return this.#result;
     await this.#overlapStatements();
     if (this.#pair.before.length === 2) await this.#overtake(holds);
@@ -144,6 +145,7 @@ class PairRaces {
     const until = this.#reduction.calls[other]![otherAt];
     const rest = until === undefined ? [{ actor: other }] : [{ actor: other, until: pointOf(until) }, { actor: first }];
     const result = await this.#perform([{ actor: first, until: pointOf(this.#callAt(cut)) }, ...rest]);
+    if (result?.wasQueued) this.#queuedAt.add(this.#callAt(cut).to);
     if (result === undefined || result.wasQueued || !result.trial.isDisturbed) return;
     const { length: start } = this.#pair.before;
     for (const side of [0, 1]) {
@@ -166,7 +168,7 @@ class PairRaces {
   async #holdReplies(holds: readonly Cut[]): Promise<void> {
     for (const first of [0, 1]) {
       const own = holds.filter((cut) => cut.first === first && this.#callAt(cut).occurrence < MAX_OCCURRENCES);
-      for (const cut of own.slice(0, Math.max(1, own.length - 1))) {
+      for (const cut of own) {
         await this.#perform([
           { actor: first, until: pointOf(this.#callAt(cut)), holdsReply: true },
           { actor: 1 - first },
@@ -224,7 +226,6 @@ class PairRaces {
     const result = await this.#experimenter.perform({ kind: 'race', ...this.#pair, steps });
     this.#result.detached = result.detached;
     this.#differs ||= result.differs;
-    this.#wasQueued ||= result.wasQueued;
     // An actor with one call cannot be interleaved in any service.
     if (result.trial.isDisturbed && steps.length > 0 && this.#reduction.calls[steps[0]!.actor]!.length > 1)
       this.#result.isSequential = (this.#result.isSequential ?? true) && this.#ranInTurn(result, steps[0]!.actor);

@@ -23,6 +23,11 @@ export function describeFailure(error: unknown): Ending {
   return typeof status === 'number' ? { outcome: outcomeOf(status), status, body } : { outcome: 'error', body };
 }
 
+export function isClosedConnection(error: unknown): boolean {
+  const { cause = error } = Object(error) as { cause?: unknown };
+  return ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes((Object(cause) as { code: string }).code);
+}
+
 function outcomeOf(status: number): Reply['outcome'] {
   return status < 500 ? 'refused' : 'error';
 }

@@ -13,8 +13,8 @@ import type { AtomicContext, AtomicOperations } from '../../workloads/workload.t
 import type { ActiveActor } from './active-actor.ts';
 import { type Environment, Waiter } from './environment.ts';
 import { type Profile, Profiles, usesData } from './profile.ts';
-import { describeFailure, describeResult, type Ending } from './reply.ts';
-import { REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
+import { describeFailure, describeResult, type Ending, isClosedConnection } from './reply.ts';
+import { REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS, STORE_TIMEOUT_MILLIS, TICK_MILLIS } from './timing.ts';
 import { Traffic } from './traffic.ts';
 
 const MAX_ERROR_LENGTH = 240;
@@ -86,17 +86,29 @@ export class ServiceUnderTest {
         return isOwn;
       },
     };
-    let isDone = false;
-    const done = this.#attempt('"reset"', async () => reset(context)).finally(() => {
-      isDone = true;
+    // It may make the same call as a poller, or share a connection with one.
+    await this.#unblock(this.#attempt('"reset"', async () => reset(context)), STALL_MILLIS);
+    traffic.listener = undefined;
+  }
+
+  /** Waits for services that have exited. The calls with which they start again must not be held like jobs. */
+  awaitReady(): Promise<void> {
+    return this.#unblock(this.environment.awaitReady(), TICK_MILLIS);
+  }
+
+  /** Waits for some work, and lets all calls pass if it takes longer than `millis`. */
+  async #unblock(work: Promise<unknown>, millis: number): Promise<void> {
+    let hasEnded = false;
+    const isDone = (): boolean => hasEnded;
+    const done = work.finally(() => {
+      hasEnded = true;
       this.waiter.notify();
     });
-    // It may make the same call as a poller, or share a connection with one.
-    const unblock = async (): Promise<void> => {
-      while (!(await this.waiter.until(() => isDone, STALL_MILLIS))) await traffic.runFreely(STALL_MILLIS, STEP_MILLIS);
+    const release = async (): Promise<void> => {
+      await this.waiter.until(isDone, millis);
+      while (!isDone()) await this.traffic.runFreely(STALL_MILLIS, STEP_MILLIS);
     };
-    await Promise.all([done, unblock()]);
-    traffic.listener = undefined;
+    await Promise.all([done, release()]);
   }
 
   /** The effects since the last call, as new rows. */
@@ -125,7 +137,7 @@ export class ServiceUnderTest {
     ).flat();
   }
 
-  /** What an actor has done in one trial. */
+  /** The behaviour of an actor in one trial. */
   profileOfRun(active: ActiveActor): Profile {
     const { tailMillis, hasEffects, jobs, jobDelayMillis, needsJobs, hasDequeued } = active;
     const calls = active.calls
@@ -151,14 +163,20 @@ export class ServiceUnderTest {
   }
 
   /** Performs and records a request. It never throws. */
-  async perform(request: Request, { avoided, exchanges }: ActiveActor): Promise<Reply> {
+  async perform(request: Request, { avoided, exchanges, calls }: ActiveActor): Promise<Reply> {
     const { operation, caller } = request;
     const process = this.#processes[caller]!;
     const call = async (): Promise<Ending> =>
       describeResult(await this.#atomic.operations[operation]!(this.#contextOf(request, avoided)), exchanges);
+    // A server may close an idle connection just when a request is sent on it.
+    const retryIfUnsent = (error: unknown): Promise<Ending> => {
+      if (calls.length > 0 || !isClosedConnection(error)) throw error;
+      exchanges.length = 0;
+      return call();
+    };
     this.environment.record(process, 'invoke', operation, null);
     if (this.#running++ === 0) EXCHANGES.subscribe(this.#listen);
-    const ending = await within(this.test.timeoutMillis, call().catch(describeFailure)).catch((): Ending => ({
+    const ending = await within(this.test.timeoutMillis, call().catch(retryIfUnsent).catch(describeFailure)).catch((): Ending => ({
       outcome: 'timeout',
       body: 'timeout',
     }));

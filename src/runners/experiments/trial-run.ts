@@ -99,7 +99,7 @@ export async function endTrial(
   const { changes, drawn } = await service.restore();
   const effects = [...scheduler.effects, ...service.takeEffects()];
   service.assertValid();
-  if (scheduler.router.actors.some(({ reply }) => reply?.outcome === 'error')) await service.environment.awaitReady();
+  if (scheduler.router.actors.some(({ reply }) => reply?.outcome === 'error')) await service.awaitReady();
   return { changes: [...changes, ...effects], drawn };
 }
 
@@ -130,7 +130,7 @@ async function runInOrder(
   for (const actor of actors) {
     all.push(await scheduler.run(actor));
     await scheduler.finish();
-    if (all.at(-1)!.reply?.outcome === 'error') await service.environment.awaitReady();
+    if (all.at(-1)!.reply?.outcome === 'error') await service.awaitReady();
   }
   return all;
 }
@@ -158,7 +158,7 @@ async function race(
       await scheduler.awaitStop(started);
     }
   }
-  const detached = pair.find((active) => active?.reply?.outcome === 'ok' && active.openCall?.fate === 'held');
+  const detached = pair.find((active) => active !== undefined && isDetached(active));
   if (steps.at(-1)?.until !== undefined) await releaseTogether(service, pair);
   await scheduler.finish();
   for (const [i, actor] of actors.entries()) pair[i] ??= (await runInOrder(service, scheduler, [actor]))[0]!;
@@ -167,6 +167,12 @@ async function race(
     isDisturbed: isDisturbed && !detached,
     detached: detached?.actor as Request | undefined,
   };
+}
+
+/** A request that replies although a call before its first write is held has given up on that call, as on a slow cache. */
+function isDetached({ reply, calls, isUsual }: ActiveActor): boolean {
+  const at = calls.findIndex(({ fate, hasEnded }) => fate === 'held' && !hasEnded);
+  return reply?.outcome === 'ok' && isUsual && at > 0 && calls.slice(0, at).some(({ call }) => call.kind === 'write');
 }
 
 /** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
@@ -194,7 +200,7 @@ async function interrupt(
     attempts.push(await scheduler.run(actors[0]!, attempt === 1 ? { at, fate } : undefined));
     await scheduler.finish();
     await service.waiter.sleep(2 * attempt * STEP_MILLIS);
-    await service.environment.awaitReady();
+    await service.awaitReady();
     const { outcome } = attempts.at(-1)!.reply!;
     // Some services answer with a status of 400 to any exception.
     if (outcome !== 'error' && !(outcome === 'refused' && attempt === 1)) break;

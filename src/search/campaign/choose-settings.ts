@@ -85,7 +85,7 @@ function selectExport(
   return [[selected.name], others];
 }
 
-const ATOMICITY_FLAGS: readonly string[] = ['only', 'exhaustive'];
+const ATOMICITY_FLAGS: readonly string[] = ['select', 'exhaustive'];
 
 function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void {
   const { name, options, source, turns } = system;
@@ -94,9 +94,9 @@ function refuseUnreadFlags(system: System, { ops, scenario }: PlanOptions): void
   const atomic = ATOMICITY_FLAGS.find((flag) => source?.options[flag] !== undefined);
   if (atomic !== undefined && !capabilitiesOf(system).runsExperiments)
     throw new UsageError(`${flagOf(atomic)} applies to atomicity tests, not to ${name}.`);
-  const only = source?.options['only'];
-  if (only !== undefined)
-    for (const operation of String(only).split(','))
+  const selected = source?.options['select'];
+  if (selected !== undefined)
+    for (const operation of String(selected).split(','))
       parseName('operation', operation, Object.keys(system.claim.operations));
   const unread = Object.keys(source?.options ?? {}).find((flag) => flag !== 'live');
   if (unread !== undefined && options === undefined)

@@ -134,6 +134,8 @@ function controlKindOf(tokens: readonly Token[], dialect: Dialect): CallKind | u
     .slice(0, 3)
     .map(({ key }) => `${key} `)
     .join('');
+  // Some applications send this with each request, long after the table has been created.
+  if (start === 'CREATE TABLE IF ' && !tokens.some(({ key }) => key === 'SELECT')) return 'other';
   if (/^(?:BEGIN (?!NOT )|START TRANSACTION |XA (?:START|BEGIN) )/.test(start)) return 'begin';
   if (/^(?:(?:XA )?COMMIT|PREPARE TRANSACTION) /.test(start) || (dialect === 'postgres' && start.startsWith('END ')))
     return 'commit';

@@ -49,7 +49,7 @@ export function atomic<Name extends string, Setup = Untyped>(
   const { compare, ...current } = options as typeof options & { readonly compare?: unknown };
   checkOptionNames('atomic()', current, ['accept', 'reset', 'repairMillis']);
   const { accept = [], reset, repairMillis } = options;
-  if (!Array.isArray(accept as unknown)) throw invalid('"accept" must be a list');
+  if (!Array.isArray(options.accept ?? [])) throw invalid('"accept" must be a list');
   if (reset !== undefined && typeof reset !== 'function') throw invalid('"reset" must be a function');
   if (repairMillis !== undefined && !(Number.isInteger(repairMillis) && repairMillis > 0))
     throw invalid('"repairMillis" must be a positive integer');

@@ -42,11 +42,11 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
   for (let redirects = 0; ; redirects++) {
     // The hosts of a test have no domain. Any other name is an outside service, which gets no cookies.
     const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
-    const isText = typeof body === 'string' || body instanceof URLSearchParams;
+    const sent = typeof body === 'string' || body instanceof URLSearchParams ? String(body) : '(binary)';
     const exchange: Exchange = {
       method,
       url: url.href,
-      ...(body !== null && { body: isText ? String(body) : '(binary)' }),
+      ...(body !== null && { body: sent }),
     };
     EXCHANGES.publish(exchange);
     const response = await fetch(url, {

@@ -22,7 +22,7 @@ interface Props {
   readonly specification: Specification;
 }
 
-/** What one outcome has in a line of the table. */
+/** The part of one outcome in a line of the table. */
 interface Content {
   /** Such as `2 new rows`, `deleted` or `409`. */
   readonly summary: string;

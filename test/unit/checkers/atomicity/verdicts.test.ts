@@ -256,3 +256,12 @@ describe('a baseline', () => {
     );
   });
 });
+
+test('one serial run that fails does not erase a finding', () => {
+  expect(checkTrials([...losing('a0 b1'), serial('a0:500', []), serial('a0', total(1))]).verdict).toBe('violated');
+});
+
+test('errors of different requests in one pair are different findings', () => {
+  const second = times(3, () => race('b1 a0:500', total(2)));
+  expect(checkTrials([...adding('a0 b1'), ...times(3, () => race('a0 b1:500', total(1))), ...second]).kinds).toHaveLength(2);
+});
