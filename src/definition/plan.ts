@@ -1,4 +1,5 @@
 import type { Interruption, Race } from '../checkers/atomicity/experiment.ts';
+import type { SavedChanges } from '../history/lost-changes.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 import type { Deviation } from '../simulation/deviations.ts';
@@ -55,6 +56,10 @@ export interface Plan {
   readonly isColdStart?: true;
   /** Set if faults at calls were drawn. Their layer changes the timing of a run, so it stays when they are removed. */
   readonly interceptsCalls?: true;
+  /** Unsynced changes of files that survive, since shrinking has shown that the failure does not need their loss. */
+  readonly savedChanges?: SavedChanges;
+  /** Replaces `posix` as the file system of all hosts that have it. */
+  readonly fileSystem?: 'ordered';
   /** For an atomicity test. Without it, a run derives all its experiments from the seed and the calls of the operations. */
   readonly experiments?: readonly (Race | Interruption)[];
 }

@@ -7,6 +7,10 @@ export const LOST_CHANGES = 'lost-changes';
 
 /** The changes of one file or folder that the simulated disk has discarded. */
 export interface LostChanges {
+  /** The host, the number of the loss on that host, and the path, such as `db 2 wal/log`. */
+  readonly id: string;
+  /** Those of the first and the last lost change among all unsynced changes of the file or folder, from 0. */
+  readonly positions: readonly [first: number, last: number];
   readonly path: string;
   /** The first few, such as `write of 4 bytes at 16`, and the number of all. */
   readonly changes: readonly string[];
@@ -18,9 +22,12 @@ export interface LostChanges {
   readonly state: 'missing' | 'running' | 'failed' | 'ignored';
   /** A change that was made after a lost one, and survived. */
   readonly survivor?: string;
-  /** Set for the name of a file that was synced, and for an append that left zeros. */
+  /** Set for the name of a file that was synced, and for one that a later name has overtaken. */
   readonly needsPosix?: true;
 }
+
+/** How many of the first unsynced changes of a file or folder survive a loss in any case, by `LostChanges.id`. */
+export type SavedChanges = Readonly<Record<string, number | 'all'>>;
 
 /** The lost changes of a history, with their hosts, and their times in nanoseconds. */
 export function lostChangesOf(history: History): readonly (LostChanges & { host: string; nanos: number })[] {
@@ -30,19 +37,6 @@ export function lostChangesOf(history: History): readonly (LostChanges & { host:
     .map(({ time, process, value }) => ({ ...(value as LostChanges), host: String(process), nanos: time }));
 }
 
-/** A note for a violation that may not occur on the most common file system. */
-export function adviseOnFileSystem(history: History): readonly string[] {
-  return lostChangesOf(history).some(({ needsPosix }) => needsPosix)
-    ? [
-        "A power loss removed the name of a synced file, or left zeros in an append. If you rely on ext4, which does neither, set fileSystem: 'ordered'.",
-      ]
-    : [];
-}
-
-export function describeChanges({ changes, count }: LostChanges): string {
-  return [...changes, ...(count > changes.length ? [`${count - changes.length} more`] : [])].join('; ');
-}
-
 /** Sentences that say why the changes were not durable. */
 export function describeSync({ sync, state, survivor, ageMicros }: LostChanges): string {
   const call = { fsync: 'fsync of the file', msync: 'msync of these pages', folder: 'fsync of the folder' }[sync];
@@ -50,7 +44,7 @@ export function describeSync({ sync, state, survivor, ageMicros }: LostChanges):
     missing: `The power failed${ageMicros === undefined ? '' : ` ${durationText(ageMicros)} later,`} before any ${call}.`,
     running: `The ${call} had not returned.`,
     ignored: `The disk ignored the ${call}.`,
-    failed: `The ${call} failed.`,
+    failed: `The ${call} failed. The data stayed readable in the cache, but later syncs skipped it.`,
   }[state];
   return survivor === undefined
     ? cause

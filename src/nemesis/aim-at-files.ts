@@ -6,6 +6,9 @@ import type { Fault } from './faults/catalogue.ts';
 const AIMED_PERCENT = { crash: 33, 'power-loss': 75 } as const;
 /** A commit has a few file operations, and a checkpoint or a recovery has dozens. */
 const MAX_COUNTS: readonly number[] = [4, 8, 8, 32];
+/** A program that stops at its first error never reaches a later sync, unless that one fails alone. */
+const LONE_SYNC_PERCENT = 60;
+const MAX_LONE_SYNC = 5;
 /** The bursts of operations that precede a fault begin within this time. */
 const MAX_LEAD_MICROS = 256_000;
 const MIN_OUTAGE_MICROS = 50_000;
@@ -29,7 +32,7 @@ function intoRecovery(random: Random, fault: Fault, all: readonly Fault[], field
     : fault;
 }
 
-/** Makes some crashes and power losses wait for a file operation of their targets. */
+/** Makes some crashes and power losses wait for a file operation of their targets, and some sync errors hit only one. */
 export function aimAtFiles(random: Random, faults: readonly Fault[], field: FaultField): readonly Fault[] {
   return faults
     .map((fault) => intoRecovery(random, fault, faults, field))
@@ -37,7 +40,8 @@ export function aimAtFiles(random: Random, faults: readonly Fault[], field: Faul
       (fault.kind === 'crash' || fault.kind === 'power-loss') && random.percent(AIMED_PERCENT[fault.kind])
         ? { ...fault, fileOperation: random.between(1, random.pick(MAX_COUNTS)) }
         : fault,
-    );
+    )
+    .map((fault) => fault.kind === 'sync-error' && random.percent(LONE_SYNC_PERCENT) ? { ...fault, onlySync: random.between(1, MAX_LONE_SYNC) } : fault);
 }
 
 /**

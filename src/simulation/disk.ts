@@ -1,3 +1,4 @@
+import type { SavedChanges } from '../history/lost-changes.ts';
 import type { Below, DiskFiles, FileSystemName } from './files/disk-files.ts';
 import { Future } from './future.ts';
 import { mix } from './hash.ts';
@@ -49,8 +50,11 @@ export type SyncScope = string | { readonly log: string; readonly length: number
 export class Disk {
   files: DiskFiles | undefined = undefined;
   fileSystem: FileSystemName = 'posix';
-  /** Number of active faults that make the syncs of files fail, and the number of such failures. */
-  syncErrorFaults = 0;
+  savedChanges: SavedChanges = {};
+  /** Number of power losses and evictions that the files have had. */
+  losses = 0;
+  /** Each active fault decides whether a sync fails, given the kind of its file. */
+  readonly syncErrors: Set<(kind: string) => boolean> = new Set();
   failedSyncs = 0;
   /** The space that a fault has left for files, and the number of writes that have lacked space. */
   freePages: number | undefined = undefined;

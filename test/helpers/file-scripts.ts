@@ -17,22 +17,24 @@ export const DISK_HOSTS = ['node', 'command', 'overlay'] as const;
 export type DiskHost = (typeof DISK_HOSTS)[number];
 export const BOOT_MS = 60_000;
 
-interface ScriptOptions extends Pick<RunOptions, 'faults' | 'seed'> {
+interface ScriptOptions extends Pick<RunOptions, 'at' | 'faults' | 'seed'> {
   readonly fileSystem?: FileSystemName;
   /** The time within each minute at which the power fails. Without it, only `faults` restart the host. */
   readonly powerMs?: number;
+  /** For the program and its scripts. Default: a new one for the current test. */
+  readonly folder?: string;
 }
 
 /** Runs one script in the boot of each minute, on the host `db`. `overlay` is a command that writes to the test's folder. */
 export async function runScripts(
   host: DiskHost,
   scripts: readonly string[],
-  { fileSystem = 'posix', powerMs, ...options }: ScriptOptions,
+  { fileSystem = 'posix', powerMs, folder = temporaryFolder(), ...options }: ScriptOptions,
 ): Promise<ServiceRun & { readonly lines: readonly string[] }> {
-  const cwd = realpathSync(temporaryFolder());
+  const cwd = realpathSync(folder);
   cpSync('test/fixtures/disk', cwd, { recursive: true });
-  mkdirSync(join(cwd, 'scripts'));
-  const at: Record<number, ReturnType<typeof on>> = {};
+  mkdirSync(join(cwd, 'scripts'), { recursive: true });
+  const at: Record<number, ReturnType<typeof on>> = { ...options.at };
   for (const [i, script] of scripts.entries()) {
     const calls = script.split(';').map((call) => call.trim().split(' '));
     writeFileSync(join(cwd, `scripts/${i}.json`), JSON.stringify(calls.filter(([name]) => name !== '')));

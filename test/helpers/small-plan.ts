@@ -51,7 +51,7 @@ export function bestOf(plan: Plan, tookMicros = 0): Best {
     prerequisites: [],
     citedSpans: [],
     digest: '',
-    observedFaults: [],
+    observedFaults: [], lostChanges: [],
     isSimulated: true,
   };
 }

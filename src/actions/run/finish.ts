@@ -23,6 +23,7 @@ import type { SeedResult } from '../../search/engine/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { Setting } from '../../search/plans/setting.ts';
+import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { caseCommand } from '../../report/command-line.ts';
@@ -89,9 +90,9 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const keptCanary = await keepFailures({ ...finished, shrink: false }, (canary?.groups ?? []).slice(0, 1), terminal);
   const otherCases = await keepOthers(finished, originals, kept.groups);
   const addNotes = (score: Score, system: string): Score => {
-    const notes = kept.shown.flatMap(({ run, result }) =>
-      result.system !== system || run.unreplayable === undefined ? [] : [`seed ${result.seed}: ${run.unreplayable}`],
-    );
+    const notes = kept.shown
+      .filter(({ result }) => result.system === system)
+      .flatMap(({ run, result, shrunk }) => [run.unreplayable ?? [], adviseOnFileSystem(shrunk)].flat().map((note) => `seed ${result.seed}: ${note}`));
     return notes.length === 0 ? score : { ...score, caveats: [...(score.caveats ?? []), ...notes] };
   };
   const broken = [...tally.broken, ...kept.broken, ...keptCanary.broken].map((run) => ({

@@ -1,7 +1,9 @@
 import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { lostChangesOf } from '../../history/lost-changes.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { LOST_WRITE_RUNS } from '../../search/shrink/lost-writes.ts';
 import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
 import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
@@ -36,8 +38,9 @@ export class ShrinkBudget {
   /** The smallest run found, with its trace; undefined if there is none that can be replayed. */
   async shrink(firstRun: Run, signature: Signature): Promise<ShrunkRun | undefined> {
     const [system, terminal, { plan }] = [this.#system, this.#terminal, firstRun];
+    const budget = this.#runs + (lostChangesOf(firstRun.history).length > 0 ? LOST_WRITE_RUNS : 0);
     terminal.err(
-      `shrinking seed ${plan.seed} in at most ${countOf(this.#runs, 'run')}; Ctrl-C or --no-shrink skips this\n`,
+      `shrinking seed ${plan.seed} in at most ${countOf(budget, 'run')}; Ctrl-C or --no-shrink skips this\n`,
     );
     const reporter = reportShrinking(terminal, system);
     const timeLimit = new AbortController();
@@ -45,7 +48,7 @@ export class ShrinkBudget {
       signature,
       firstRun,
       onlyRemoves: true,
-      budget: this.#runs,
+      budget,
       signal: AbortSignal.any([terminal.signal, timeLimit.signal]),
       onDecision: (progress) => {
         reporter.report(progress);

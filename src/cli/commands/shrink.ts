@@ -20,7 +20,7 @@ import { canExplain, chooseFailure, runCase } from '../../search/cases/recorded-
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { shrinkCase } from '../../search/shrink/shrink-case.ts';
 import { DEFAULT_BUDGET } from '../../search/shrink/shrink-plan.ts';
-import type { ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
+import { adviseOnFileSystem, type ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
 import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { UsageError } from '../../support/usage-error.ts';
@@ -88,7 +88,8 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
   }
   const how = smallest.shrunk;
   const reported = { ...smallest, caseFile, codeVersion: codeVersion(system) };
-  const { verdict, caveats } = reported.result.claimResult;
+  const { verdict, caveats: ofRun = [] } = reported.result.claimResult;
+  const caveats = [...ofRun, ...adviseOnFileSystem(how)];
   const scenarioFile = `${caseFile.replace(/\.json$/, '')}.txt`;
   const scenario = describeEvents(caseViewOf(reported, system), how.signature);
   writeAtomically(scenarioFile, `${scenario.join('\n')}\n`);
@@ -103,7 +104,7 @@ async function shrink(input: CommandInput<Defaulted>): Promise<number> {
     scenario,
     page: writeCasePage(caseFile, reported, system),
     reproduce: caseCommand(system, 'replay', caseFile),
-    ...(caveats && { caveats }),
+    ...(caveats.length > 0 && { caveats }),
   };
   const next = canExplain(system, reported.run) ? `explain: ${caseCommand(system, 'explain', caseFile)}\n` : '';
   terminal.out(flags.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatShrunk(document) + next);

@@ -5,6 +5,7 @@ import { readCaseFile, validateCase } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/usage-error.ts';
+import { changedVariables } from '../../support/variables.ts';
 import type { CommandInput } from '../command.ts';
 
 /**
@@ -21,7 +22,11 @@ export async function openCase(
       `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
     );
   const content = readCaseFile(path);
-  const catalog = await load({ path, plan: content.plan });
+  // The test file may set variables itself, or fail to load for lack of one.
+  const catalog = await load({ path, plan: content.plan }).finally(() => {
+    const names = changedVariables(content.environment ?? {}).join(', ');
+    if (names !== '') terminal.err(`capcheck: the test reads variables that differ since ${path} was recorded: ${names}.\n`);
+  });
   const recorded = validateCase(catalog.systems, path, content);
   const system = systemNamed(catalog.systems, recorded.plan.system);
   const { codeHash } = system;

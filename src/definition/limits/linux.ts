@@ -49,7 +49,8 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     feature: 'splice with a socket, a device or its output',
     difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves',
   },
-  'proc-tables': unsupported('the tables of sockets, locks or I/O in /proc'),
+  'proc-tables': {
+ feature: 'an uncommon file of /proc, such as a table of sockets, locks or I/O', difference: 'the file is empty' },
   pseudoterminal: unsupported('a pseudoterminal'),
   sigstop: unsupported('the signal SIGSTOP'),
   'mq-open': unsupported('the system call mq_open'),

@@ -47,7 +47,7 @@ export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
   },
   'node-direct-io': {
     feature: 'the flag O_DIRECT',
-    difference: 'it has no effect, and buffers need no alignment',
+    difference: 'writes still go through the cache, and buffers need no alignment',
   },
   'node-blocking-sync': {
     feature: 'a blocking sync, such as fsyncSync, on a slow or stalled disk',

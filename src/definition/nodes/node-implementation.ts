@@ -182,8 +182,10 @@ export interface ProcessOptions {
   readonly entry?: string;
   /** Runs in the process, after `entry` has loaded. A rejection is an uncaught error. */
   main?(process: SimulatedProcess): unknown;
-  /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  /** The whole environment, beside `HOME`, `HOSTNAME` and `NODE_ENV=production`. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Replaces `process.env`, and gets the name of each variable that the program reads or sets. */
+  readonly inherited?: { readonly variables: Record<string, string | undefined>; onUse(name: string): void };
   readonly args?: readonly string[];
   /** See `NodeOptions.maxSteps`. */
   readonly maxSteps?: number | undefined;

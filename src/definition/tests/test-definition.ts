@@ -136,7 +136,8 @@ export interface TestDefinition<
   readonly faultMillis?: number;
   /**
    * The promises of the simulated disks at a power loss; see docs/reference/disk.md. `posix`, the default, keeps only what
-   * was synced. With `ordered`, as on ext4, the sync of a new file also saves its name, and appends leave no zeros.
+   * was synced. With `ordered`, as on ext4, the sync of a new file also saves its name. With `safe-append`, appends
+   * also leave no zeros, which ext4 does not promise.
    */
   readonly fileSystem?: FileSystemName;
   /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */

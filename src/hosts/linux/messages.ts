@@ -14,9 +14,10 @@ const TYPES = [
   'lose-power',
   'disk', // values: whether a crash waits for a file operation, free pages or -1; changes of files are reported after it
   'synced', // thread; values: errno or 0
+  'failed-pages', // file; values: whether it has data that is only in the cache, since a sync has failed
   'restore-bytes', // file; double: offset; bytes
   'restore-size', // file; double: size
-  'release', // all changes are durable, and all numbers of files end
+  'release', // all changes are durable, and all numbers of files end, except for files with failed pages
   'accept', // connection, negative; values: remote address, remote port, local port
   'open', // connection
   'acknowledge', // connection; values: number of bytes that have left the send buffer
@@ -49,6 +50,7 @@ const TYPES = [
   'delete', // file, which loses its last name in the next move; values: whether it is a folder; range
   'sync', // file; values: thread, descriptor; range
   'sync-volume', // volume; values: thread
+  'evict', // file, which a program wants to read from the disk; values: thread, which waits for `synced`
   'space', // values: free pages, whether a call has lacked some
   'limit', // text: the name of a limit that the program has reached
   'stop', // text: the state of a thread

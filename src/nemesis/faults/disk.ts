@@ -8,6 +8,7 @@ import { cyclePower, Outage } from './restarts.ts';
 
 const FULL = purposeOf('death of a full disk');
 const SPACE = purposeOf('space on a full disk');
+const AFTERMATH = purposeOf('restart after a disk error');
 /** With a little space, a write can succeed in part. */
 const FREE_PAGES: readonly number[] = [0, 0, 1, 1, 2, 8];
 
@@ -81,7 +82,7 @@ export const FULL_DISK: FaultDefinition<'full-disk', OnTargets> = {
   kind: 'full-disk',
   nouns: ['full disk', 'full disks'],
   effect: 'writes to files are short or fail with `ENOSPC`; a model crashes at its next write',
-  end: 'space is freed, and a crashed process restarts',
+  end: 'space is freed, and a crashed process restarts; so does every second simulated host that lacked space',
   family: 'disk-delay',
   frequency: 'rare',
   group: 'process',
@@ -97,35 +98,29 @@ export const FULL_DISK: FaultDefinition<'full-disk', OnTargets> = {
   describe: ({ who }) => `The disk is full on ${who}: writes fail.`,
 };
 
-export const SYNC_ERROR: FaultDefinition<'sync-error', OnTargets> = {
+/** With `onlySync`, one sync of each target fails; see `failOne`. */
+export const SYNC_ERROR: FaultDefinition<'sync-error', OnTargets & { readonly onlySync: 'optionalCount' }> = {
   kind: 'sync-error',
   nouns: ['sync error', 'sync errors'],
-  effect: 'syncs fail with `EIO`; in the simulation, they also drop the data that they should have saved',
-  end: 'syncs work again; a simulated host that has lost data restarts',
+  effect: 'syncs fail with `EIO`; in the simulation, maybe only one, and its data stays in the cache but misses the disk',
+  end: 'syncs work again; a simulated host on which one has failed restarts, with or without its cache',
   frequency: 'outside-fault-model',
   group: 'process',
   isForServices: true,
-  fields: { targets: 'targets' },
+  fields: { targets: 'targets', onlySync: 'optionalCount' },
   draw: ({ targets }) => ({ targets: targets() }),
-  begin(simulation, { id, targets }) {
+  begin(simulation, { id, targets, onlySync }) {
     const nodes = nodesOf(simulation, targets);
-    const earlierFailures = new Map(nodes.map((node) => [node, node.disk.failedSyncs]));
-    const end = (node: Node): void => {
-      node.disk.syncErrorFaults--;
-      if (node.disk.failedSyncs === earlierFailures.get(node)) return;
-      // A program that has ignored the error answers from its memory, until it must read its files again.
-      const outage = new Outage(simulation, node, id);
-      outage.begin();
-      outage.end();
-    };
-    const effect = hit(simulation, targets, ({ disk }) => disk.syncErrorFaults++, end);
+    const undos = nodes.map((node) => failSyncs(simulation, node, id, onlySync));
+    const resolved = { targets: namesOf(nodes), ...(onlySync !== undefined && { onlySync }) };
+    const effect = { resolved, heal: () => undos.forEach((undo) => undo()) };
     return missedUnless(
       effect,
       () => nodes.some(({ disk }) => disk.failedSyncs > 0),
-      'no target synced a changed file',
+      `no target synced a changed file${onlySync === undefined ? '' : ' often enough'}`,
     );
   },
-  describe: ({ who }) => `Each sync on ${who} fails with an I/O error.`,
+  describe: ({ who, resolved }) => `${'onlySync' in resolved ? 'One' : 'Each'} sync on ${who} fails with an I/O error.`,
 };
 
 function missedUnless(effect: Effect, hasHit: () => boolean, reason: string): Effect {
@@ -137,9 +132,41 @@ function missedUnless(effect: Effect, hasHit: () => boolean, reason: string): Ef
   };
 }
 
+/** Returns a function that ends the errors. */
+function failSyncs(simulation: Simulation, node: Node, id: number, onlySync: number | undefined): () => void {
+  const { disk } = node;
+  const { failedSyncs } = disk;
+  const fails = onlySync === undefined ? () => true : failOne(onlySync);
+  disk.syncErrors.add(fails);
+  return () => {
+    disk.syncErrors.delete(fails);
+    if (disk.failedSyncs === failedSyncs) return;
+    // A program that has ignored the error answers from its memory, until it must read its files again.
+    const outage = new Outage(simulation, node, id);
+    outage.begin();
+    // Two of three restarts are those of the machine. After the others, the program may build on data that the disk lacks.
+    if (simulation.kernel.random.below(3, mix(id, node.label), AFTERMATH) > 0) disk.files?.evictFailedPages();
+    outage.end();
+  };
+}
+
+/**
+ * Fails the sync with this number, from 1. Only the 1st, 4th, 9th … sync of each kind of file counts, so that the many
+ * syncs of a log do not hide the rare one of a checkpoint.
+ */
+function failOne(number: number): (kind: string) => boolean {
+  const counts = new Map<string, number>();
+  let left = number;
+  return (kind) => {
+    counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    return Number.isInteger(Math.sqrt(counts.get(kind)!)) && --left === 0;
+  };
+}
+
 /** Limits the space for a server's files, and makes it crash at its next record. Returns a function that ends both. */
 function failWrites(simulation: Simulation, node: Node, id: number): () => void {
   const outage = new Outage(simulation, node, id);
+  const { rejectedWrites } = node.disk;
   let isDying = false;
   const die = (): void => {
     if (isDying) return;
@@ -154,7 +181,9 @@ function failWrites(simulation: Simulation, node: Node, id: number): () => void 
   return () => {
     node.disk.fullListeners.delete(die);
     if (node.disk.fullListeners.size === 0) node.disk.freePages = undefined;
-    if (isDying) outage.begin();
+    // A restart exposes a program that has ignored the error. Without one, it may append behind a partial record.
+    const hasLackedSpace = node.disk.files !== undefined && node.disk.rejectedWrites > rejectedWrites;
+    if (isDying || (hasLackedSpace && simulation.kernel.random.below(2, mix(id, node.label), AFTERMATH) === 0)) outage.begin();
     isDying = false;
     outage.end();
   };

@@ -2,6 +2,7 @@ import type { CallLayer } from '../../definition/calls/call-layer.ts';
 import type { Protocol } from '../../definition/calls/protocol.ts';
 import { describeLimit } from '../../definition/limits/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../../definition/nodes/node-implementation.ts';
+import { faultEventOf } from '../../history/fault-event.ts';
 import { installPlatform } from '../../hosts/node/platform/install.ts';
 import { runsUserCode, saveCompiledModules } from '../../hosts/node/process/compile.ts';
 import { assertCanDrain } from '../../hosts/node/process/drain.ts';
@@ -179,7 +180,7 @@ export class Cluster {
     try {
       const result = simulate();
       if (this.#options.mayNeverStart !== true)
-        for (const { processes } of this.#chassis.values()) processes.assertStarted();
+        for (const { node, processes } of this.#chassis.values()) if (!this.#ranUntilFault(node)) processes.assertStarted();
       return result;
     } finally {
       try {
@@ -189,6 +190,15 @@ export class Cluster {
         saveCompiledModules();
       }
     }
+  }
+
+  /** Such a host has started, however soon the fault came. If it then keeps exiting, it has failed to recover. */
+  #ranUntilFault({ name }: Node): boolean {
+    // During the setup, whose time is 0, a service may exit until its database is ready.
+    const first = this.#simulation.recorder.operations.find((entry) =>
+      entry.process === name ? entry.f === 'exit' && entry.time > 0 : faultEventOf(entry) !== undefined,
+    );
+    return first !== undefined && first.process !== name;
   }
 
   #boot(host: Host): BootedMachine {

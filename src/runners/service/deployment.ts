@@ -112,6 +112,10 @@ export class Deployment {
     if (state.isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
     watcher.onStep(`starting ${[...this.nodes.keys()].join(', ')}`);
     this.#addServers(simulation, cluster, seed, state);
+    for (const { disk } of simulation.nodes) {
+      disk.savedChanges = plan?.savedChanges ?? {};
+      if (disk.fileSystem === 'posix') disk.fileSystem = plan?.fileSystem ?? 'posix';
+    }
     if (!hasOperator) return { cluster };
     const migrators = new Map(
       (state.isMigrated ? [] : migratingRolesOf(test)).map((role) => [role, this.supervised.get(role)!]),

@@ -14,6 +14,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { TracedRun } from '../../simulation/trace.ts';
 import { memoized } from '../../support/memoized.ts';
+import { describeVariables } from '../../support/variables.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
 import { probeOptionsOf } from '../recovery-probes.ts';
 import { runPhases } from '../run-phases.ts';
@@ -31,6 +32,7 @@ import { ServiceClient } from './service-client.ts';
 import { serviceSystem } from './service-system.ts';
 import { SETUP_HOST, SetupPhase } from './setup-phase.ts';
 import { simulateExperiments } from './simulated-experiments.ts';
+import { usedVariables } from './test-process.ts';
 import type { PlainRun } from './thread-protocol.ts';
 import { checkColdStart, coldSetupMicros, servicePhases, turnsOf } from './timing.ts';
 
@@ -67,13 +69,15 @@ export class PreparedTest {
 
   /** @throws SimulationError when the run failed. If the user's code is at fault, its cause is a ServiceError. */
   run(plan: Plan, options: RunOptions): PlainRun {
+    usedVariables.clear();
     const { history, trace, ...run } = isAtomic(this.#test)
       ? this.#runExperiments(plan, options)
       : this.#runClients(plan, options);
     const engines = [...this.#deployment.nodes].flatMap(([role, { engine }]) =>
       engine === undefined ? [] : [[role, engine] as const],
     );
-    const environment = [...this.#deployment.nodes.values()].flatMap((node) => Object.entries(node.environment ?? {}));
+    const ofNodes = [...this.#deployment.nodes.values()].map((node) => node.environment ?? {});
+    const environment = [...ofNodes, describeVariables(usedVariables)].flatMap((part) => Object.entries(part));
     return {
       ...run,
       operations: history.operations,

@@ -1,9 +1,11 @@
 import { realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { env } from 'node:process';
 import { pathToFileURL } from 'node:url';
 import { ClientContract } from '../../definition/clients/client-functions.ts';
 import type { Machine, SimulatedProcess } from '../../definition/nodes/node-implementation.ts';
 import { contentOf, type DefinedTest } from '../../definition/tests/define-test.ts';
+import { completeTest } from '../../definition/tests/load-test.ts';
 import type { ServiceTest, TestContent } from '../../definition/tests/test.ts';
 import { describeError } from '../../hosts/node/process/call-stack.ts';
 import { currentProcess, outside } from '../../hosts/node/process/context.ts';
@@ -12,6 +14,11 @@ import { CODE_ROOT, entryFile, publicEntries } from '../../support/package-files
 
 /** The entries that test files use. */
 const SHARED_ENTRIES = ['capcheck', 'capcheck/unstable/checkers', 'capcheck/unstable/simulation'];
+/** Client libraries obey these by themselves, and would look for a developer's own database or proxy. */
+const REDIRECTING_VARIABLE = /^PG[A-Z]+$|_proxy$/i;
+
+/** The names of the environment variables that the test processes of this thread have used. */
+export const usedVariables: Set<string> = new Set();
 
 /**
  * Loads the modules that the processes of a test share, instead of compiling a copy each: the entries of this package,
@@ -45,7 +52,15 @@ export function spawnTestProcess(
   sharedModules: Readonly<Record<string, unknown>>,
   noun = 'a client process',
 ): TestProcess {
+  // The file must define the same test as when the command loaded it. A bundled one is not loaded again.
+  const variables = { ...env };
+  const used = new Set<string>();
+  const onUse = (name: string): void => {
+    used.add(name);
+    usedVariables.add(name);
+  };
   const process = machine.spawn({
+    ...(!(test.file in sharedModules) && { inherited: { variables, onUse } }),
     cwd: dirname(test.file),
     sharedModules,
     onExit: ({ code, error }) => {
@@ -59,10 +74,18 @@ export function spawnTestProcess(
       sharedModules[test.file] ??
       (await process.import(test.file).catch((error: unknown) => {
         throw contract.invalid(
-          `the test file failed to load in a simulated process, whose process.env is empty: ${describeError(error)}`,
+          `the test file failed to load in a simulated process: ${describeError(error)}`,
         );
       }));
-    return contentOf((exports as Record<string, DefinedTest>)[test.exportName]!);
+    for (const name of Object.keys(variables))
+      if (REDIRECTING_VARIABLE.test(name) && !used.has(name)) Reflect.deleteProperty(variables, name);
+    const content = contentOf((exports as Record<string, DefinedTest>)[test.exportName]!);
+    const [first, second] = [test, completeTest(content, test)].map(({ name, nodes }) => `${name} (${Object.keys(nodes).join(', ')})`);
+    if (first === second) return content;
+    throw contract.invalid(
+      `the file defined the test ${first}, but ${second} when a simulated process loaded it again. ` +
+        'A definition may depend on environment variables, but not on the arguments, the working directory, the time or random values',
+    );
   };
   return { process, contract, load };
 }

@@ -227,8 +227,9 @@ export function validateCase(systems: readonly System[], path: string, given: un
     throw new CaseError(path, 'field "plan.durationMicros" is required for services and live runs.');
   if (!needsDuration && system.runner !== undefined && plan.durationMicros !== undefined)
     throw new CaseError(path, 'field "plan.durationMicros" applies only to models, services and live runs.');
-  if (plan.isColdStart !== undefined && system.measure === undefined)
-    throw new CaseError(path, 'field "plan.isColdStart" applies only to simulated services.');
+  for (const field of ['isColdStart', 'savedChanges', 'fileSystem'] as const)
+    if (plan[field] !== undefined && system.measure === undefined)
+      throw new CaseError(path, `field "plan.${field}" applies only to simulated services.`);
   if (plan.experiments !== undefined && !capabilitiesOf(system).runsExperiments)
     throw new CaseError(path, 'field "plan.experiments" applies only to atomicity tests.');
   if (plan.operations.length > 0 && capabilitiesOf(system).runsExperiments)

@@ -3,6 +3,7 @@ import type { Run } from '../../definition/run.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { readHistory } from '../../history/read.ts';
 import { runnerOf } from '../../runners/runner-of.ts';
+import { describeVariables, variablesIn } from '../../support/variables.ts';
 import { isEdited } from './case-file.ts';
 import { codeVersion } from './code-version.ts';
 import { findDifferentEntry } from './confirm-failure.ts';
@@ -14,11 +15,13 @@ const MAX_CHANGES = 12;
 
 /** Why a run may differ from the recorded one, as lines; none if it must not. */
 export function explainMismatch({ system, recorded }: OpenedCase, run: Run): readonly string[] {
+  // This run may not have come to read all the recorded variables.
+  const environment = { ...describeVariables(variablesIn(recorded.environment ?? {})), ...environmentOf(system, run) };
   const changes = [
     ...changedEngines(recorded, run).map(
       ({ role, before, now }) => `${role} was recorded with ${before}, but is now ${now}.`,
     ),
-    ...(recorded.environment ? describeChanges(recorded.environment, environmentOf(system, run) ?? {}) : []),
+    ...(recorded.environment ? describeChanges(recorded.environment, environment) : []),
   ];
   if (changes.length === 0 && recorded.codeVersion !== codeVersion(system))
     changes.push(`It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion(system)}.`);

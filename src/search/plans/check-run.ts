@@ -9,7 +9,6 @@ import type { Claim } from '../../definition/systems/claim.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
-import { adviseOnFileSystem } from '../../history/lost-changes.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
@@ -38,7 +37,6 @@ export function checkRun(system: System, run: Run): CheckedRun {
     ...(checked.caveats ?? []),
     ...(ending !== undefined && 'message' in ending ? [ending.message] : []),
     ...(run.isSimulated || checked.verdict !== 'holds' ? [] : describeAssumptions(checked)),
-    ...(checked.verdict === 'violated' ? adviseOnFileSystem(run.history) : []),
     ...(run.unreplayable === undefined ? [] : [run.unreplayable]),
   ];
   const claimResult = {

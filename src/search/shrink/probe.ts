@@ -5,6 +5,7 @@ import type { Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
+import { type LostChanges, lostChangesOf } from '../../history/lost-changes.ts';
 import { indexWrites, scalarsOf } from '../../history/mentions.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
@@ -90,6 +91,7 @@ export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   /** The intervals of the witness's entries before the final phase, in microseconds. */
   readonly citedSpans: readonly (readonly [start: number, end: number])[];
   readonly observedFaults: readonly ObservedFault[];
+  readonly lostChanges: readonly LostChanges[];
 }
 
 /** Extracts this data from a run. */
@@ -102,6 +104,7 @@ export function evidenceOf(run: Run, { operations }: Anomaly): Evidence {
     prerequisites: run.plan.durationMicros === undefined ? [] : prerequisitesOf(run, operations),
     citedSpans: spansOf(run, operations),
     observedFaults: observedFaultsIn(run),
+    lostChanges: lostChangesOf(run.history),
   };
 }
 

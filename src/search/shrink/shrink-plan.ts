@@ -10,6 +10,7 @@ import { Random } from '../../workloads/random.ts';
 import { CALL_PASSES } from './calls.ts';
 import { dropEachFault, withoutEachFault } from './faults.ts';
 import { guessCause } from './guesses.ts';
+import { LOST_WRITE_PASSES, LOST_WRITE_RUNS, savingUpTo } from './lost-writes.ts';
 import { dropAllIdleClients } from './nodes.ts';
 import type { Best, Pass, Proposal } from './pass.ts';
 import { allPasses, detourPasses, isLarge, MAX_SMALL_FAULTS, quickPasses, REMOVING_PASSES } from './pass-order.ts';
@@ -81,6 +82,8 @@ class Search {
   readonly #ahead = new Map<string, Promise<Probe>>();
   readonly #passing = new Set<string>();
   #runs = 0;
+  /** The part of the budget that only the search among lost writes may use. */
+  #withheldRuns = 0;
   #isCutShort = false;
 
   constructor(system: System, plan: Plan, options: SearchOptions) {
@@ -101,16 +104,42 @@ class Search {
     const first = bestOf(task.plan, await this.#probe(task.plan));
     if (first === undefined) return undefined;
     this.#decided.add(keyOf(first.plan));
+    if (first.lostChanges.length > 0) this.#withheldRuns = Math.min(LOST_WRITE_RUNS, this.#options.budget >> 1);
     let best = await this.#minimize(first);
     const end = this.#isInterrupted ? 'interrupted' : this.#isCutShort ? 'budget' : 'minimal';
     if (onlyRemoves && end === 'budget') best = await this.#walk(dropEachFault, best);
     else if (onlyRemoves && !capabilitiesOf(this.#system).isSlow) best = await this.#walk(dropAllIdleClients, best);
+    const onDisk = best.lostChanges.length > 0 && isExact(this.#system) && (await this.#shrinkLostWrites(best));
     await Promise.allSettled(this.#ahead.values());
     const { plan, digest } = best;
     const needed = withoutEachFault(plan).flatMap((other, i) =>
       this.#passing.has(keyOf(other)) ? [plan.faults[i]!.id] : [],
     );
-    return { plan, digest, runs: this.#runs, end, ...(end !== 'minimal' && { needed }) };
+    return { plan, digest, runs: this.#runs, end, ...(end !== 'minimal' && { needed }), ...onDisk };
+  }
+
+  /** This comes last, since any other change of the plan changes which writes are lost. */
+  async #shrinkLostWrites(from: Best): Promise<Partial<Shrunk>> {
+    const isSuspect = ({ lostChanges }: Best): boolean => lostChanges.some(({ needsPosix }) => needsPosix);
+    const controls = isSuspect(from) ? [from.plan, this.#original] : [];
+    this.#withheldRuns = controls.length;
+    let best = from;
+    for (const pass of LOST_WRITE_PASSES) best = await this.#walk(pass, best);
+    this.#withheldRuns = 0;
+    const { plan, digest, lostChanges } = best;
+    const decisive = lostChanges.filter((lost) => this.#passing.has(keyOf(savingUpTo(plan, lost)))).map(({ id }) => id);
+    // Another file system draws other losses, so a pass alone might be luck.
+    const needsPosix = controls.length > 0 && isSuspect(best) && (await this.#passWhenOrdered(controls));
+    return { plan, digest, decisive, ...(needsPosix && { needsPosix }) };
+  }
+
+  async #passWhenOrdered(plans: readonly Plan[]): Promise<boolean> {
+    for (const plan of plans) {
+      if (!this.#mayRun()) return false;
+      this.#runs++;
+      if ((await this.#probe({ ...plan, fileSystem: 'ordered' })).evidence !== undefined) return false;
+    }
+    return true;
   }
 
   async #minimize(first: Best): Promise<Best> {
@@ -227,7 +256,7 @@ class Search {
   }
 
   #mayRun(reservedRuns = 0): boolean {
-    const mayRun = !this.#isInterrupted && this.#runs + reservedRuns < this.#options.budget;
+    const mayRun = !this.#isInterrupted && this.#runs + this.#withheldRuns + reservedRuns < this.#options.budget;
     this.#isCutShort ||= !mayRun;
     return mayRun;
   }
@@ -235,7 +264,7 @@ class Search {
   /** The last runs of a short search show which of the remaining faults are needed. */
   #reservedRuns(pass: Pass, { plan: { faults } }: Best): number {
     const isReserved =
-      this.#options.onlyRemoves === true && pass !== dropEachFault && faults.length <= MAX_SMALL_FAULTS;
+      this.#options.onlyRemoves === true && ![dropEachFault, ...LOST_WRITE_PASSES].includes(pass) && faults.length <= MAX_SMALL_FAULTS;
     return isReserved ? faults.length : 0;
   }
 }

@@ -11,13 +11,17 @@ export interface Shrunk {
   readonly digest?: string;
   /** If it is not minimal: the ids of the faults without which the plan is known to pass. */
   readonly needed?: readonly number[];
+  /** The ids of the entries `lost-changes` whose first change must be lost for the failure to occur. */
+  readonly decisive?: readonly string[];
+  /** Set if the failure disappears with the file system `ordered`. */
+  readonly needsPosix?: true;
 }
 
 /**
  * Record of how a case was shrunk: the optional field `shrunk` of a case file. A change that breaks readers needs a new
  * `format`.
  */
-export interface ShrunkFrom extends Pick<Shrunk, 'needed'> {
+export interface ShrunkFrom extends Pick<Shrunk, 'needed' | 'decisive' | 'needsPosix'> {
   readonly format: 'capcheck-shrunk/1';
   /** The failure that every step preserved. */
   readonly signature: Signature;
@@ -31,7 +35,8 @@ export interface ShrunkFrom extends Pick<Shrunk, 'needed'> {
 }
 
 /** The record of a search, finished or not. */
-export function shrunkFrom(original: Plan, { plan, runs, end, needed = [] }: Shrunk, signature: Signature): ShrunkFrom {
+export function shrunkFrom(original: Plan, found: Shrunk, signature: Signature): ShrunkFrom {
+  const { plan, runs, end, needed = [], decisive = [], needsPosix } = found;
   const kept = new Set(plan.faults.map(({ kind }) => kind));
   const dropped: Record<string, number> = {};
   for (const { kind } of original.faults) if (!kept.has(kind)) dropped[kind] = (dropped[kind] ?? 0) + 1;
@@ -45,7 +50,16 @@ export function shrunkFrom(original: Plan, { plan, runs, end, needed = [] }: Shr
     after: sizeOf(plan),
     dropped,
     ...(needed.length > 0 && { needed }),
+    ...(decisive.length > 0 && { decisive }),
+    ...(needsPosix && { needsPosix }),
   };
+}
+
+/** The note for a failure that has been shown not to occur on the most common file system. */
+export function adviseOnFileSystem(shrunk: ShrunkFrom | undefined): readonly string[] {
+  return shrunk?.needsPosix
+    ? ["This failure needs the loss of a name that ext4 would have kept, and disappears with fileSystem: 'ordered'. Sync the folder, or set that option if you rely on ext4."]
+    : [];
 }
 
 /** Size of a plan. */

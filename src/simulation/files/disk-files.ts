@@ -1,4 +1,5 @@
 // The files of a service's host, as the simulation and its faults see them. docs/reference/disk.md has the model.
+import { InternalError } from '../../support/internal-error.ts';
 
 export const SECTOR_BYTES = 512;
 export const PAGE_BYTES = 4096;
@@ -6,8 +7,11 @@ export const PAGE_BYTES = 4096;
 /** The first word in the kind of a sync, among the `writes` of a disk. */
 export const SYNC = 'sync';
 
-/** `posix` keeps only what a sync promises. `ordered` also keeps the order of names, and of a file's data and size. */
-export const FILE_SYSTEMS = ['posix', 'ordered'] as const;
+/**
+ * `posix` keeps only what a sync promises. `ordered` also keeps the order of names, as ext4 does. With `safe-append`, the
+ * data of an append also reaches the disk before the size.
+ */
+export const FILE_SYSTEMS = ['posix', 'ordered', 'safe-append'] as const;
 export type FileSystemName = (typeof FILE_SYSTEMS)[number];
 
 export type DamageKind = 'bit-rot' | 'truncated-file' | 'misdirected-write';
@@ -30,6 +34,8 @@ export interface DiskFiles {
   readonly sparedName: string | undefined;
   /** Makes all changes so far durable, as if the setup had been long ago. */
   endSetup(): void;
+  /** Evicts the pages whose sync has failed, so that programs read what the disk really has. */
+  evictFailedPages(): void;
   /** This and the following methods require that no process runs. */
   losePower(label: number): void;
   /** Returns a description of the damage; undefined if no file has data. */
@@ -37,4 +43,15 @@ export interface DiskFiles {
   wipe(): void;
   /** Returns a function that restores the present files. */
   takeSnapshot?(): () => void;
+}
+
+/** The numbers of the pages that contain some of the bytes from `from` up to `to`. */
+export function pagesOf(from: number, to: number): readonly number[] {
+  const first = Math.floor(from / PAGE_BYTES);
+  return Array.from({ length: from < to ? Math.ceil(to / PAGE_BYTES) - first : 0 }, (_, i) => first + i);
+}
+
+/** A disk that breaks its own rules would blame the program, so the run ends instead. */
+export function assertRule(holds: boolean, rule: string): void {
+  if (!holds) throw new InternalError(`the simulated disk broke a rule, which is a bug of capcheck: ${rule}`);
 }

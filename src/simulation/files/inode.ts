@@ -1,3 +1,5 @@
+import { PAGE_BYTES, pagesOf } from './disk-files.ts';
+
 /** A number for an inode of the simulated disk, and the original path for one of the base. */
 export type InodeId = number | string;
 
@@ -47,6 +49,7 @@ export class SymbolicLink extends Inode {
   }
 }
 
+const pageEnd = (size: number): number => PAGE_BYTES * Math.ceil(size / PAGE_BYTES);
 const EMPTY = { size: 0, read: (): Buffer => Buffer.alloc(0) };
 
 export class File extends Inode {
@@ -54,6 +57,8 @@ export class File extends Inode {
   readonly #readInitial: () => Buffer;
   /** Zero beyond `size`. */
   #buffer: Buffer | undefined = undefined;
+  /** The pages within `size` that were never written. */
+  readonly #holes = new Set<number>();
 
   constructor(id: InodeId, mode: number, micros: number, initial: { size: number; read: () => Buffer } = EMPTY) {
     super(id, mode, micros);
@@ -66,6 +71,15 @@ export class File extends Inode {
     return this.#load().subarray(0, this.size);
   }
 
+  /** The number of its pages that take space on the disk. */
+  get allocatedPages(): number {
+    return Math.ceil(this.size / PAGE_BYTES) - this.#holes.size;
+  }
+
+  isAllocated(page: number): boolean {
+    return page * PAGE_BYTES < this.size && !this.#holes.has(page);
+  }
+
   apply(change: FileChange, micros: number): void {
     this.changedMicros = micros;
     if (change.type === 'metadata') return void Object.assign(this, change.attributes);
@@ -74,6 +88,9 @@ export class File extends Inode {
     if (size > buffer.length) this.#buffer = buffer = Buffer.concat([this.bytes], Math.max(size, 2 * this.size));
     if (size < this.size) buffer.fill(0, size, this.size);
     if (change.type === 'write') buffer.write(change.data, change.position, 'latin1');
+    for (const page of pagesOf(pageEnd(this.size), size)) this.#holes.add(page);
+    const [from, to] = change.type === 'write' ? [change.position, change.position + change.data.length] : [pageEnd(size), this.size];
+    for (const page of pagesOf(from, to)) this.#holes.delete(page);
     this.size = size;
     this.modifiedMicros = micros;
   }

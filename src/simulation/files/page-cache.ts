@@ -1,10 +1,11 @@
 import { LOST_CHANGES, type LostChanges } from '../../history/lost-changes.ts';
 import { countOf } from '../../history/text/plain-text.ts';
+import { groupBy } from '../../support/group-by.ts';
 import type { Disk } from '../disk.ts';
 import { hashText, mix } from '../hash.ts';
 import type { Host } from '../host.ts';
 import { damageFile, type DataFile } from './damage.ts';
-import { type DamageKind, type DiskFile, type DiskFiles, PAGE_BYTES, SYNC } from './disk-files.ts';
+import { assertRule, type DamageKind, type DiskFile, type DiskFiles, PAGE_BYTES, SYNC } from './disk-files.ts';
 import { entriesOf, type Entry, type NameChange, type UnsyncedName, UnsyncedNames } from './unsynced-names.ts';
 import { type ContentChange, type Fate, type Range, UnsyncedWrites } from './unsynced-writes.ts';
 
@@ -35,7 +36,7 @@ export abstract class PageCache implements DiskFiles {
   readonly #writes = new Map<DiskFile, UnsyncedWrites>();
   readonly #syncs = new Set<Sync>();
   readonly #ignoredSyncs = new Set<Sync>();
-  /** The descriptors whose writes were dropped, and that have yet to get the error. */
+  /** The descriptors whose writes have failed, and that have yet to get the error. */
   readonly #unreported = new Map<DiskFile, Set<number | undefined>>();
   /** The last change that has given each file a name. */
   readonly #namings = new Map<DiskFile, UnsyncedName>();
@@ -67,9 +68,11 @@ export abstract class PageCache implements DiskFiles {
     this.writeBack();
   }
 
-  /** Makes all changes so far durable. */
+  /** Makes all changes so far durable, except for those in failed pages. */
   writeBack(): void {
-    this.#writes.clear();
+    for (const [file, writes] of this.#writes)
+      if (writes.hasFailedPages && !file.isDeleted) writes.save(this.#order, WHOLE_FILE);
+      else this.#writes.delete(file);
     this.#syncedAt.clear();
     this.#ignoredSyncs.clear();
     this.#namings.clear();
@@ -81,18 +84,25 @@ export abstract class PageCache implements DiskFiles {
     for (const [path, isSynced] of this.#setupNames) if (isSynced) this.sparedName ??= this.#shown(path);
     const below = this.disk.drawsFor(label);
     const isWorst = below(WORST_ONE_IN) === 0;
+    this.disk.losses++;
     // Names come first, since they may bring deleted files back.
-    this.#reportNames(isWorst ? this.#names.loseAll() : this.#names.loseSome(below));
-    for (const [file, writes] of this.#writes) {
-      if (file.isDeleted || writes.isEmpty) continue;
-      // Keyed by the path, so that shrinking keeps the fate of one file when it removes the writes to another.
-      const own = this.disk.drawsFor(mix(label, hashText(this.#shown(file.path))));
-      const isSyncing = [...this.#syncs].some(({ files }) => files.includes(file));
-      const fates = isWorst && !isSyncing ? writes.loseAll() : writes.loseSome(own, this.disk.fileSystem, isSyncing);
-      this.#reportWrites(file, fates);
-    }
+    this.#loseNames((saved) => (isWorst ? this.#names.loseAll(saved) : this.#names.loseSome(saved, below)));
+    for (const file of this.#writes.keys()) this.#loseWrites(file, label, isWorst);
     this.#syncs.clear();
     this.writeBack();
+    assertRule(this.#writes.size === 0, 'the cache is empty after a power loss');
+  }
+
+  evictFailedPages(only?: DiskFile): void {
+    const files = this.failedFiles.filter((file) => file === (only ?? file));
+    if (files.length === 0) return;
+    const label = mix(hashText(this.#host.name), ++this.disk.losses);
+    const isWorst = this.disk.drawsFor(label)(2) === 0;
+    for (const file of files) {
+      // Linux evicts only clean pages, so the dirty ones are written first.
+      this.#writes.get(file)!.save(this.#order, WHOLE_FILE);
+      this.#loseWrites(file, label, isWorst);
+    }
   }
 
   damage(kind: DamageKind, label: number): string | undefined {
@@ -111,15 +121,27 @@ export abstract class PageCache implements DiskFiles {
   finishSync(sync: Sync): boolean {
     const { disk } = this;
     this.#syncs.delete(sync);
-    if (disk.syncErrorFaults > 0) for (const file of sync.files) this.#fail(sync, file);
-    else if (disk.lyingSyncFaults > 0) this.#ignoredSyncs.add(sync);
-    else
-      for (const file of sync.files) {
+    for (const file of sync.files)
+      if (this.#meetsError(file)) this.#fail(sync, file);
+      else if (disk.lyingSyncFaults > 0) this.#ignoredSyncs.add(sync);
+      else {
         this.#writes.get(file)?.save(sync.order, sync);
         this.#names.save(sync.order, file);
         this.#syncedAt.set(file, sync.order);
       }
     return !sync.hasFailed;
+  }
+
+  /** The files with pages that only the cache has, since their sync has failed. */
+  protected get failedFiles(): readonly DiskFile[] {
+    if (this.disk.failedSyncs === 0) return [];
+    return [...this.#writes].flatMap(([file, { hasFailedPages }]) => (hasFailedPages && !file.isDeleted ? [file] : []));
+  }
+
+  /** Forgets all changes, for a disk that is replaced. */
+  protected reset(): void {
+    this.#writes.clear();
+    this.writeBack();
   }
 
   /** Linux syncs whole pages. */
@@ -181,34 +203,66 @@ export abstract class PageCache implements DiskFiles {
     const { disk } = this;
     disk.after(WRITE_BACK_MICROS, () => {
       if (this.#writtenBack >= oldest) return;
-      if (disk.isDelaying || disk.lyingSyncFaults + disk.syncErrorFaults > 0) this.#scheduleWriteBack(oldest);
+      if (disk.isDelaying || disk.lyingSyncFaults + disk.syncErrors.size > 0) this.#scheduleWriteBack(oldest);
       else this.writeBack();
     });
   }
 
-  /** Notifies the trace and the waiting faults. Files that differ only in numbers, such as segments of a log, are alike. */
+  /** Notifies the trace and the waiting faults. */
   #announce(verb: string, path: string, describe?: () => string): void {
     if (describe !== undefined) this.#host.annotate('file', () => ({ text: describe() }));
-    this.disk.countWrite(`${verb} ${path.slice(path.lastIndexOf('/') + 1).replaceAll(/[\da-f]*\d[\da-f]*/g, '')}`);
+    this.disk.countWrite(`${verb} ${kindOf(path)}`);
+  }
+
+  /** A sync that has nothing to write cannot fail. */
+  #meetsError(file: DiskFile): boolean {
+    const { syncErrors } = this.disk;
+    if (syncErrors.size === 0) return false;
+    const isDirty = (this.#writes.get(file)?.dirty.length ?? 0) > 0 || this.#names.concerns(file);
+    return isDirty && [...syncErrors].some((fails) => fails(kindOf(file.path)));
   }
 
   #fail(sync: Sync, file: DiskFile): void {
-    const fates = (file.isDeleted ? undefined : this.#writes.get(file)?.drop(sync)) ?? [];
+    const writes = this.#writes.get(file);
     const writers = this.#unreported.get(file) ?? new Set();
-    for (const { change } of fates) writers.add(change.descriptor);
+    for (const { from, to, descriptor } of writes?.dirty ?? []) if (from < sync.to && to > sync.from) writers.add(descriptor);
+    writes?.fail(sync);
     for (const waiting of [sync, ...this.#syncs].filter(({ files }) => files.includes(file))) {
       waiting.hasFailed = true;
       writers.delete(waiting.descriptor);
     }
     this.#unreported.set(file, writers);
     this.disk.failedSyncs++;
-    this.#reportWrites(file, fates, 'failed');
+    this.#host.annotate('file', () => ({ text: `sync ${this.#shown(file.path)} fails` }));
   }
 
-  #reportWrites(file: DiskFile, fates: readonly Fate[], state?: 'failed'): void {
+  #loseWrites(file: DiskFile, label: number, isWorst: boolean): void {
+    const writes = this.#writes.get(file)!;
+    if (file.isDeleted || writes.isEmpty) return;
+    // Keyed by the path, so that shrinking keeps the fate of one file when it removes the writes to another.
+    const below = this.disk.drawsFor(mix(label, hashText(this.#shown(file.path))));
+    const isSyncing = [...this.#syncs].some(({ files }) => files.includes(file));
+    const saved = this.#savedOf(file);
+    const fates =
+      isWorst && !isSyncing ? writes.loseAll(saved) : writes.loseSome(saved, below, this.disk.fileSystem, isSyncing);
+    assertRule(fates.slice(0, saved).every(({ outcome }) => outcome === 'kept'), 'a change that the plan saves is kept');
+    this.#reportWrites(file, fates);
+  }
+
+  /** Identifies what the current loss does to a file or folder. */
+  #idOf({ path }: DiskFile): string {
+    return `${this.#host.name} ${this.disk.losses} ${this.#shown(path)}`;
+  }
+
+  #savedOf(file: DiskFile): number {
+    const saved = this.disk.savedChanges[this.#idOf(file)] ?? 0;
+    return saved === 'all' ? Infinity : saved;
+  }
+
+  #reportWrites(file: DiskFile, fates: readonly Fate[]): void {
     const lost = fates.filter(({ outcome }) => outcome !== 'kept');
     if (lost.length === 0) return;
-    const { kind, order, micros, from, to } = lost[0]!.change;
+    const { kind, order, micros, from, to, hasFailed } = lost[0]!.change;
     const later = fates.find(({ change, outcome }) => change.order > order && outcome === 'kept');
     const naming = this.#namings.get(file);
     const survivor =
@@ -218,27 +272,34 @@ export abstract class PageCache implements DiskFiles {
       file,
       lost.map(({ change, outcome }) => describeContents(change) + (outcome === 'lost' ? '' : ` (${outcome})`)),
       {
+        id: this.#idOf(file),
+        positions: [fates.indexOf(lost[0]!), fates.indexOf(lost.at(-1)!)],
         sync: kind === 'mapped write' ? 'msync' : 'fsync',
-        state: state ?? this.#stateOf(order, covers),
+        state: hasFailed ? 'failed' : this.#stateOf(order, covers),
         ...(kind !== 'mapped write' && { ageMicros: this.disk.nowMicros - micros }),
-        ...(state === undefined && lost.some(({ outcome }) => outcome === 'zeroed') && { needsPosix: true }),
-        ...(survivor && kind !== 'mapped write' && { survivor }),
+        ...(survivor && !hasFailed && kind !== 'mapped write' && { survivor }),
       },
     );
   }
 
-  #reportNames(lost: readonly UnsyncedName[]): void {
-    const folderOf = ({ from, to }: NameChange): DiskFile => (to ?? from)!.folder;
-    for (const folder of new Set(lost.map(folderOf))) {
-      const own = lost.filter((change) => folderOf(change) === folder);
-      const needsPosix = own.some(({ files, order }) => (this.#syncedAt.get(files[0]!) ?? 0) >= order);
+  #loseNames(lose: (saved: ReadonlySet<UnsyncedName>) => readonly UnsyncedName[]): void {
+    const folders = [...groupBy(this.#names.changes, ({ from, to }) => (to ?? from)!.folder)];
+    // Undoing a rename may change the path of a folder.
+    const ids = folders.map(([folder]) => this.#idOf(folder));
+    const lost = new Set(lose(new Set(folders.flatMap(([folder, changes]) => changes.slice(0, this.#savedOf(folder))))));
+    for (const [i, [folder, changes]] of folders.entries()) {
+      const own = changes.filter((change) => lost.has(change));
+      if (own.length === 0) continue;
+      const needsPosix = own.some(
+        (change) => this.#names.isOvertaken(change) || (this.#syncedAt.get(change.files[0]!) ?? 0) >= change.order,
+      );
       const state = this.#stateOf(own[0]!.order, ({ files }) =>
         files.some((file) => this.#names.isCovered(own[0]!, file)),
       );
       this.#report(
         folder,
         own.map((change) => this.#describeName(change)),
-        { sync: 'folder', state, ageMicros: this.disk.nowMicros - own[0]!.micros, ...(needsPosix && { needsPosix }) },
+        { id: ids[i]!, positions: [changes.indexOf(own[0]!), changes.indexOf(own.at(-1)!)], sync: 'folder', state, ageMicros: this.disk.nowMicros - own[0]!.micros, ...(needsPosix && { needsPosix }) },
       );
     }
   }
@@ -277,6 +338,11 @@ export abstract class PageCache implements DiskFiles {
 }
 
 const pathOf = ({ folder, name }: Entry): string => `${folder.path === '/' ? '' : folder.path}/${name}`;
+
+/** Files that differ only in numbers, such as segments of a log, are of one kind. */
+function kindOf(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1).replaceAll(/[\da-f]*\d[\da-f]*/g, '');
+}
 
 function verbOf({ from, to }: NameChange): string {
   return from === undefined ? 'create' : to === undefined ? 'remove' : 'rename';

@@ -1,4 +1,4 @@
-import type { Below, DiskFile, FileSystemName } from './disk-files.ts';
+import { assertRule, type Below, type DiskFile, type FileSystemName } from './disk-files.ts';
 
 export interface Entry {
   readonly folder: DiskFile;
@@ -28,13 +28,24 @@ export const entriesOf = ({ from, to }: NameChange): readonly Entry[] => [from ?
 export class UnsyncedNames {
   readonly #isOrdered: boolean;
   #changes: UnsyncedName[] = [];
+  /** The latest change that has become durable. */
+  #keptOrder = 0;
 
   constructor(fileSystem: FileSystemName) {
-    this.#isOrdered = fileSystem === 'ordered';
+    this.#isOrdered = fileSystem !== 'posix';
   }
 
   add(change: UnsyncedName): void {
     this.#changes.push(change);
+  }
+
+  get changes(): readonly UnsyncedName[] {
+    return this.#changes;
+  }
+
+  /** Whether a later change has become durable before this one. */
+  isOvertaken({ order }: UnsyncedName): boolean {
+    return order < this.#keptOrder;
   }
 
   /** The files that have a new name. */
@@ -56,18 +67,20 @@ export class UnsyncedNames {
     if (this.concerns(synced)) this.#keep((change) => change.order <= order && this.isCovered(change, synced));
   }
 
-  /** Undoes the changes, and returns them. */
-  loseAll(): readonly UnsyncedName[] {
+  /** Undoes the changes, except for the saved ones and those that they need. Returns the undone ones. */
+  loseAll(saved: ReadonlySet<UnsyncedName>): readonly UnsyncedName[] {
+    this.#keep((change) => saved.has(change));
+    assertRule(!this.#isOrdered || !this.#changes.some((change) => this.isOvertaken(change)), 'names survive in order');
     for (const change of this.#changes.toReversed()) change.undo();
     return this.#changes.splice(0);
   }
 
   /** Keeps all changes, those up to a random one, or a random half. */
-  loseSome(below: Below): readonly UnsyncedName[] {
+  loseSome(saved: ReadonlySet<UnsyncedName>, below: Below): readonly UnsyncedName[] {
     const count = below(this.#changes.length + 1);
     const ways = [() => true, (_: unknown, i: number) => i < count, () => below(2) === 0];
     this.#keep(ways[below(ways.length)]!);
-    return this.loseAll();
+    return this.loseAll(saved);
   }
 
   /** Makes some changes durable, together with the earlier ones without which the tree of folders would be invalid. */
@@ -84,6 +97,7 @@ export class UnsyncedNames {
         left.push(change);
         continue;
       }
+      this.#keptOrder = Math.max(this.#keptOrder, change.order);
       // Journalling file systems commit all earlier changes with these.
       if (this.#isOrdered || change.deletesFolder || entries[0]!.folder !== entries.at(-1)!.folder) break;
       for (const file of change.files) files.add(file);

@@ -1,4 +1,4 @@
-import { type Below, type DiskFile, type FileSystemName, PAGE_BYTES, SECTOR_BYTES } from './disk-files.ts';
+import { assertRule, type Below, type DiskFile, type FileSystemName, PAGE_BYTES, pagesOf, SECTOR_BYTES } from './disk-files.ts';
 
 /** Some bytes of a file. */
 export interface Extent {
@@ -27,6 +27,8 @@ export interface UnsyncedWrite extends ContentChange {
   readonly micros: number;
   /** Set if a sync of other pages has made the size of the file durable. */
   readonly isSizeSaved?: true;
+  /** Set if a sync of it has failed. */
+  readonly hasFailed?: true;
 }
 
 export interface Fate {
@@ -49,10 +51,16 @@ const upTo = (count: number): Progress => ({ ofSize: count, ofSector: () => coun
 /**
  * The changes of one file's contents that are not durable. After a power loss, each sector and the size have one of the
  * values that they have had since their last sync.
+ *
+ * Linux marks a page as clean even if it has failed to write it. The writes to such a page stay in this log, and syncs
+ * skip them until the page is changed again.
  */
 export class UnsyncedWrites {
   readonly #file: DiskFile;
   #changes: UnsyncedWrite[] = [];
+  readonly #failedPages = new Set<number>();
+  /** The last change that a successful sync of the whole file has covered. */
+  #syncedOrder = 0;
 
   constructor(file: DiskFile) {
     this.#file = file;
@@ -62,34 +70,53 @@ export class UnsyncedWrites {
     return this.#changes.length === 0;
   }
 
+  get hasFailedPages(): boolean {
+    return this.#failedPages.size > 0;
+  }
+
+  /** The changes that a sync has yet to write. */
+  get dirty(): readonly UnsyncedWrite[] {
+    const isClean = ({ kind, from, to }: UnsyncedWrite): boolean =>
+      kind !== 'resize' && pagesOf(from, to).every((page) => this.#failedPages.has(page));
+    return this.#changes.filter((change) => !change.hasFailed || !isClean(change));
+  }
+
   add(change: UnsyncedWrite): void {
     this.#changes.push(change);
+    // A truncation zeroes the rest of the last page, and so changes it too.
+    const [from, to] = [change.from, change.kind === 'resize' ? change.oldSize : change.to];
+    if (this.hasFailedPages) for (const page of pagesOf(from, to)) this.#failedPages.delete(page);
   }
 
-  /** Makes the changes up to `order` durable: those of the size, and the writes within a range. */
+  /** Makes the changes up to `order` durable: those of the size, and the writes to dirty pages within a range. */
   save(order: number, range: Range): void {
-    const outside = this.#writesUpTo(order).flatMap((write) => outsideOf(range, write));
-    this.#changes = [...outside, ...this.#changes.filter((change) => change.order > order)];
+    const left = this.#writesUpTo(order).flatMap((write) => [
+      ...clip(write, { from: 0, to: range.from }),
+      ...clip(write, range).flatMap((part) => this.#inFailedPages(part)),
+      ...clip(write, { from: range.to, to: Infinity }),
+    ]);
+    this.#changes = [
+      ...left.map((part) => ({ ...part, isSizeSaved: true as const })),
+      ...this.#changes.filter((change) => change.order > order),
+    ];
+    if (range.from === 0 && range.to === Infinity) this.#syncedOrder = Math.max(this.#syncedOrder, order);
   }
 
-  /** Discards the writes within a range, as a failed write-back does. Truncations remain. */
-  drop(range: Range): readonly Fate[] {
-    const writes = this.#writesUpTo(Infinity);
-    const outside = writes.flatMap((write) => outsideOf(range, write));
-    this.#changes = writes.flatMap((write) =>
-      clip(outside.length > 0 ? { ...write, isSizeSaved: true } : write, range),
-    );
-    const fates = this.loseAll();
-    this.#changes = outside;
-    return fates;
+  /** Marks the dirty pages within a range as clean, without saving them. */
+  fail(range: Range): void {
+    const parts = this.#writesUpTo(Infinity).flatMap((write) => clip(write, range));
+    for (const page of parts.flatMap(({ from, to }) => pagesOf(from, to))) this.#failedPages.add(page);
+    const orders = new Set(parts.map(({ order }) => order));
+    this.#changes = this.#changes.map((change) => (orders.has(change.order) ? { ...change, hasFailed: true } : change));
   }
 
-  loseAll(): readonly Fate[] {
-    return this.#revert(upTo(0), 'posix');
+  /** @param saved the number of the first changes that survive nevertheless */
+  loseAll(saved: number): readonly Fate[] {
+    return this.#revert(upTo(saved), 'posix');
   }
 
   /** @param isSyncing whether the disk was writing these changes, which makes a partial state more likely */
-  loseSome(below: Below, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
+  loseSome(saved: number, below: Below, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
     const ways = [
       () => (isSyncing ? this.#omitOne(below) : upTo(0)),
       () => upTo(below(this.#changes.length + 1)),
@@ -97,7 +124,17 @@ export class UnsyncedWrites {
       () => this.#tear(below),
       () => this.#reorder(below),
     ];
-    return this.#revert(ways[below(ways.length)]!(), fileSystem);
+    const drawn = ways[below(ways.length)]!();
+    const ofSector = (offset: number): number => Math.max(saved, drawn.ofSector(offset));
+    return this.#revert({ ...(saved > drawn.ofSize ? upTo(saved) : drawn), ofSector }, fileSystem);
+  }
+
+  #inFailedPages(write: UnsyncedWrite): readonly UnsyncedWrite[] {
+    if (!this.hasFailedPages) return [];
+    const pages = pagesOf(write.from, write.to);
+    const failed = pages.filter((page) => this.#failedPages.has(page));
+    if (failed.length === pages.length) return [write];
+    return failed.flatMap((page) => clip(write, { from: page * PAGE_BYTES, to: (page + 1) * PAGE_BYTES }));
   }
 
   /** As in ALICE's test of ordering, later changes have overtaken one write, or one of its sectors. */
@@ -141,6 +178,7 @@ export class UnsyncedWrites {
   /** Undoes the changes that have not reached the disk, the latest first. */
   #revert(progress: Progress, fileSystem: FileSystemName): readonly Fate[] {
     const changes = this.#changes.splice(0);
+    this.#failedPages.clear();
     const { ofSize, tornSize = 0 } = progress;
     // The writes after a truncation go to new blocks, which the file does not have if the truncation is lost.
     const lostFrom = changes.findIndex(({ kind, to, oldSize }, i) => i >= ofSize && kind === 'resize' && to < oldSize);
@@ -149,7 +187,9 @@ export class UnsyncedWrites {
     const fates: Fate[] = [];
     let end = Infinity;
     for (const [i, change] of [...changes.entries()].reverse()) {
-      const { kind, from, oldSize, isSizeSaved } = change;
+      const { kind, from, oldSize, isSizeSaved, hasFailed = false } = change;
+      assertRule(hasFailed || change.order > this.#syncedOrder, 'a synced change is never undone');
+      assertRule(change.order <= (changes[i + 1]?.order ?? Infinity), 'changes are undone in reverse order');
       if (kind === 'resize') {
         if (i < ofSize) end = Math.min(end, from);
         else restoreContents(this.#file, oldSize, change.replaced);
@@ -162,7 +202,7 @@ export class UnsyncedWrites {
       const lost = sectorsOf({ from, to: Math.min(wanted, reached) }).filter((part) => {
         const sector = floorTo(SECTOR_BYTES, part.from);
         if ((lostFrom >= 0 && i > lostFrom) || part.from >= finalSize) return true;
-        const precedesSize = fileSystem === 'ordered' && part.to > oldSize;
+        const precedesSize = fileSystem === 'safe-append' && !hasFailed && part.to > oldSize;
         if (precedesSize || i < progress.ofSector(sector)) keptSectors.add(sector);
         return !keptSectors.has(sector);
       });
@@ -199,11 +239,6 @@ export function restoreContents(file: DiskFile, size: number, extents: readonly 
 function clip(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
   const [from, to] = [Math.max(write.from, range.from), Math.min(write.to, range.to)];
   return from < to ? [{ ...write, from, to }] : [];
-}
-
-function outsideOf({ from, to }: Range, write: UnsyncedWrite): readonly UnsyncedWrite[] {
-  const parts = [...clip(write, { from: 0, to: from }), ...clip(write, { from: to, to: Infinity })];
-  return parts.map((part) => ({ ...part, isSizeSaved: true }));
 }
 
 function sectorsOf({ from, to }: Range): readonly Range[] {

@@ -12,7 +12,7 @@ function setting(settings: ServerSettings, options: SqlListOptions, claim: Claim
   return defineSetting('mariadb', 1_500, {
     ...claim,
     // MariaDB syncs a new binary log, but not its folder.
-    fileSystem: 'ordered',
+    fileSystem: 'safe-append',
     nodes: { db: mariadb({ settings: { ...LIMITS, ...BINARY_LOG, ...settings } }) },
     ...mysqlLists('db', options),
   });

@@ -62,7 +62,7 @@ export function redisCluster(options: Pick<StoreOptions, 'settings'> = {}): Node
     argv: SERVER_ARGV,
     count: 2 * SHARDS,
     protocol: redisProtocol,
-    fileSystem: 'ordered',
+    fileSystem: 'safe-append',
     requires: [REDIS_SERVER, IOREDIS],
     prepare(context) {
       requireNamespaces(context);

@@ -18,8 +18,8 @@ import { hasRealRedis, realRedis } from './server.ts';
 
 export interface RedisOptions extends StoreOptions {
   /**
-   * `server` is the installed Redis, version 7 or later, on Linux. `embedded` is the package js-redis-server, which lacks
-   * some commands. Default: the variable `CAPCHECK_REDIS`, or `server` if it is available.
+   * `server` is the installed `redis-server`: Redis or Valkey, version 7 or later, on Linux. `embedded` is the package
+   * js-redis-server, which lacks some commands. Default: the variable `CAPCHECK_REDIS`, or `server` if it is available.
    */
   readonly engine?: 'server' | 'embedded';
   /** The setting `requirepass`. By default, clients need no password. */
@@ -74,7 +74,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     isStore: true,
     hasSessions: true,
     // Redis accepts a log that is cut short, but refuses to start if its end has zeros.
-    fileSystem: 'ordered',
+    fileSystem: 'safe-append',
     protocol: redisProtocol,
     uncacheable: /\b(?:config|script|acl)\s+(?:\$\d+\s+)?(?:set|load|deluser)/i,
     live: liveRedis(options),

@@ -13,22 +13,24 @@ import type { RedisEngine } from './engine.ts';
 /** The files of persistence have this layout since Redis 7. */
 const MIN_MAJOR_VERSION = 7;
 
-/** The output of `--version`, and the version in it. That is 0 for other software under this name, such as Valkey. */
+/** The output of `--version`, and the product and version in it. The version is 0 for unknown software. */
 const identify = memoized(() => {
   const banner = execFileSync(REDIS_SERVER.program, ['--version'], { encoding: 'utf8' }).trim();
-  return { banner, version: /^Redis server v=(\S+)/.exec(banner)?.[1] ?? '0' };
+  // Valkey 7 calls itself only "Server".
+  const [, title, version = '0'] = /^(Redis server|Valkey server|Server) v=(\S+)/.exec(banner) ?? [];
+  return { banner, product: title === 'Redis server' ? 'Redis' : 'Valkey', version };
 });
 
 export function hasRealRedis(): boolean {
   return obstacleTo(REDIS_SERVER) === undefined && Number.parseInt(identify().version) >= MIN_MAJOR_VERSION;
 }
 
-/** The installed Redis in lockstep. Each boot starts a new process, and records are pieces of its append-only file. */
+/** The installed Redis or Valkey in lockstep. Each boot starts a new process, and records are pieces of its append-only file. */
 export function realRedis(): RedisEngine {
   const workspace = new Workspace(REDIS_SERVER);
-  const { banner, version } = identify();
+  const { banner, product, version } = identify();
   if (Number.parseInt(version) < MIN_MAJOR_VERSION)
-    throw new ServiceError(`redis({ engine: 'server' }) needs Redis ${MIN_MAJOR_VERSION} or later, not ${banner}`);
+    throw new ServiceError(`redis({ engine: 'server' }) needs Redis or Valkey ${MIN_MAJOR_VERSION} or later, not ${banner}`);
   const data = workspace.path('data');
   const socket = workspace.path('socket');
   // CLIENT LIST and INFO show these paths, so they must not contain the random name of the workspace.
@@ -36,7 +38,7 @@ export function realRedis(): RedisEngine {
   const program = resolve(findProgram(REDIS_SERVER.program)!);
 
   return {
-    name: `Redis ${version}`,
+    name: `${product} ${version}`,
     start(machine, { password = '', records, onRecord }) {
       rmSync(data, { recursive: true, force: true });
       mkdirSync(data);

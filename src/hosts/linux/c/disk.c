@@ -47,14 +47,20 @@ Held *held_as(int handle) {
   return (Held *)held_files.bytes + handle - 1;
 }
 
+// A file with failed pages keeps its handle, since it may lose them at any later time.
 void release_files(void) {
+  int last_kept = 0;
   for (int handle = 1; handle <= held_count(); handle++) {
     Held *held = held_as(handle);
-    held->file->handle = 0;
-    close(held->fd);
-    free(held->target);
+    if (held->file && held->file->has_failed_pages) last_kept = handle;
+    else if (held->file) {
+      held->file->handle = 0;
+      close(held->fd);
+      free(held->target);
+      *held = (Held){.fd = -1};
+    }
   }
-  held_files.length = 0;
+  held_files.length = last_kept * sizeof(Held);
 }
 
 // Finds the next range without holes between `*from` and `end`. Stores have sparse files of gigabytes.

@@ -4,6 +4,7 @@
 
 #include "arguments.h"
 #include "disk-faults.h"
+#include "disk-space.h"
 #include "fifos.h"
 #include "file-times.h"
 #include "messages.h"
@@ -102,6 +103,19 @@ static void on_create(Thread *thread) {
   record_creation(thread, place);
 }
 
+// A new folder takes a page.
+static void on_mkdir(Thread *thread) {
+  Place place = place_of(thread);
+  Entry entry;
+  open_entry(&entry, thread, place);
+  bool needs_page = entry.is_on_disk && !entry.file;
+  close_entry(&entry);
+  if (needs_page && !has_free_page()) return answer(thread, -ENOSPC);
+  if (execute_change(thread, place) < 0) return;
+  use_pages(needs_page);
+  record_creation(thread, place);
+}
+
 PROTOTYPE(bind, int sockfd, Address addr, socklen_t addrlen);
 
 // For a socket of the kernel. One of AF_UNIX may create a file.
@@ -172,8 +186,8 @@ static void on_set_attribute(Thread *thread) {
 }
 
 const Call file_change_calls[] = {
-    {SYS_mkdir, on_create},
-    {SYS_mkdirat, on_create},
+    {SYS_mkdir, on_mkdir},
+    {SYS_mkdirat, on_mkdir},
     {SYS_mknod, on_create},
     {SYS_mknodat, on_create},
     {SYS_symlink, on_create},

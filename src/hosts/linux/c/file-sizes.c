@@ -4,6 +4,7 @@
 #include "arguments.h"
 #include "descriptors.h"
 #include "disk-faults.h"
+#include "disk-space.h"
 #include "disk.h"
 #include "file-changes.h"
 #include "file-times.h"
@@ -21,7 +22,10 @@ int64_t execute_truncation(Thread *thread, Place place, int fd, int64_t size) {
   struct stat status = {0};
   File *file = examine_file(fd, &status);
   int64_t old_size = status.st_size;
-  bool is_reported = is_on_disk(file, &status) && S_ISREG(status.st_mode) && size >= 0 && size != old_size;
+  bool is_valid = is_on_disk(file, &status) && S_ISREG(status.st_mode) && size >= 0;
+  // On ext4, a truncation to the present size also frees the space that is reserved beyond it.
+  bool is_reported = is_valid && size != old_size, frees = is_valid && size <= old_size;
+  int64_t freed_pages = frees ? used_pages(file, fd, size, INT64_MAX) : 0;
   if (is_reported) report_mapped_writes(file, MIN(size, old_size), old_size);
   Buffer removed = is_reported ? read_extents(fd, size, old_size) : (Buffer){0};
   int64_t result = execute_change(thread, place);
@@ -31,8 +35,9 @@ int64_t execute_truncation(Thread *thread, Place place, int fd, int64_t size) {
   if (is_reported) {
     report_range((Message){.type = RESIZE, .id = hold(file, fd)}, size, size, old_size, removed);
     update_copy(file, size, size);
-    count_growth(old_size, MIN(size, old_size));
   }
+  if (frees) release_range(file, size, INT64_MAX);
+  use_pages(-freed_pages);
   if (size != old_size) wait_for_disk(thread);
   return result;
 }
@@ -56,9 +61,12 @@ static void punch_hole(Thread *thread, int copy, File *file, const struct stat *
   bool is_reported = is_on_disk(file, status) && args.offset < end;
   report_mapped_writes(file, args.offset, end);
   Buffer removed = is_reported ? read_extents(copy, args.offset, end) : (Buffer){0};
+  int64_t freed_pages = is_reported ? used_pages(file, copy, args.offset, args.offset + args.len) : 0;
   if (execute_unchanged(thread) < 0) return free(removed.bytes);
   mark_modified(file);
   if (!is_reported) return;
+  release_range(file, args.offset, args.offset + args.len);
+  use_pages(-freed_pages);
   Message message = {.type = WRITE, .id = hold(file, copy), .values = {descriptor_key(thread, args.fd)}};
   report_range(message, args.offset, end, status->st_size, removed);
   update_copy(file, args.offset, end);
@@ -67,16 +75,17 @@ static void punch_hole(Thread *thread, int copy, File *file, const struct stat *
 
 static void allocate(Thread *thread, int copy, File *file, const struct stat *status) {
   struct fallocate_args args = fallocate_args(thread);
-  int64_t end = args.offset + args.len, size = status->st_size;
-  bool grows = is_on_disk(file, status) && end > size;
-  if (grows && limit_growth(size, end) < end) return answer(thread, -ENOSPC);
+  int64_t start = args.offset, end = start + args.len, size = status->st_size, needed_pages = 0;
+  bool takes_space = is_on_disk(file, status), grows = takes_space && end > size;
+  if (takes_space && fit_range(file, copy, start, end, &needed_pages) < end) return answer(thread, -ENOSPC);
   // Stores reserve hundreds of megabytes for their logs. The disk is in memory, so only the last byte is allocated.
   if (args.mode == 0) args.offset = end - 1, args.len = 1;
   if (execute(thread, SYS_fallocate, (Register[ARGUMENTS]){args.fd, args.mode, args.offset, args.len}) < 0) return;
   mark_modified(file);
+  reserve_range(file, start, end);
+  use_pages(needed_pages);
   if (!grows || args.mode & FALLOC_FL_KEEP_SIZE) return;
   report_range((Message){.type = RESIZE, .id = hold(file, copy)}, end, end, size, (Buffer){0});
-  count_growth(size, end);
   offer_crash_after(thread);
 }
 

@@ -15,6 +15,7 @@
 #include "signalfd.h"
 #include "status.h"
 #include "streams.h"
+#include "syncs.h"
 #include "thread.h"
 #include "tracee.h"
 #include "transfer.h"
@@ -62,7 +63,9 @@ static bool is_random_device(const struct stat *status) {
 
 // This and start_write() return whether a wait has taken over the copy.
 static bool start_read(Thread *thread, int copy, const struct stat *status) {
-  if (S_ISREG(status->st_mode) || S_ISDIR(status->st_mode)) return before_file_read(status), false;
+  File *file = S_ISREG(status->st_mode) ? file_of(status) : NULL;
+  if (file && file->has_failed_pages && fcntl(copy, F_GETFL) & O_DIRECT) return bypass_cache(thread, file), false;
+  if (file || S_ISDIR(status->st_mode)) return before_file_read(status), false;
   if (S_ISSOCK(status->st_mode) && !has_offset(thread))
     return read_socket(thread, copy, file_of(status)->socket), false;
   struct msghdr header = as_message(thread);

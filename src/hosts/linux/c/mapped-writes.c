@@ -86,8 +86,9 @@ void drop_copy(File *file) {
   file->copy = NULL;
 }
 
+// capcheck must learn of a write to a failed page, which makes that page dirty again.
 void update_all_copies(void) {
-  for (const Copy *copy = copies; copy; copy = copy->next) compare(copy, 0, INT64_MAX, false);
+  for (const Copy *copy = copies; copy; copy = copy->next) compare(copy, 0, INT64_MAX, copy->file->has_failed_pages);
 }
 
 void report_all_mapped_writes(void) {

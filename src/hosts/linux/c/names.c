@@ -2,7 +2,7 @@
 // nowhere for a new name, and to nowhere for a removal.
 #include "names.h"
 
-#include "disk-faults.h"
+#include "disk-space.h"
 #include "disk.h"
 #include "failure.h"
 #include "mapped-writes.h"
@@ -67,7 +67,8 @@ static void report_deletion(Entry *entry) {
   Message message = {.type = DELETE, .id = entry->file->handle, .values = {S_ISDIR(held->mode)}};
   report_range(message, 0, size, size, entry->contents);
   entry->contents = (Buffer){0};
-  count_growth(size, 0);
+  if (S_ISDIR(held->mode)) use_pages(-1);
+  if (S_ISREG(held->mode)) use_pages(-used_pages(entry->file, entry->fd, 0, INT64_MAX));
 }
 
 // The change may have copied the file to the upper layer of its overlay, which can give it another inode.

@@ -1,5 +1,6 @@
 // Most files in /proc show the real machine's load and times. So a program gets a real file only if that is equal in
-// all runs. Otherwise it gets one that proc-files.c writes now, a constant one from machine-files.ts, or none.
+// all runs. Otherwise it gets one that proc-files.c writes now, a constant one from machine-files.ts, or an
+// empty one.
 #include "proc.h"
 
 #include "arguments.h"
@@ -14,6 +15,7 @@
 #include "vdso.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,22 +28,24 @@
 #define GENERATED HOST_FOLDER "/proc/generated"
 
 static const char *const REAL_OF_PROCESS[] = {
-    "/fd", "/exe", "/root", "/cwd", "/maps", "/cmdline", "/environ", "/comm", "/limits", "/children", NULL,
+    "/fd", "/exe", "/root", "/cwd", "/maps", "/cmdline", "/environ", "/comm", "/limits", "/children", "/auxv", NULL,
 };
-static const char *const REAL_OF_MACHINE[] = {
-    "/version",
-    "/filesystems",
-    "/sys/kernel/osrelease",
-    "/sys/kernel/ostype",
-    "/sys/kernel/hostname",
-    "/sys/kernel/pid_max",
-    "/sys/fs/pipe-max-size",
-    "/sys/net/core",
-    "/sys/vm",
+static const char *const REAL_OF_MACHINE[] = {"/version", "/filesystems", "/sys", NULL};
+// These files of /proc/sys are no settings.
+static const char *const COUNTERS[] = {
+    "/sys/kernel/random/uuid",
+    "/sys/kernel/random/boot_id",
+    "/sys/kernel/random/entropy_avail",
+    "/sys/kernel/pty/nr",
+    "/sys/fs/aio-nr",
+    "/sys/fs/dentry-state",
+    "/sys/fs/file-nr",
+    "/sys/fs/inode-nr",
+    "/sys/fs/inode-state",
+    "/sys/fs/quota",
+    "/sys/net/ipv4/tcp_fastopen_key",
     NULL,
 };
-static const char *const TABLES[] = {"/net/tcp",  "/net/tcp6", "/net/udp", "/net/udp6",
-                                     "/net/unix", "/locks",    "/io",      NULL};
 static const char *const MEMORY_USE[] = {"/statm", "/smaps", "/smaps_rollup", NULL};
 
 static bool is_among(const char *name, const char *const *names) {
@@ -62,19 +66,24 @@ static pid_t take_id(const char **name) {
   return (*name)[0] && isdigit((*name)[1]) ? strtol(*name + 1, (char **)name, 10) : 0;
 }
 
-static bool generate(const ProcFile *file) {
+// Writes the contents of a file to GENERATED, unless a constant file has them. Returns the path to open.
+static const char *replacement_of(const ProcFile *file) {
+  static char constant[PAGE];
   Generator *generator = generator_of(file);
-  FILE *output = generator ? fopen(GENERATED, "w") : NULL;
-  if (!output) return false;
-  generator(file, output);
+  bool is_of_process = file->pid && !path_below(file->name, "/net");
+  snprintf(constant, PAGE, HOST_FOLDER "/proc%s%.2000s", is_of_process ? "/self" : "", file->name);
+  FILE *output = generator || access(constant, F_OK) < 0 ? fopen(GENERATED, "w") : NULL;
+  if (!output) return constant;
+  if (generator) generator(file, output);
+  else report_limit("proc-tables");
   fclose(output);
-  return true;
+  return GENERATED;
 }
 
 // Returns whether it has completed the call.
 bool open_in_proc(Thread *thread, const char *path) {
   struct openat_args args = as_openat(thread);
-  char absolute[PAGE], replacement[PAGE] = GENERATED;
+  char absolute[PAGE];
   struct stat status;
   ProcFile file = {.path = absolute};
   if (!make_absolute(thread, args.dirfd, path, absolute) || !(file.name = path_below(absolute, "/proc"))) return false;
@@ -84,10 +93,12 @@ bool open_in_proc(Thread *thread, const char *path) {
     file.tid = take_id(&file.name);
   }
   bool is_supervisor = file.pid == getpid();
-  if (!is_supervisor && is_among(file.name, file.pid ? REAL_OF_PROCESS : REAL_OF_MACHINE)) return false;
-  if (is_among(file.name, TABLES)) report_limit("proc-tables");
+  bool is_real = is_among(file.name, file.pid ? REAL_OF_PROCESS : REAL_OF_MACHINE) && !is_among(file.name, COUNTERS);
+  // A program must not change the settings of the real machine.
+  if (is_real && !file.pid && args.flags & O_ACCMODE) return answer(thread, -EACCES), true;
+  if (is_real && !is_supervisor) return false;
   if (is_among(file.name, MEMORY_USE)) report_limit("memory-use");
-  if (!generate(&file)) snprintf(replacement, PAGE, HOST_FOLDER "/proc%s%.2000s", file.pid ? "/self" : "", file.name);
+  const char *replacement = replacement_of(&file);
   args.pathname = share(replacement, strlen(replacement) + 1);
   execute(thread, SYS_openat, (Register[ARGUMENTS]){AT_FDCWD, args.pathname, args.flags, args.mode});
   unlink(GENERATED);

@@ -4,6 +4,7 @@
 #include "arguments.h"
 #include "descriptors.h"
 #include "disk-faults.h"
+#include "disk-space.h"
 #include "disk.h"
 #include "failure.h"
 #include "file-times.h"
@@ -48,8 +49,7 @@ static void write_to_disk(Thread *thread, FileWrite write, File *file, int64_t s
   bool syncs = write.flags & (RWF_DSYNC | RWF_SYNC), waits = syncs || thread->has_offered_crash;
   thread->has_offered_crash = false;
   int64_t from = write.offset, wanted = from + MIN(write.length, MAX_TRANSFER);
-  // A hole before the write needs no space.
-  int64_t start = MAX(size, from - from % PAGE), to = limit_growth(start, wanted);
+  int64_t needed_pages, to = fit_range(file, write.copy, from, wanted, &needed_pages);
   if (to <= from) return answer(thread, -ENOSPC);
   report_mapped_writes(file, from, to);
   Buffer replaced = read_extents(write.copy, from, MIN(to, size));
@@ -59,7 +59,7 @@ static void write_to_disk(Thread *thread, FileWrite write, File *file, int64_t s
   if (to <= from) return free(replaced.bytes);
   mark_modified(file);
   update_copy(file, from, to);
-  count_growth(start, MAX(start, to));
+  use_pages(needed_pages);
   Message message = {.type = WRITE, .id = handle, .values = {descriptor_key(thread, write.fd)}};
   report_range(message, from, to, size, replaced);
   // A synchronous write covers only its own pages.

@@ -5,6 +5,7 @@
 #include "clocks.h"
 #include "deadline.h"
 #include "disk-faults.h"
+#include "disk-space.h"
 #include "disk.h"
 #include "failure.h"
 #include "file-times.h"
@@ -133,7 +134,11 @@ static void handle(Message message, char *bytes) {
     return clear_memory_volume();
   case DISK:
     simulate_disk();
-    return set_disk_faults(values[0], values[1]);
+    expect_crash(values[0]);
+    return set_free_pages(values[1]);
+  case FAILED_PAGES:
+    held_as(message.id)->file->has_failed_pages = values[0];
+    return;
   case SYNCED:
     return complete_sync(message.id, values[0]);
   case RESTORE_BYTES:

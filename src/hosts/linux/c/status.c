@@ -3,7 +3,7 @@
 
 #include "arguments.h"
 #include "descriptors.h"
-#include "disk-faults.h"
+#include "disk-space.h"
 #include "file-times.h"
 #include "machine.h"
 #include "messages.h"
@@ -47,6 +47,7 @@ void inherit_identity(File *file, File *old) {
   inherited.device = file->device;
   inherited.inode = file->inode;
   old->handle = 0;
+  old->reservations = (Buffer){0};
   *file = inherited;
 }
 

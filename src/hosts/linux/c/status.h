@@ -1,5 +1,6 @@
 #pragma once
 
+#include "buffer.h"
 #include "calls.h"
 
 #include <stdbool.h>
@@ -31,6 +32,10 @@ typedef struct File {
   struct Socket *socket;
   // See disk.h; 0 if it has none.
   int handle;
+  // Whether it has data that is only in the cache, since a sync has failed.
+  bool has_failed_pages;
+  // Set by disk-space.c.
+  Buffer reservations;
   // Set by mapped-writes.c.
   struct Copy *copy;
 } File;

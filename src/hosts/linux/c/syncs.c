@@ -45,6 +45,25 @@ static void request_volume_sync(Thread *thread, Volume volume) {
   wait_for_sync(thread);
 }
 
+// Makes a call see the disk instead of the cache. Its handler is called again after the failed pages were evicted.
+void bypass_cache(Thread *thread, File *file) {
+  report_mapped_writes(file, 0, INT64_MAX);
+  emit((Message){.type = EVICT, .id = file->handle, .values = {thread->virtual_tid}}, NULL);
+  wait_for_sync(thread);
+  thread->wait.finish = handle_again;
+}
+
+PROTOTYPE(fadvise64, int fd, off_t offset, off_t len, int advice);
+
+static void on_fadvise(Thread *thread) {
+  struct fadvise64_args args = fadvise64_args(thread);
+  if (args.advice != POSIX_FADV_DONTNEED) return;
+  int copy = copy_descriptor(thread->process, args.fd);
+  File *file = examine_file(copy, &(struct stat){0});
+  if (file && file->has_failed_pages) bypass_cache(thread, file);
+  close(copy);
+}
+
 // The thread may have been killed meanwhile.
 void complete_sync(pid_t id, int error) {
   for (int i = 0; i < thread_count; i++) {
@@ -80,5 +99,6 @@ const Call sync_calls[] = {
     {SYS_fdatasync, on_sync_descriptor},
     {SYS_syncfs, on_sync_descriptor},
     {SYS_sync, on_sync},
+    {SYS_fadvise64, on_fadvise},
     {0},
 };

@@ -4,6 +4,7 @@ import { outside, type ProcessContext } from '../process/context.ts';
 import { createConsole } from './console.ts';
 import { createCrypto } from './crypto.ts';
 import { createDns } from './dns.ts';
+import { settingsOf } from './environment.ts';
 import { createFs } from './fs/module.ts';
 import { HOME } from './fs/real-files.ts';
 import { createHttp, createHttps } from './http.ts';
@@ -34,7 +35,7 @@ function createOs(process: ProcessContext, real: object): object {
   const interfaceOf = (name: string, netmask: string, internal: boolean): object[] => [
     { address: tcp.lookup(name), netmask, family: 'IPv4', mac: '00:00:00:00:00:00', internal },
   ];
-  const variable = (name: string): string | undefined => process.builtin<NodeJS.Process>('process').env[name];
+  const variable = (name: string): string | undefined => settingsOf(process)[name];
   return copyModule(real, {
     hostname: () => host.name,
     networkInterfaces: () => ({

@@ -1,6 +1,7 @@
 // The time zone and the locale of a process come from its own environment. V8 has one of each for all threads.
 import { memoized } from '../../../support/memoized.ts';
 import { currentProcess, type ProcessContext } from '../process/context.ts';
+import { settingsOf } from './environment.ts';
 import { type Patch, patchMethod } from './patch.ts';
 
 const RealDate = Date;
@@ -20,7 +21,6 @@ const FORMATTERS = [
 const ABSOLUTE_DATE =
   /(?<![a-z])(?:Z|UTC?|GMT|[ECMP][SD]T)\b|:[\d.]+\s*(?:[ap]m\s*)?[+-]\d|^(?:[+-]\d\d)?\d{4}(?:-\d\d){0,2}$/i;
 
-const environmentOf = (process: ProcessContext): NodeJS.ProcessEnv => process.builtin<NodeJS.Process>('process').env;
 const zoneFormat = memoized(
   (timeZone: string, timeZoneName: 'long' | 'longOffset') => new DateTimeFormat('en-US', { timeZone, timeZoneName }),
 );
@@ -34,14 +34,14 @@ const isKnownZone = memoized((zone: string) => {
 });
 
 function zoneOf(process: ProcessContext): string {
-  const zone = environmentOf(process)['TZ']?.replace(/^:/, '') || 'UTC';
+  const zone = settingsOf(process)['TZ']?.replace(/^:/, '') || 'UTC';
   if (zone === 'UTC' || isKnownZone(zone)) return zone;
   process.machine.noteLimit('node-time-zone');
   return 'UTC';
 }
 
 function localeOf(process: ProcessContext): string {
-  const { LC_ALL, LC_MESSAGES, LANG } = environmentOf(process);
+  const { LC_ALL, LC_MESSAGES, LANG } = settingsOf(process);
   return /^[a-z]{2,3}(_[A-Z]{2})?/.exec(LC_ALL ?? LC_MESSAGES ?? LANG ?? '')?.[0].replace('_', '-') ?? 'en-US';
 }
 

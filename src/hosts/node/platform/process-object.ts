@@ -7,10 +7,10 @@ import { Readable, Writable } from 'node:stream';
 import util from 'node:util';
 import type { OutputStream } from '../../../definition/nodes/node-implementation.ts';
 import type { ProcessContext } from '../process/context.ts';
+import { createEnvironment } from './environment.ts';
 import { modeOf } from './fs/arguments.ts';
 import { Errno, fileError } from './fs/errors.ts';
 import { NameCalls } from './fs/name-calls.ts';
-import { HOME } from './fs/real-files.ts';
 import { codedError } from './node-errors.ts';
 import { defineLazily, refusals } from './patch.ts';
 import { usageFunctions } from './resource-usage.ts';
@@ -23,21 +23,9 @@ const HARMLESS_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH|XFSZ)$/;
 const IDS = ['uid', 'euid', 'gid', 'egid'];
 const ID_SETTERS = [...IDS.map((id) => `set${id}`), 'setgroups', 'initgroups'];
 
-/** The prototype of `process.env`, which converts each value to a string. A proxy in its place could not be cloned. */
-const ENVIRONMENT = new Proxy(
-  {},
-  {
-    set(_, name, first, env: object) {
-      let value = String(first);
-      const set = (next: unknown): void => void (value = String(next));
-      return Reflect.defineProperty(env, name, { get: () => value, set, enumerable: true, configurable: true });
-    },
-  },
-);
-
 /** The `process` of a simulated process. It inherits constants, such as `version` and `platform`, from the real one. */
 export function createProcessObject(process: ProcessContext): object {
-  const { entry, args = [], env } = process.options;
+  const { entry, args = [] } = process.options;
   const hrtime = ([seconds, nanos] = [0, 0]): number[] => {
     const elapsed = 1000 * readUptime(process) - seconds * NANOS_PER_SECOND - nanos;
     return [Math.floor(elapsed / NANOS_PER_SECOND), elapsed % NANOS_PER_SECOND];
@@ -47,11 +35,7 @@ export function createProcessObject(process: ProcessContext): object {
   const fields = {
     _events: Object.create(null) as object,
     _eventsCount: 0,
-    env: Object.assign(
-      Object.create(ENVIRONMENT) as object,
-      { NODE_ENV: 'production', HOSTNAME: process.machine.host.name, HOME },
-      env,
-    ),
+    env: createEnvironment(process),
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
     // Frameworks then import their configuration, instead of transpiling it with a native add-on.

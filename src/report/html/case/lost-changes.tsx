@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
-import { describeChanges, describeSync, lostChangesOf } from '../../../history/lost-changes.ts';
+import { describeSync, type LostChanges, lostChangesOf } from '../../../history/lost-changes.ts';
 import { millisText, printable } from '../../../history/text/plain-text.ts';
+import { adviseOnFileSystem } from '../../../search/shrink/shrunk-from.ts';
 import { ScrollTable } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
 
@@ -8,12 +9,16 @@ const MAX_ROWS = 30;
 
 /** The changes of files that power losses and failed syncs have discarded, and the syncs that would have saved them. */
 export function LostChangesSection({ view }: { readonly view: CaseView }): VNode | null {
-  const all = lostChangesOf(view.history);
+  const shrunk = view.failure?.shrunk;
+  const decisive = new Set(shrunk?.decisive);
+  const all = lostChangesOf(view.history).toSorted((a, b) => Number(decisive.has(b.id)) - Number(decisive.has(a.id)));
   if (all.length === 0) return null;
   const omitted = all.length > MAX_ROWS ? `: the first ${MAX_ROWS} of ${all.length}; the history has all` : '';
   return (
     <section aria-labelledby="lost-writes">
       <h2 id="lost-writes">Lost writes</h2>
+      {decisive.size > 0 && <p>The failure disappears if a change that is marked as decisive survives.</p>}
+      {adviseOnFileSystem(shrunk).map((advice) => (<p key={advice}>{advice}</p>))}
       <ScrollTable caption={`Changes of files that were not durable${omitted}`}>
         <thead>
           <tr>
@@ -32,12 +37,23 @@ export function LostChangesSection({ view }: { readonly view: CaseView }): VNode
               <td>
                 <code>{printable(lost.path)}</code>
               </td>
-              <td>{printable(describeChanges(lost))}</td>
+              <td><Changes lost={lost} isDecisive={decisive.has(lost.id)} /></td>
               <td>{describeSync(lost)}</td>
             </tr>
           ))}
         </tbody>
       </ScrollTable>
     </section>
+  );
+}
+
+function Changes({ lost, isDecisive }: { readonly lost: LostChanges; readonly isDecisive: boolean }): VNode {
+  const [first, ...others] = lost.changes.map((change) => printable(change));
+  const unlisted = lost.count - lost.changes.length;
+  return (
+    <>
+      {isDecisive ? <strong>decisive: {first}</strong> : first}
+      {[...others, ...(unlisted > 0 ? [`${unlisted} more`] : [])].map((text) => `; ${text}`)}
+    </>
   );
 }

@@ -25,6 +25,7 @@ class HeldFile implements DiskFile {
   remains: (FileRange & { readonly isFolder: boolean }) | undefined = undefined;
   readonly #session: Session;
   readonly #id: number;
+  #hasFailedPages = false;
 
   constructor(session: Session, { id, values, bytes }: Report) {
     this.#session = session;
@@ -43,6 +44,11 @@ class HeldFile implements DiskFile {
 
   resize(size: number): void {
     this.#session.send({ type: 'restore-size', id: this.#id, bytes: encodeNumber(size) });
+  }
+
+  setFailedPages(hasAny: boolean): void {
+    if (hasAny !== this.#hasFailedPages) this.#session.send({ type: 'failed-pages', id: this.#id, values: [Number(hasAny)] });
+    this.#hasFailedPages = hasAny;
   }
 
   /** Call it once it has a name again. */
@@ -84,6 +90,7 @@ export class HostDisk extends PageCache {
     const { writeListeners, freePages = -1 } = this.disk;
     if (this.#replacedBytes > MAX_REPLACED_BYTES || this.#files.size > MAX_FILES) this.writeBack();
     this.#session.send({ type: 'disk', values: [writeListeners.size, freePages] });
+    if (this.disk.failedSyncs > 0) this.#markFailedFiles();
   }
 
   /** Returns false if the report does not concern the disk. */
@@ -124,6 +131,10 @@ export class HostDisk extends PageCache {
         );
         break;
       }
+      case 'evict':
+        this.evictFailedPages(file);
+        reply({ type: 'synced', id: values[0] });
+        break;
       case 'space':
         this.disk.freePages = values[0];
         this.disk.rejectedWrites += values[1];
@@ -136,7 +147,8 @@ export class HostDisk extends PageCache {
 
   override writeBack(): void {
     super.writeBack();
-    this.#files.clear();
+    const failed = this.#markFailedFiles();
+    for (const [id, file] of this.#files) if (!failed.has(file)) this.#files.delete(id);
     this.#replacedBytes = 0;
     this.#session.send({ type: 'release' });
   }
@@ -156,6 +168,13 @@ export class HostDisk extends PageCache {
   protected dataFiles(): readonly DataFile[] {
     this.#flush();
     return readDataFiles(this.#folders.root, this.#folders.data, this.#folders.prepared);
+  }
+
+  /** Tells the supervisor which files have failed pages, and returns them. */
+  #markFailedFiles(): ReadonlySet<DiskFile> {
+    const failed = new Set(this.failedFiles);
+    for (const file of this.#files.values()) file.setFailedPages(failed.has(file));
+    return failed;
   }
 
   #flush(): void {

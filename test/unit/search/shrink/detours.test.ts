@@ -21,7 +21,7 @@ function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<Shr
     prerequisites: [],
     citedSpans: [],
     digest: '',
-    observedFaults: [],
+    observedFaults: [], lostChanges: [],
     isSimulated: true,
   };
   const prober: Prober = {

@@ -120,7 +120,7 @@ test('keeps a server without which the cluster would fail by itself', async () =
               prerequisites: [],
               citedSpans: [],
               digest: '',
-              observedFaults: [],
+              observedFaults: [], lostChanges: [],
               isSimulated: true,
             }
           : undefined,

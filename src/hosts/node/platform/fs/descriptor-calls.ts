@@ -78,6 +78,7 @@ export class DescriptorCalls {
     if (flags & O_WRONLY) throw new Errno('EBADF');
     if (inode instanceof Directory) throw new Errno('EISDIR');
     if (!(inode instanceof File)) return this.#readDevice(inode, target);
+    if (flags & O_DIRECT) this.#mount.files.bypassCache(inode);
     const count = inode.bytes.subarray(position ?? file.position).copy(target);
     if (position === undefined) file.position += count;
     if (!(flags & O_NOATIME)) this.#mount.markRead(inode);

@@ -71,6 +71,7 @@ export class NameCalls {
 
   create(location: Location, as: NewInode): Inode {
     checkFree(location, as.kind === 'directory');
+    if (as.kind === 'directory') this.#mount.files.allocateFolder();
     const inode = this.#volume.create(
       location,
       'mode' in as ? { ...as, mode: as.mode & 0o7777 & ~this.#process.umask } : as,

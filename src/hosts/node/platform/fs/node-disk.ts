@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { DataFile } from '../../../../simulation/files/damage.ts';
-import { type DiskFile, PAGE_BYTES } from '../../../../simulation/files/disk-files.ts';
+import { assertRule, type DiskFile, PAGE_BYTES, pagesOf } from '../../../../simulation/files/disk-files.ts';
 import { Directory, File, type Inode } from '../../../../simulation/files/inode.ts';
 import { PageCache, type Sync } from '../../../../simulation/files/page-cache.ts';
 import type { Entry } from '../../../../simulation/files/unsynced-names.ts';
@@ -42,7 +42,6 @@ class CachedInode implements DiskFile {
   }
 }
 
-const pagesOf = (size: number): number => Math.ceil(size / PAGE_BYTES);
 const copyOf = (logs: Logs): Map<string, unknown[]> =>
   new Map([...logs].map(([name, records]) => [name, [...records]]));
 
@@ -54,7 +53,7 @@ export class NodeDisk extends PageCache {
   /** Every record of the volume. A power loss adds records that undo others. */
   #logs = new Map<string, unknown[]>();
 
-  constructor({ disk, host }: Hardware, folder: string, storage: Omit<VolumeStorage, 'disk'>) {
+  constructor({ disk, host }: Pick<Hardware, 'disk' | 'host'>, folder: string, storage: Omit<VolumeStorage, 'disk'>) {
     super(disk, host, [folder]);
     const append = (log: string, record: unknown): void => {
       if (!this.#logs.has(log)) this.#logs.set(log, []);
@@ -73,12 +72,12 @@ export class NodeDisk extends PageCache {
     const cached = this.#cache(file, path);
     this.beforeWrite(cached);
     this.#haltIfCrashing();
-    // A hole before the write needs no space.
-    const start = Math.max(file.size, from - (from % PAGE_BYTES));
-    const to = Math.min(from + bytes.length, PAGE_BYTES * (pagesOf(start) + (this.disk.freePages ?? Infinity)));
+    const needed = pagesOf(from, from + bytes.length).filter((page) => !file.isAllocated(page));
+    const granted = needed.splice(0, this.disk.freePages ?? Infinity);
+    const to = needed.length === 0 ? from + bytes.length : needed[0]! * PAGE_BYTES;
     if (to < from + bytes.length) this.disk.rejectedWrites++;
     if (to <= from) throw new Errno('ENOSPC');
-    this.#countGrowth(start, Math.max(start, to));
+    this.#usePages(granted.length);
     const replaced = [{ offset: from, bytes: Buffer.from(file.bytes.subarray(from, to)) }];
     this.recordContents(cached, { kind: 'write', from, to, oldSize: file.size, replaced, descriptor });
     this.volume.write(file, from, bytes.subarray(0, to - from));
@@ -96,9 +95,22 @@ export class NodeDisk extends PageCache {
         oldSize: file.size,
         replaced,
       });
-    this.#countGrowth(file.size, Math.min(file.size, size));
+    const { allocatedPages } = file;
     this.volume.truncate(file, size);
+    this.#usePages(file.allocatedPages - allocatedPages);
     this.#haltIfCrashing();
+  }
+
+  /** Takes the page that a new folder needs. @throws Errno if none is free */
+  allocateFolder(): void {
+    if (this.disk.freePages !== 0) return this.#usePages(1);
+    this.disk.rejectedWrites++;
+    throw new Errno('ENOSPC');
+  }
+
+  /** Lets a reader see what the disk has, as O_DIRECT does. */
+  bypassCache(file: File): void {
+    if (this.#cached.has(file)) this.evictFailedPages(this.#cached.get(file));
   }
 
   /** Records that the volume has given an inode a name, removed one, or both. The locations are from before that. */
@@ -109,7 +121,8 @@ export class NodeDisk extends PageCache {
       name: location.name,
     });
     const removed = to === undefined ? inode : to.inode;
-    if (removed instanceof File && removed.links === 0) this.#countGrowth(removed.size, 0);
+    if (removed instanceof File && removed.links === 0) this.#usePages(-removed.allocatedPages);
+    if (removed instanceof Directory) this.#usePages(-1);
     const moved = this.#cache(inode, canonicalPath((from ?? to)!));
     this.recordName({
       from: from && entryOf(from),
@@ -153,7 +166,7 @@ export class NodeDisk extends PageCache {
   }
 
   #restore(logs: Logs): void {
-    this.writeBack();
+    this.reset();
     this.#cached.clear();
     this.#logs = copyOf(logs);
     this.volume = new Volume(this.#storage);
@@ -164,8 +177,10 @@ export class NodeDisk extends PageCache {
     return this.#cached.get(inode)!;
   }
 
-  #countGrowth(oldSize: number, size: number): void {
-    if (this.disk.freePages !== undefined) this.disk.freePages -= pagesOf(size) - pagesOf(oldSize);
+  #usePages(count: number): void {
+    if (this.disk.freePages === undefined) return;
+    assertRule(count <= this.disk.freePages, 'a write uses only free pages');
+    this.disk.freePages -= count;
   }
 
   #haltIfCrashing(): void {

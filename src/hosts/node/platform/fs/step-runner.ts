@@ -1,6 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { ProcessContext } from '../../process/context.ts';
 import { CALL_STEPS, step } from '../../process/steps.ts';
+import { settingsOf } from '../environment.ts';
 import { Errno } from './errors.ts';
 import { mountOf } from './mount.ts';
 import { AfterSync, type Step, type Steps } from './steps.ts';
@@ -120,7 +121,7 @@ export class StepRunner {
   #submit(job: Job): void {
     step(CALL_STEPS);
     this.#idleThreads ??=
-      Number(this.#process.builtin<NodeJS.Process>('process').env['UV_THREADPOOL_SIZE']) || DEFAULT_THREADS;
+      Number(settingsOf(this.#process)['UV_THREADPOOL_SIZE']) || DEFAULT_THREADS;
     this.#pending.add(job);
     if (this.#idleThreads === 0) return void this.#queue.push(job);
     this.#idleThreads--;

@@ -1,0 +1,83 @@
+// Searches for a seed with which the model leaves the files that ext4 has left. It drives the disk of a Node host without a
+// process, since a rare state takes thousands of attempts.
+import { locate, type Location } from '../../../src/hosts/node/platform/fs/lookup.ts';
+import { NodeDisk } from '../../../src/hosts/node/platform/fs/node-disk.ts';
+import { type FileSystemName, SECTOR_BYTES } from '../../../src/simulation/files/disk-files.ts';
+import { Directory, type File, type Inode } from '../../../src/simulation/files/inode.ts';
+import type { Range } from '../../../src/simulation/files/unsynced-writes.ts';
+import type { Volume, VolumeBase } from '../../../src/simulation/files/volume.ts';
+import { Host } from '../../../src/simulation/host.ts';
+import { Simulation } from '../../../src/simulation/simulation.ts';
+import { zonePlace } from '../../../src/simulation/topology.ts';
+import { isEvent, type Observed } from './programs.ts';
+
+const MAX_ATTEMPTS = 10_000;
+const DESCRIPTOR = 3;
+const EMPTY: VolumeBase = {
+  join: (folder, name) => folder + name,
+  find: (path) => (path === '/' ? new Directory(path, 0o755, 0) : undefined),
+  list: () => [],
+};
+
+export function canLeave({ steps, ending, state }: Observed, fileSystem: FileSystemName): boolean {
+  const effective = steps.filter(({ call, result }) => !isEvent(call) && /^$|short|EIO|(write|dsync): ENOSPC/.test(result));
+  for (let seed = 0; seed < MAX_ATTEMPTS; seed++) {
+    const simulation = new Simulation(seed);
+    const node = simulation.addNode('db', zonePlace(0), 'server', () => ({ start() {}, receive() {} }));
+    const { disk } = node;
+    disk.fileSystem = fileSystem;
+    const files = new NodeDisk({ disk, host: new Host(simulation, node) }, '/', { base: EMPTY, nowMicros: () => 0 });
+    for (const { call, result } of effective) {
+      if (result.endsWith('EIO')) disk.syncErrors.add(() => true);
+      perform(files, call, result);
+      disk.syncErrors.clear();
+    }
+    if (ending === 'reboot') files.evictFailedPages();
+    else files.losePower(seed);
+    if (show(files.volume, files.volume.root) === state) return true;
+  }
+  return false;
+}
+
+/** Makes the change that a call has made on ext4. */
+function perform(files: NodeDisk, call: string, result: string): void {
+  const { volume } = files;
+  const [name, path = '', first = '', second = ''] = call.split(' ');
+  const place = locate(volume, '/', path, false);
+  const file = (place.inode ?? create(files, place, name === 'mkdir' ? 'directory' : 'file')) as File;
+  const [from, length] = [SECTOR_BYTES * Number(first), SECTOR_BYTES * Number(second)];
+  const sync = (range?: Range): void => void files.finishSync(files.sync(path, file, DESCRIPTOR, range));
+  if (name === 'sync') sync();
+  else if (name === 'truncate') files.truncate(path, file, from);
+  else if (name === 'allocate') files.truncate(path, file, Math.max(file.size, from + length));
+  else if (name === 'punch' && from < file.size)
+    files.write(path, file, DESCRIPTOR, from, Buffer.alloc(Math.min(length, file.size - from)));
+  else if ((name === 'write' || name === 'dsync') && !result.endsWith('ENOSPC')) {
+    const sectors = Number(/short write: (\d+)/.exec(result)?.[1] ?? second.length);
+    const to = from + files.write(path, file, DESCRIPTOR, from, Buffer.alloc(SECTOR_BYTES * sectors, second));
+    if (name === 'dsync') sync({ from, to });
+  } else if (name === 'unlink' || name === 'rmdir') {
+    volume.remove(place);
+    files.recordMove(file, place, undefined);
+  } else if (name === 'rename' || name === 'link') {
+    const target = locate(volume, '/', first, false);
+    if (target.inode === file) return;
+    if (name === 'link') volume.link(target, file);
+    else volume.rename(place, target);
+    files.recordMove(file, name === 'link' ? undefined : place, target);
+  }
+}
+
+function create(files: NodeDisk, place: Location, kind: 'file' | 'directory'): Inode {
+  const inode = files.volume.create(place, { kind, mode: 0o755 });
+  files.recordMove(inode, undefined, place);
+  return inode;
+}
+
+/** The format of test/helpers/file-scripts.ts. */
+function show(volume: Volume, parent: Inode): string {
+  if (parent instanceof Directory)
+    return `(${volume.list(parent).map((name) => `${name}=${show(volume, volume.find({ parent, name })!)}`).join(' ')})`;
+  const text = (parent as File).bytes.toString('latin1');
+  return text.replaceAll(/.{1,512}/gs, (sector) => (sector === sector[0]!.repeat(SECTOR_BYTES) ? sector[0]! : '?')).replaceAll('\0', '0');
+}

@@ -1,0 +1,16 @@
+#pragma once
+
+#include "status.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/statfs.h>
+
+void set_free_pages(int count);
+bool has_free_page(void);
+void use_pages(int64_t count);
+int64_t used_pages(const File *, int fd, int64_t from, int64_t to);
+int64_t fit_range(const File *, int fd, int64_t from, int64_t to, int64_t *needed_pages);
+void reserve_range(File *, int64_t from, int64_t to);
+void release_range(File *, int64_t from, int64_t to);
+void limit_free_space(struct statfs *);

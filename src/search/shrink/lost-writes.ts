@@ -1,0 +1,41 @@
+// Lets lost writes survive, until only those are lost that the failure needs. A file or folder always keeps its first
+// unsynced changes, as if it had been synced then, so each attempt leaves a state that the disk allows.
+import type { Plan } from '../../definition/plan.ts';
+import type { LostChanges, SavedChanges } from '../../history/lost-changes.ts';
+import { type Best, dropInChunks, type Pass, type Proposal } from './pass.ts';
+
+/** The runs that a search keeps for these passes: enough to bisect dozens of files, and hundreds of writes to one. */
+export const LOST_WRITE_RUNS = 20;
+
+function withSaved(plan: Plan, saved: SavedChanges): Plan {
+  return { ...plan, savedChanges: { ...plan.savedChanges, ...saved } };
+}
+
+/** The plan in which the changes up to a position survive; by default, up to the first lost one. */
+export function savingUpTo(plan: Plan, { id, positions: [first, last] }: LostChanges, position: number = first): Plan {
+  return withSaved(plan, { [id]: position < last ? position + 1 : 'all' });
+}
+
+/** Finds the last change of each file that must be lost. @param enough a position up to which saving ends the failure */
+function bisect(best: Best, index: number, enough = Infinity): Proposal | undefined {
+  const lost = best.lostChanges[index];
+  if (lost === undefined) return undefined;
+  const [first, last] = lost.positions;
+  const middle = Math.max(first, (first + Math.min(last, enough)) >> 1);
+  return {
+    candidate: savingUpTo(best.plan, lost, middle),
+    onSuccess: (smaller) => bisect(smaller, index, smaller.lostChanges[index]?.id === lost.id ? enough : Infinity),
+    onFailure: () => (middle === first ? bisect(best, index + 1) : bisect(best, index, middle)),
+  };
+}
+
+export const LOST_WRITE_PASSES: readonly Pass[] = [
+  {
+    name: 'files with lost writes',
+    begin: dropInChunks({
+      itemsOf: ({ lostChanges }) => lostChanges.map(({ id }) => id),
+      without: ({ plan }, ids) => withSaved(plan, Object.fromEntries([...ids].map((id) => [id, 'all']))),
+    }),
+  },
+  { name: 'lost writes', begin: (best) => bisect(best, 0) },
+];

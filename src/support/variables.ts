@@ -1,0 +1,27 @@
+// A case records the environment variables that its test has read, so that a replay can name those that differ.
+import { createHash } from 'node:crypto';
+import { env } from 'node:process';
+
+const PREFIX = 'variable ';
+/** A value may be a password. One guess in 4,096 matches so short a hash, which therefore cannot confirm a guess. */
+const HASH_DIGITS = 3;
+
+function labelOf(name: string): string {
+  if (env[name] === undefined) return 'unset';
+  return `hash ${createHash('sha256').update(`${name}=${env[name]}`).digest('hex').slice(0, HASH_DIGITS)}`;
+}
+
+/** Entries of `Run.environment` for the present values. */
+export function describeVariables(names: Iterable<string>): Record<string, string> {
+  return Object.fromEntries([...names].sort().map((name) => [PREFIX + name, labelOf(name)]));
+}
+
+/** The names of the variables in a `Run.environment`. */
+export function variablesIn(environment: Readonly<Record<string, string>>): readonly string[] {
+  return Object.keys(environment).flatMap((key) => (key.startsWith(PREFIX) ? [key.slice(PREFIX.length)] : []));
+}
+
+/** Those of them that have another value now. */
+export function changedVariables(environment: Readonly<Record<string, string>>): readonly string[] {
+  return variablesIn(environment).filter((name) => environment[PREFIX + name] !== labelOf(name));
+}
