@@ -26,15 +26,20 @@ for (const [i, observed] of observations.entries()) {
   const { steps, ending, state } = observed;
   const difference =
     (await compareResults(observed, fileSystem)) ??
-    (canLeave(observed, fileSystem) ? undefined : `after the ${ending}, ext4 has ${state}, which the model never leaves`);
+    (canLeave(observed, fileSystem)
+      ? undefined
+      : `after the ${ending}, ext4 has ${state}, which the model never leaves`);
   if (difference === undefined) continue;
   differing++;
   const calls = steps.map(({ call, result }) => (result === '' ? call : `${call} [${result}]`));
   console.error(`seed ${firstSeed + i}: ${difference}\n  ${calls.join('; ')}`);
 }
 
-const countWith = (error: RegExp): number => observations.filter(({ steps }) => steps.some(({ result }) => error.test(result))).length;
+const countWith = (error: RegExp): number =>
+  observations.filter(({ steps }) => steps.some(({ result }) => error.test(result))).length;
 const losses = observations.filter(({ steps, state }) => steps.at(-1)!.result !== state).length;
 console.log(`ext4 and the model "${fileSystem}" agree on ${count - differing} of ${count} programs`);
-console.log(`${countWith(/EIO/)} had a failed sync, ${countWith(/ENOSPC|short/)} lacked space, and ${losses} lost changes`);
+console.log(
+  `${countWith(/EIO/)} had a failed sync, ${countWith(/ENOSPC|short/)} lacked space, and ${losses} lost changes`,
+);
 if (differing > 0) process.exitCode = 1;

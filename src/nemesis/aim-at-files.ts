@@ -41,7 +41,11 @@ export function aimAtFiles(random: Random, faults: readonly Fault[], field: Faul
         ? { ...fault, fileOperation: random.between(1, random.pick(MAX_COUNTS)) }
         : fault,
     )
-    .map((fault) => fault.kind === 'sync-error' && random.percent(LONE_SYNC_PERCENT) ? { ...fault, onlySync: random.between(1, MAX_LONE_SYNC) } : fault);
+    .map((fault) =>
+      fault.kind === 'sync-error' && random.percent(LONE_SYNC_PERCENT)
+        ? { ...fault, onlySync: random.between(1, MAX_LONE_SYNC) }
+        : fault,
+    );
 }
 
 /**

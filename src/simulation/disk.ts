@@ -59,6 +59,8 @@ export class Disk {
   /** The space that a fault has left for files, and the number of writes that have lacked space. */
   freePages: number | undefined = undefined;
   rejectedWrites = 0;
+  /** Whether a write that does not fit gets the space that is left. With large folios, ext4 may give it none. */
+  hasShortWrites = true;
   /** Whether a crash follows the current file operation. */
   isCrashDue = false;
   /** Extra latency of each sync, set by faults. */

@@ -90,3 +90,34 @@ test('compiling the test file during a run does not change the stacks of errors'
   const { err } = await runBuiltCli(['run', './test.ts', '--seed', '1', '--faults', 'none', '--log-net-send'], { cwd });
   expect(err).toContain('200 OK 10\n');
 });
+
+test.each([
+  ['the folder', 'fs.fsyncSync(fd)', /decisive: create items.\d+/, true],
+  ['the file', "fs.fsyncSync(fs.openSync('items', 'r'))", /items.\d+<.code><.td><td><strong>decisive: write/, false],
+])('shrinking finds the lost change of a service that does not sync %s', async (_, sync, decisive, isAdvised) => {
+  const cwd = writeProject({
+    'app.cjs': `const fs = require('fs');
+      for (const folder of ['items', 'notes']) fs.mkdirSync(folder, { recursive: true });
+      require('http').createServer(({ url }, response) => {
+        if (url !== '/') {
+          fs.appendFileSync('diary', url);
+          fs.writeFileSync('notes' + url, url, { flush: true });
+          const fd = fs.openSync('items' + url, 'w');
+          fs.writeSync(fd, 'ok');
+          ${sync};
+        }
+        const items = fs.readdirSync('items').filter((name) => fs.readFileSync('items/' + name, 'utf8') === 'ok');
+        response.setHeader('content-type', 'application/json').end(JSON.stringify(items.map(Number)));
+      }).listen(80);`,
+    'test.mjs': `import { defineTest, http, node, workloads } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./app.cjs') }, workload: workloads.set({ onlyFinalReads: true }),
+        faults: ['power-loss'], operations: 20, clients: 2,
+        client: () => ({ add: async (n) => void (await http.get('http://api/' + n)), read: () => http.get('http://api/') }) });`,
+  });
+  const { out } = await runBuiltCli(['run', './test.mjs', '--seeds', '1..8', '--bail', '--workers', '1'], { cwd });
+  const page = readFileSync(join(cwd, /^page: (.*)/m.exec(out)![1]!), 'utf8');
+  const section = /<h2 id="lost-writes">.*?<.section>/s.exec(page)![0];
+  expect(section).toMatch(decisive);
+  expect(section).not.toMatch(/diary|notes/);
+  expect(out.includes("fileSystem: 'ordered'")).toBe(isAdvised);
+});

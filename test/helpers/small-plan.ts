@@ -51,7 +51,8 @@ export function bestOf(plan: Plan, tookMicros = 0): Best {
     prerequisites: [],
     citedSpans: [],
     digest: '',
-    observedFaults: [], lostChanges: [],
+    observedFaults: [],
+    lostChanges: [],
     isSimulated: true,
   };
 }

@@ -23,23 +23,19 @@ describe.each(['node', 'command'] as const)('%s', (host) => {
     expect([...states]).toEqual(['(a=)', '(a=x)', '(a=x b=)', '(a=x b=y)', '(a=y)']);
   });
 
-  test('a full disk cuts a write short, and then refuses to grow until space is freed', async () => {
-    const script = `write a 2 ${'x'.repeat(99)}; write b 0 y; write a 0 z; unlink a; write b 0 y; sleep 2; write c 0 ${'x'.repeat(99)}; show b`;
-    const [short, ...rest] = await linesOf(script, fault('full-disk', 3_000));
-    // The file ends with a page of eight sectors.
-    expect((2 + Number(/^short write: (\d+)$/.exec(short!)![1])) % 8).toBe(0);
-    expect(rest).toEqual(['write: ENOSPC', 'y']);
-  });
-
-  test('a failed sync drops its data, and is reported once to each descriptor that wrote', async () => {
+  test('a failed sync leaves its data readable, and is reported once to each descriptor that wrote', async () => {
     const script = 'open a 1; open a 2; write 1 0 x; write 2 2 y; sync 1; dsync a 1 z; sync 1; show a; sync 2; sync 2';
-    expect(await linesOf(script, fault('sync-error', BOOT_MS))).toEqual([
+    expect(await linesOf(script, fault('sync-error', 2 * BOOT_MS))).toEqual([
       'sync: EIO',
       'dsync: EIO',
-      'oo',
+      'xzy',
       'sync: EIO',
-      '(a=oo)',
     ]);
+  });
+
+  test('one sync can fail alone, and frequent syncs do not hide a rare one', async () => {
+    const script = 'dsync a 0 x; dsync a 0 y; dsync a 0 z; write b 0 x; sync b; dsync b 0 y; dsync a 0 x';
+    expect(await linesOf(script, fault('sync-error', 2 * BOOT_MS, { onlySync: 2 }))).toEqual(['sync: EIO']);
   });
 
   test.each([
@@ -69,6 +65,21 @@ describe.each(['node', 'command'] as const)('%s', (host) => {
       ...missing,
     });
   });
+});
+
+test.for([
+  ['sync-error', 'dsync a 0 x', ['(a=xo)', '(a=oo)']],
+  ['full-disk', `write b 0 ${'x'.repeat(99)}; unlink b`, ['(a=oo)', 'no restart']],
+] as const)('the endings of %s vary with the seed', async ([kind, script, expected]) => {
+  const endings = new Set<string>();
+  for (let seed = 1; seed <= 12; seed++) {
+    const { lines } = await runScripts('node', [`${SETUP}; ${script}`, 'show d'], {
+      faults: [fault(kind, BOOT_MS)],
+      seed,
+    });
+    endings.add(lines[1] ?? 'no restart');
+  }
+  expect(endings).toEqual(new Set(expected));
 });
 
 test.for([fault('stalled-disk', 9_000), fault('slow-disk', 9_000, { micros: 5_000_000 })])(

@@ -17,7 +17,10 @@ const POSIX: Cases = {
   'write a 0 x; write a 1 y': ['a=oo', 'a=xo', 'a=oy', 'a=xy'],
   'write a 0 x; sync a; write a 1 y': ['a=xo', 'a=xy'],
   'write a 0 x; sync .': ['a=oo', 'a=xo'],
-  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy', 'a=oo00', 'a=oox0', 'a=oo0y'],
+  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy', 'a=oo0', 'a=oo00', 'a=oox0', 'a=oo0y'],
+  // The synced page is the first of two.
+  'write a 8 x; dsync a 0 y': ['a=yo000000', 'a=yo0000000', 'a=yo000000x'],
+  'truncate a 1; write a 0 x': ['a=oo', 'a=o', 'a=x', 'a=xo'],
   'write a 0 x; dsync a 8 y': ['a=oo000000y', 'a=xo000000y'],
   'write a 0 x; dsync a 1 y': ['a=xy'],
   'truncate a 0; write a 0 x': ['a=oo', 'a=', 'a=0', 'a=x'],
@@ -34,9 +37,14 @@ const POSIX: Cases = {
 
 const ORDERED: Cases = {
   'write b 0 x; sync b': ['a=oo b=x'],
-  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy'],
+  'write a 2 x': ['a=oo', 'a=oo0', 'a=oox'],
   'write a 0 xy': ['a=oo', 'a=xo', 'a=oy', 'a=xy'],
   'symlink a b; unlink a': ['a=oo', 'a=oo b=@a', 'b=@a'],
+};
+
+const SAFE_APPEND: Cases = {
+  'write b 0 x; sync b': ['a=oo b=x'],
+  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy'],
 };
 
 /** In each boot, shows the folders of the previous one, and runs each script in a new folder. */
@@ -61,6 +69,7 @@ const repeat = <T>(count: number, item: T): T[] => Array.from({ length: count },
 describe.each([
   ['posix', POSIX],
   ['ordered', ORDERED],
+  ['safe-append', SAFE_APPEND],
 ] as const)('%s', (fileSystem, cases) => {
   const scripts = Object.keys(cases);
 

@@ -12,6 +12,15 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 beforeEach((context) => requireHosts(context, '/usr/bin/python3'));
 
+test('each readable file of /proc can be opened', async () => {
+  const a = python(`
+    import glob
+    for path in sum((glob.glob('/proc/' + folder + '*') for folder in ['', 'self/', 'net/', 'sys/*/']), []):
+        if os.path.isfile(path) and os.access(path, os.R_OK): open(path).close()
+    print(open('/proc/self/cgroup').read())`);
+  expect((await runHosts({ a })).output['a']).toContain('0::/');
+});
+
 describe('a run with random interruptions repeats every stop', () => {
   test('of a program that examines its machine', async () => {
     const a = python(`

@@ -19,28 +19,40 @@ const EMPTY: VolumeBase = {
   list: () => [],
 };
 
+/** Given the names, the model decides on each file by itself. So each may have its real contents in another attempt. */
 export function canLeave({ steps, ending, state }: Observed, fileSystem: FileSystemName): boolean {
-  const effective = steps.filter(({ call, result }) => !isEvent(call) && /^$|short|EIO|(write|dsync): ENOSPC/.test(result));
+  const effective = steps.filter(
+    ({ call, result }) => !isEvent(call) && /^$|short|EIO|(write|dsync|allocate): ENOSPC/.test(result),
+  );
+  const real = state.split(' ');
+  const foundByNames = new Map<string, Set<number>>();
   for (let seed = 0; seed < MAX_ATTEMPTS; seed++) {
     const simulation = new Simulation(seed);
     const node = simulation.addNode('db', zonePlace(0), 'server', () => ({ start() {}, receive() {} }));
     const { disk } = node;
     disk.fileSystem = fileSystem;
     const files = new NodeDisk({ disk, host: new Host(simulation, node) }, '/', { base: EMPTY, nowMicros: () => 0 });
-    for (const { call, result } of effective) {
-      if (result.endsWith('EIO')) disk.syncErrors.add(() => true);
-      perform(files, call, result);
+    for (const step of effective) {
+      if (step.result.endsWith('EIO')) disk.syncErrors.add(() => true);
+      perform(files, step);
       disk.syncErrors.clear();
     }
     if (ending === 'reboot') files.evictFailedPages();
     else files.losePower(seed);
-    if (show(files.volume, files.volume.root) === state) return true;
+    const { volume } = files;
+    const entries = show(volume, volume.root, contentsOf).split(' ');
+    if (entries.length !== real.length) continue;
+    const names = show(volume, volume.root, ({ id }) => String(id));
+    const found = foundByNames.get(names) ?? new Set();
+    for (const [i, entry] of entries.entries()) if (entry === real[i]) found.add(i);
+    if (found.size === real.length) return true;
+    foundByNames.set(names, found);
   }
   return false;
 }
 
 /** Makes the change that a call has made on ext4. */
-function perform(files: NodeDisk, call: string, result: string): void {
+function perform(files: NodeDisk, { call, result, size }: Observed['steps'][number]): void {
   const { volume } = files;
   const [name, path = '', first = '', second = ''] = call.split(' ');
   const place = locate(volume, '/', path, false);
@@ -48,13 +60,15 @@ function perform(files: NodeDisk, call: string, result: string): void {
   const [from, length] = [SECTOR_BYTES * Number(first), SECTOR_BYTES * Number(second)];
   const sync = (range?: Range): void => void files.finishSync(files.sync(path, file, DESCRIPTOR, range));
   if (name === 'sync') sync();
-  else if (name === 'truncate') files.truncate(path, file, from);
-  else if (name === 'allocate') files.truncate(path, file, Math.max(file.size, from + length));
+  else if (name === 'truncate' || name === 'allocate') files.truncate(path, file, size);
   else if (name === 'punch' && from < file.size)
     files.write(path, file, DESCRIPTOR, from, Buffer.alloc(Math.min(length, file.size - from)));
   else if ((name === 'write' || name === 'dsync') && !result.endsWith('ENOSPC')) {
     const sectors = Number(/short write: (\d+)/.exec(result)?.[1] ?? second.length);
-    const to = from + files.write(path, file, DESCRIPTOR, from, Buffer.alloc(SECTOR_BYTES * sectors, second));
+    // The error of a synchronous write hides that it was short.
+    const to =
+      from +
+      files.write(path, file, DESCRIPTOR, from, Buffer.alloc(Math.min(SECTOR_BYTES * sectors, size - from), second));
     if (name === 'dsync') sync({ from, to });
   } else if (name === 'unlink' || name === 'rmdir') {
     volume.remove(place);
@@ -75,9 +89,17 @@ function create(files: NodeDisk, place: Location, kind: 'file' | 'directory'): I
 }
 
 /** The format of test/helpers/file-scripts.ts. */
-function show(volume: Volume, parent: Inode): string {
-  if (parent instanceof Directory)
-    return `(${volume.list(parent).map((name) => `${name}=${show(volume, volume.find({ parent, name })!)}`).join(' ')})`;
-  const text = (parent as File).bytes.toString('latin1');
-  return text.replaceAll(/.{1,512}/gs, (sector) => (sector === sector[0]!.repeat(SECTOR_BYTES) ? sector[0]! : '?')).replaceAll('\0', '0');
+function show(volume: Volume, parent: Inode, showFile: (file: File) => string): string {
+  if (!(parent instanceof Directory)) return showFile(parent as File);
+  return `(${volume
+    .list(parent)
+    .map((name) => `${name}=${show(volume, volume.find({ parent, name })!, showFile)}`)
+    .join(' ')})`;
+}
+
+function contentsOf({ bytes }: File): string {
+  const text = bytes.toString('latin1');
+  return text
+    .replaceAll(/.{1,512}/gs, (sector) => (sector === sector[0]!.repeat(SECTOR_BYTES) ? sector[0]! : '?'))
+    .replaceAll('\0', '0');
 }

@@ -15,9 +15,9 @@ export interface Program {
   readonly ending: 'power loss' | 'reboot';
 }
 
-/** A program with what each call has printed on ext4, and with the tree of files after the ending. */
+/** A program on ext4: what each call has printed, the size of its file afterwards, and the tree after the ending. */
 export interface Observed extends Program {
-  readonly steps: readonly (Step & { readonly result: string })[];
+  readonly steps: readonly (Step & { readonly result: string; readonly size: number })[];
   readonly state: string;
 }
 
@@ -44,11 +44,14 @@ export function drawProgram(seed: number): Program {
     [allocates ? 6 : 0, () => `${random.pick(['allocate', 'reserve', 'punch'])} ${file()} ${sector()} ${length()}`],
   ];
   const choices = calls.flatMap(([weight, draw]) => Array.from({ length: weight }, () => draw));
-  const steps = Array.from('ABCDEFGHIJKL'.slice(0, random.between(4, 12)), (letter): Step => {
+  const steps = Array.from('ABCDEFGHIJKL'.slice(0, random.between(4, 12)), (letter): readonly Step[] => {
     const call = random.pick(choices)(letter);
-    const fails = hasErrors && /^d?sync /.test(call) && random.percent(60);
-    return fails ? { call, failsFrom: random.percent(70) ? 0 : random.between(1, 60) } : { call };
-  });
+    if (!hasErrors || !/^(write|d?sync) /.test(call) || random.percent(55)) return [{ call }];
+    const failsFrom = random.percent(80) ? 0 : random.between(1, 60);
+    return call.startsWith('write')
+      ? [{ call }, { call: `sync ${call.split(' ')[1]}`, failsFrom }]
+      : [{ call, failsFrom }];
+  }).flat();
   if (fills) {
     const start = random.between(0, steps.length >> 1);
     steps.splice(random.between(start + 2, steps.length + 4), 0, { call: 'free' });

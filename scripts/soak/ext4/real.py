@@ -72,13 +72,17 @@ def free():
 
 
 def perform(step, device, data_start):
-    if 'failsFrom' in step:
+    name, *args = step['call'].split()
+    # The blocks of folders lie among the data, so a file cannot be found or created while the device is short.
+    fails = 'failsFrom' in step and os.path.exists(args[0])
+    if fails:
         limit_size(device, data_start + (IMAGE_BYTES - data_start) // PAGE * step['failsFrom'] // 100 * PAGE)
     with contextlib.redirect_stdout(io.StringIO()) as output:
-        files.perform(*step['call'].split())
-    if 'failsFrom' in step:
+        files.perform(name, *args)
+    if fails:
         limit_size(device, IMAGE_BYTES)
-    return {**step, 'result': output.getvalue().strip()}
+    size = os.path.getsize(args[0]) if args and os.path.isfile(args[0]) else 0
+    return {**step, 'result': output.getvalue().strip(), 'size': size}
 
 
 def observe(program, data_start):

@@ -92,7 +92,9 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const addNotes = (score: Score, system: string): Score => {
     const notes = kept.shown
       .filter(({ result }) => result.system === system)
-      .flatMap(({ run, result, shrunk }) => [run.unreplayable ?? [], adviseOnFileSystem(shrunk)].flat().map((note) => `seed ${result.seed}: ${note}`));
+      .flatMap(({ run, result, shrunk }) =>
+        [run.unreplayable ?? [], adviseOnFileSystem(shrunk)].flat().map((note) => `seed ${result.seed}: ${note}`),
+      );
     return notes.length === 0 ? score : { ...score, caveats: [...(score.caveats ?? []), ...notes] };
   };
   const broken = [...tally.broken, ...kept.broken, ...keptCanary.broken].map((run) => ({

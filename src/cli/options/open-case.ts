@@ -25,7 +25,8 @@ export async function openCase(
   // The test file may set variables itself, or fail to load for lack of one.
   const catalog = await load({ path, plan: content.plan }).finally(() => {
     const names = changedVariables(content.environment ?? {}).join(', ');
-    if (names !== '') terminal.err(`capcheck: the test reads variables that differ since ${path} was recorded: ${names}.\n`);
+    if (names !== '')
+      terminal.err(`capcheck: the test reads variables that differ since ${path} was recorded: ${names}.\n`);
   });
   const recorded = validateCase(catalog.systems, path, content);
   const system = systemNamed(catalog.systems, recorded.plan.system);

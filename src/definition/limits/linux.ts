@@ -50,7 +50,9 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'the call fails with EINVAL, after which most runtimes copy the data themselves',
   },
   'proc-tables': {
- feature: 'an uncommon file of /proc, such as a table of sockets, locks or I/O', difference: 'the file is empty' },
+    feature: 'an uncommon file of /proc, such as a table of sockets, locks or I/O',
+    difference: 'the file is empty',
+  },
   pseudoterminal: unsupported('a pseudoterminal'),
   sigstop: unsupported('the signal SIGSTOP'),
   'mq-open': unsupported('the system call mq_open'),

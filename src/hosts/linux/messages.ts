@@ -12,7 +12,7 @@ const TYPES = [
   'terminate', // command
   'kill',
   'lose-power',
-  'disk', // values: whether a crash waits for a file operation, free pages or -1; changes of files are reported after it
+  'disk', // values: whether a crash waits for a file operation, free pages or -1, whether writes may be short; starts the reports of files
   'synced', // thread; values: errno or 0
   'failed-pages', // file; values: whether it has data that is only in the cache, since a sync has failed
   'restore-bytes', // file; double: offset; bytes

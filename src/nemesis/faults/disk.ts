@@ -8,6 +8,7 @@ import { cyclePower, Outage } from './restarts.ts';
 
 const FULL = purposeOf('death of a full disk');
 const SPACE = purposeOf('space on a full disk');
+const SHORT_WRITES = purposeOf('short writes on a full disk');
 const AFTERMATH = purposeOf('restart after a disk error');
 /** With a little space, a write can succeed in part. */
 const FREE_PAGES: readonly number[] = [0, 0, 1, 1, 2, 8];
@@ -102,7 +103,8 @@ export const FULL_DISK: FaultDefinition<'full-disk', OnTargets> = {
 export const SYNC_ERROR: FaultDefinition<'sync-error', OnTargets & { readonly onlySync: 'optionalCount' }> = {
   kind: 'sync-error',
   nouns: ['sync error', 'sync errors'],
-  effect: 'syncs fail with `EIO`; in the simulation, maybe only one, and its data stays in the cache but misses the disk',
+  effect:
+    'syncs fail with `EIO`; in the simulation, maybe only one, and its data stays in the cache but misses the disk',
   end: 'syncs work again; a simulated host on which one has failed restarts, with or without its cache',
   frequency: 'outside-fault-model',
   group: 'process',
@@ -178,12 +180,14 @@ function failWrites(simulation: Simulation, node: Node, id: number): () => void 
   };
   node.disk.fullListeners.add(die);
   node.disk.freePages ??= FREE_PAGES[simulation.kernel.random.below(FREE_PAGES.length, mix(id, node.label), SPACE)];
+  node.disk.hasShortWrites = simulation.kernel.random.below(4, mix(id, node.label), SHORT_WRITES) > 0;
   return () => {
     node.disk.fullListeners.delete(die);
     if (node.disk.fullListeners.size === 0) node.disk.freePages = undefined;
     // A restart exposes a program that has ignored the error. Without one, it may append behind a partial record.
     const hasLackedSpace = node.disk.files !== undefined && node.disk.rejectedWrites > rejectedWrites;
-    if (isDying || (hasLackedSpace && simulation.kernel.random.below(2, mix(id, node.label), AFTERMATH) === 0)) outage.begin();
+    if (isDying || (hasLackedSpace && simulation.kernel.random.below(2, mix(id, node.label), AFTERMATH) === 0))
+      outage.begin();
     isDying = false;
     outage.end();
   };

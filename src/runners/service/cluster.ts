@@ -180,7 +180,8 @@ export class Cluster {
     try {
       const result = simulate();
       if (this.#options.mayNeverStart !== true)
-        for (const { node, processes } of this.#chassis.values()) if (!this.#ranUntilFault(node)) processes.assertStarted();
+        for (const { node, processes } of this.#chassis.values())
+          if (!this.#ranUntilFault(node)) processes.assertStarted();
       return result;
     } finally {
       try {

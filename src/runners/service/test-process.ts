@@ -73,14 +73,14 @@ export function spawnTestProcess(
     const exports =
       sharedModules[test.file] ??
       (await process.import(test.file).catch((error: unknown) => {
-        throw contract.invalid(
-          `the test file failed to load in a simulated process: ${describeError(error)}`,
-        );
+        throw contract.invalid(`the test file failed to load in a simulated process: ${describeError(error)}`);
       }));
     for (const name of Object.keys(variables))
       if (REDIRECTING_VARIABLE.test(name) && !used.has(name)) Reflect.deleteProperty(variables, name);
     const content = contentOf((exports as Record<string, DefinedTest>)[test.exportName]!);
-    const [first, second] = [test, completeTest(content, test)].map(({ name, nodes }) => `${name} (${Object.keys(nodes).join(', ')})`);
+    const [first, second] = [test, completeTest(content, test)].map(
+      ({ name, nodes }) => `${name} (${Object.keys(nodes).join(', ')})`,
+    );
     if (first === second) return content;
     throw contract.invalid(
       `the file defined the test ${first}, but ${second} when a simulated process loaded it again. ` +

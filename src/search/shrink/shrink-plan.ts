@@ -264,7 +264,9 @@ class Search {
   /** The last runs of a short search show which of the remaining faults are needed. */
   #reservedRuns(pass: Pass, { plan: { faults } }: Best): number {
     const isReserved =
-      this.#options.onlyRemoves === true && ![dropEachFault, ...LOST_WRITE_PASSES].includes(pass) && faults.length <= MAX_SMALL_FAULTS;
+      this.#options.onlyRemoves === true &&
+      ![dropEachFault, ...LOST_WRITE_PASSES].includes(pass) &&
+      faults.length <= MAX_SMALL_FAULTS;
     return isReserved ? faults.length : 0;
   }
 }

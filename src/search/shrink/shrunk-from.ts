@@ -58,7 +58,9 @@ export function shrunkFrom(original: Plan, found: Shrunk, signature: Signature):
 /** The note for a failure that has been shown not to occur on the most common file system. */
 export function adviseOnFileSystem(shrunk: ShrunkFrom | undefined): readonly string[] {
   return shrunk?.needsPosix
-    ? ["This failure needs the loss of a name that ext4 would have kept, and disappears with fileSystem: 'ordered'. Sync the folder, or set that option if you rely on ext4."]
+    ? [
+        "This failure needs the loss of a name that ext4 would have kept, and disappears with fileSystem: 'ordered'. Sync the folder, or set that option if you rely on ext4.",
+      ]
     : [];
 }
 

@@ -89,7 +89,8 @@ export class File extends Inode {
     if (size < this.size) buffer.fill(0, size, this.size);
     if (change.type === 'write') buffer.write(change.data, change.position, 'latin1');
     for (const page of pagesOf(pageEnd(this.size), size)) this.#holes.add(page);
-    const [from, to] = change.type === 'write' ? [change.position, change.position + change.data.length] : [pageEnd(size), this.size];
+    const [from, to] =
+      change.type === 'write' ? [change.position, change.position + change.data.length] : [pageEnd(size), this.size];
     for (const page of pagesOf(from, to)) this.#holes.delete(page);
     this.size = size;
     this.modifiedMicros = micros;

@@ -225,7 +225,8 @@ export abstract class PageCache implements DiskFiles {
   #fail(sync: Sync, file: DiskFile): void {
     const writes = this.#writes.get(file);
     const writers = this.#unreported.get(file) ?? new Set();
-    for (const { from, to, descriptor } of writes?.dirty ?? []) if (from < sync.to && to > sync.from) writers.add(descriptor);
+    for (const { from, to, descriptor } of writes?.dirty ?? [])
+      if (from < sync.to && to > sync.from) writers.add(descriptor);
     writes?.fail(sync);
     for (const waiting of [sync, ...this.#syncs].filter(({ files }) => files.includes(file))) {
       waiting.hasFailed = true;
@@ -245,7 +246,10 @@ export abstract class PageCache implements DiskFiles {
     const saved = this.#savedOf(file);
     const fates =
       isWorst && !isSyncing ? writes.loseAll(saved) : writes.loseSome(saved, below, this.disk.fileSystem, isSyncing);
-    assertRule(fates.slice(0, saved).every(({ outcome }) => outcome === 'kept'), 'a change that the plan saves is kept');
+    assertRule(
+      fates.slice(0, saved).every(({ outcome }) => outcome === 'kept'),
+      'a change that the plan saves is kept',
+    );
     this.#reportWrites(file, fates);
   }
 
@@ -286,7 +290,9 @@ export abstract class PageCache implements DiskFiles {
     const folders = [...groupBy(this.#names.changes, ({ from, to }) => (to ?? from)!.folder)];
     // Undoing a rename may change the path of a folder.
     const ids = folders.map(([folder]) => this.#idOf(folder));
-    const lost = new Set(lose(new Set(folders.flatMap(([folder, changes]) => changes.slice(0, this.#savedOf(folder))))));
+    const lost = new Set(
+      lose(new Set(folders.flatMap(([folder, changes]) => changes.slice(0, this.#savedOf(folder))))),
+    );
     for (const [i, [folder, changes]] of folders.entries()) {
       const own = changes.filter((change) => lost.has(change));
       if (own.length === 0) continue;
@@ -299,7 +305,14 @@ export abstract class PageCache implements DiskFiles {
       this.#report(
         folder,
         own.map((change) => this.#describeName(change)),
-        { id: ids[i]!, positions: [changes.indexOf(own[0]!), changes.indexOf(own.at(-1)!)], sync: 'folder', state, ageMicros: this.disk.nowMicros - own[0]!.micros, ...(needsPosix && { needsPosix }) },
+        {
+          id: ids[i]!,
+          positions: [changes.indexOf(own[0]!), changes.indexOf(own.at(-1)!)],
+          sync: 'folder',
+          state,
+          ageMicros: this.disk.nowMicros - own[0]!.micros,
+          ...(needsPosix && { needsPosix }),
+        },
       );
     }
   }

@@ -1,4 +1,12 @@
-import { assertRule, type Below, type DiskFile, type FileSystemName, PAGE_BYTES, pagesOf, SECTOR_BYTES } from './disk-files.ts';
+import {
+  assertRule,
+  type Below,
+  type DiskFile,
+  type FileSystemName,
+  PAGE_BYTES,
+  pagesOf,
+  SECTOR_BYTES,
+} from './disk-files.ts';
 
 /** Some bytes of a file. */
 export interface Extent {
@@ -88,17 +96,14 @@ export class UnsyncedWrites {
     if (this.hasFailedPages) for (const page of pagesOf(from, to)) this.#failedPages.delete(page);
   }
 
-  /** Makes the changes up to `order` durable: those of the size, and the writes to dirty pages within a range. */
+  /** Makes some changes up to `order` durable: the dirty pages within a range, the size up to its end, and truncations. */
   save(order: number, range: Range): void {
     const left = this.#writesUpTo(order).flatMap((write) => [
-      ...clip(write, { from: 0, to: range.from }),
-      ...clip(write, range).flatMap((part) => this.#inFailedPages(part)),
-      ...clip(write, { from: range.to, to: Infinity }),
+      ...clip({ ...write, isSizeSaved: true }, { from: 0, to: range.from }),
+      ...clip({ ...write, isSizeSaved: true }, range).flatMap((part) => this.#inFailedPages(part)),
+      ...clip({ ...write, oldSize: Math.max(write.oldSize, range.to) }, { from: range.to, to: Infinity }),
     ]);
-    this.#changes = [
-      ...left.map((part) => ({ ...part, isSizeSaved: true as const })),
-      ...this.#changes.filter((change) => change.order > order),
-    ];
+    this.#changes = [...left, ...this.#changes.filter((change) => change.order > order)];
     if (range.from === 0 && range.to === Infinity) this.#syncedOrder = Math.max(this.#syncedOrder, order);
   }
 
@@ -159,14 +164,18 @@ export class UnsyncedWrites {
     return { ofSize: count, tornSize, ofSector: (offset) => (offset < tornSize ? count + 1 : count) };
   }
 
-  /** The disk has written each sector, or each page, at a time of its own. */
+  /** The disk has written each sector, or each page, at a time of its own. The size may end within an append. */
   #reorder(below: Below): Progress {
     const { length } = this.#changes;
     const draw = (): number => [0, length, below(length + 1)][below(3)]!;
     const unit = below(2) === 0 ? SECTOR_BYTES : PAGE_BYTES;
     const counts = new Map<number, number>();
+    const ofSize = below(2) === 0 ? length : draw();
+    const next = this.#changes[ofSize];
+    const appended = next?.kind === 'write' ? sectorsOf({ from: next.oldSize, to: next.to }) : [];
     return {
-      ofSize: below(2) === 0 ? length : draw(),
+      ofSize,
+      ...(appended.length > 1 && below(2) === 0 && { tornSize: appended[below(appended.length)]!.from }),
       ofSector(offset) {
         const block = floorTo(unit, offset);
         if (!counts.has(block)) counts.set(block, draw());
@@ -180,8 +189,11 @@ export class UnsyncedWrites {
     const changes = this.#changes.splice(0);
     this.#failedPages.clear();
     const { ofSize, tornSize = 0 } = progress;
-    // The writes after a truncation go to new blocks, which the file does not have if the truncation is lost.
-    const lostFrom = changes.findIndex(({ kind, to, oldSize }, i) => i >= ofSize && kind === 'resize' && to < oldSize);
+    // Writes beyond a truncation go to new blocks, which the file does not have if the truncation is lost.
+    let cut = Infinity;
+    const newBlocksFrom = changes.map(({ kind, to, oldSize }, i) =>
+      i >= ofSize && kind === 'resize' && to < oldSize ? (cut = Math.min(cut, to)) : cut,
+    );
     const finalSize = Math.max(tornSize, changes.slice(ofSize).find((one) => !one.isSizeSaved)?.oldSize ?? Infinity);
     const keptSectors = new Set<number>();
     const fates: Fate[] = [];
@@ -201,7 +213,7 @@ export class UnsyncedWrites {
       if (reached < wanted) this.#file.resize(reached);
       const lost = sectorsOf({ from, to: Math.min(wanted, reached) }).filter((part) => {
         const sector = floorTo(SECTOR_BYTES, part.from);
-        if ((lostFrom >= 0 && i > lostFrom) || part.from >= finalSize) return true;
+        if (sector + SECTOR_BYTES > newBlocksFrom[i]! || part.from >= finalSize) return true;
         const precedesSize = fileSystem === 'safe-append' && !hasFailed && part.to > oldSize;
         if (precedesSize || i < progress.ofSector(sector)) keptSectors.add(sector);
         return !keptSectors.has(sector);

@@ -13,13 +13,16 @@ import type { RedisEngine } from './engine.ts';
 /** The files of persistence have this layout since Redis 7. */
 const MIN_MAJOR_VERSION = 7;
 
-/** The output of `--version`, and the product and version in it. The version is 0 for unknown software. */
-const identify = memoized(() => {
-  const banner = execFileSync(REDIS_SERVER.program, ['--version'], { encoding: 'utf8' }).trim();
+/** Reads the output of `--version`. The version is 0 for unknown software. */
+export function parseBanner(banner: string): Record<'banner' | 'product' | 'version', string> {
   // Valkey 7 calls itself only "Server".
   const [, title, version = '0'] = /^(Redis server|Valkey server|Server) v=(\S+)/.exec(banner) ?? [];
   return { banner, product: title === 'Redis server' ? 'Redis' : 'Valkey', version };
-});
+}
+
+const identify = memoized(() =>
+  parseBanner(execFileSync(REDIS_SERVER.program, ['--version'], { encoding: 'utf8' }).trim()),
+);
 
 export function hasRealRedis(): boolean {
   return obstacleTo(REDIS_SERVER) === undefined && Number.parseInt(identify().version) >= MIN_MAJOR_VERSION;
@@ -30,7 +33,9 @@ export function realRedis(): RedisEngine {
   const workspace = new Workspace(REDIS_SERVER);
   const { banner, product, version } = identify();
   if (Number.parseInt(version) < MIN_MAJOR_VERSION)
-    throw new ServiceError(`redis({ engine: 'server' }) needs Redis or Valkey ${MIN_MAJOR_VERSION} or later, not ${banner}`);
+    throw new ServiceError(
+      `redis({ engine: 'server' }) needs Redis or Valkey ${MIN_MAJOR_VERSION} or later, not ${banner}`,
+    );
   const data = workspace.path('data');
   const socket = workspace.path('socket');
   // CLIENT LIST and INFO show these paths, so they must not contain the random name of the workspace.

@@ -23,3 +23,9 @@ test('the wait for a file operation never reaches back into another fault', () =
   expect([leadOf(aimed, [aimed]), leadOf(aimed, [loss(1_000, 3_000), aimed])]).toEqual([256_000, 100_000]);
   expect(leadOf(loss(3_100, 4_000), [])).toBe(0);
 });
+
+test('some sync errors hit only one sync, and others all', () => {
+  const faults = Array.from({ length: 30 }, (_, i) => ({ ...loss(i, i + 1), kind: 'sync-error' }) as const);
+  const aimed = aimAtFiles(new Random('seed'), faults, { healMicros: 9e6 } as FaultField);
+  expect(new Set(aimed.map((fault) => 'onlySync' in fault))).toEqual(new Set([true, false]));
+});

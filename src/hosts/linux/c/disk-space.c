@@ -21,8 +21,14 @@ typedef struct {
 
 // Negative unless the disk is nearly full.
 static int64_t pages_left = -1;
+static bool may_be_short;
 
-void set_free_pages(int count) { pages_left = count; }
+void limit_space(int free_pages, bool allows_short_writes) {
+  pages_left = free_pages;
+  may_be_short = allows_short_writes;
+}
+
+bool has_short_writes(void) { return may_be_short; }
 
 static int64_t pages_of(int64_t size) { return size / PAGE + (size % PAGE != 0); }
 static int reservation_count(const File *file) { return file->reservations.length / sizeof(Pages); }

@@ -6,7 +6,8 @@
 #include <stdint.h>
 #include <sys/statfs.h>
 
-void set_free_pages(int count);
+void limit_space(int free_pages, bool allows_short_writes);
+bool has_short_writes(void);
 bool has_free_page(void);
 void use_pages(int64_t count);
 int64_t used_pages(const File *, int fd, int64_t from, int64_t to);

@@ -73,18 +73,21 @@ static void punch_hole(Thread *thread, int copy, File *file, const struct stat *
   offer_crash_after(thread);
 }
 
+// As on ext4, a call that fails for lack of space keeps the part that it has got.
 static void allocate(Thread *thread, int copy, File *file, const struct stat *status) {
   struct fallocate_args args = fallocate_args(thread);
-  int64_t start = args.offset, end = start + args.len, size = status->st_size, needed_pages = 0;
-  bool takes_space = is_on_disk(file, status), grows = takes_space && end > size;
-  if (takes_space && fit_range(file, copy, start, end, &needed_pages) < end) return answer(thread, -ENOSPC);
+  bool takes_space = is_on_disk(file, status);
+  int64_t wanted = args.offset + args.len, size = status->st_size, needed_pages = 0;
+  int64_t end = takes_space ? fit_range(file, copy, args.offset, wanted, &needed_pages) : wanted;
+  if (end <= args.offset) return answer(thread, -ENOSPC);
   // Stores reserve hundreds of megabytes for their logs. The disk is in memory, so only the last byte is allocated.
-  if (args.mode == 0) args.offset = end - 1, args.len = 1;
-  if (execute(thread, SYS_fallocate, (Register[ARGUMENTS]){args.fd, args.mode, args.offset, args.len}) < 0) return;
+  int64_t start = args.mode == 0 ? end - 1 : args.offset;
+  if (execute(thread, SYS_fallocate, (Register[ARGUMENTS]){args.fd, args.mode, start, end - start}) < 0) return;
+  if (end < wanted) answer(thread, -ENOSPC);
   mark_modified(file);
-  reserve_range(file, start, end);
+  reserve_range(file, args.offset, end);
   use_pages(needed_pages);
-  if (!grows || args.mode & FALLOC_FL_KEEP_SIZE) return;
+  if (!takes_space || end <= size || args.mode & FALLOC_FL_KEEP_SIZE) return;
   report_range((Message){.type = RESIZE, .id = hold(file, copy)}, end, end, size, (Buffer){0});
   offer_crash_after(thread);
 }

@@ -50,7 +50,7 @@ static void write_to_disk(Thread *thread, FileWrite write, File *file, int64_t s
   thread->has_offered_crash = false;
   int64_t from = write.offset, wanted = from + MIN(write.length, MAX_TRANSFER);
   int64_t needed_pages, to = fit_range(file, write.copy, from, wanted, &needed_pages);
-  if (to <= from) return answer(thread, -ENOSPC);
+  if (to <= from || (to < wanted && !has_short_writes())) return answer(thread, -ENOSPC);
   report_mapped_writes(file, from, to);
   Buffer replaced = read_extents(write.copy, from, MIN(to, size));
   // Most writes need no second stop. If such a one fails, undoing it restores bytes that are unchanged.

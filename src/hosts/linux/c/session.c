@@ -135,7 +135,7 @@ static void handle(Message message, char *bytes) {
   case DISK:
     simulate_disk();
     expect_crash(values[0]);
-    return set_free_pages(values[1]);
+    return limit_space(values[1], values[2]);
   case FAILED_PAGES:
     held_as(message.id)->file->has_failed_pages = values[0];
     return;

@@ -38,6 +38,7 @@ export function createEnvironment(process: ProcessContext): NodeJS.ProcessEnv {
   return new Proxy(inherited.variables, {
     get: (variables, name): unknown => Reflect.get(variables, use(name)),
     has: (variables, name) => use(name) in variables,
-    set: (variables, name, value) => Reflect.set(settingsOf(process), name, value) && Reflect.set(variables, use(name), String(value)),
+    set: (variables, name, value) =>
+      Reflect.set(settingsOf(process), name, value) && Reflect.set(variables, use(name), String(value)),
   });
 }

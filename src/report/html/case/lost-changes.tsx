@@ -18,7 +18,9 @@ export function LostChangesSection({ view }: { readonly view: CaseView }): VNode
     <section aria-labelledby="lost-writes">
       <h2 id="lost-writes">Lost writes</h2>
       {decisive.size > 0 && <p>The failure disappears if a change that is marked as decisive survives.</p>}
-      {adviseOnFileSystem(shrunk).map((advice) => (<p key={advice}>{advice}</p>))}
+      {adviseOnFileSystem(shrunk).map((advice) => (
+        <p key={advice}>{advice}</p>
+      ))}
       <ScrollTable caption={`Changes of files that were not durable${omitted}`}>
         <thead>
           <tr>
@@ -37,7 +39,9 @@ export function LostChangesSection({ view }: { readonly view: CaseView }): VNode
               <td>
                 <code>{printable(lost.path)}</code>
               </td>
-              <td><Changes lost={lost} isDecisive={decisive.has(lost.id)} /></td>
+              <td>
+                <Changes lost={lost} isDecisive={decisive.has(lost.id)} />
+              </td>
               <td>{describeSync(lost)}</td>
             </tr>
           ))}

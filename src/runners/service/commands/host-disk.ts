@@ -47,7 +47,8 @@ class HeldFile implements DiskFile {
   }
 
   setFailedPages(hasAny: boolean): void {
-    if (hasAny !== this.#hasFailedPages) this.#session.send({ type: 'failed-pages', id: this.#id, values: [Number(hasAny)] });
+    if (hasAny !== this.#hasFailedPages)
+      this.#session.send({ type: 'failed-pages', id: this.#id, values: [Number(hasAny)] });
     this.#hasFailedPages = hasAny;
   }
 
@@ -87,9 +88,9 @@ export class HostDisk extends PageCache {
 
   /** Sends the active faults to the session. */
   beforeStep(): void {
-    const { writeListeners, freePages = -1 } = this.disk;
+    const { writeListeners, freePages = -1, hasShortWrites } = this.disk;
     if (this.#replacedBytes > MAX_REPLACED_BYTES || this.#files.size > MAX_FILES) this.writeBack();
-    this.#session.send({ type: 'disk', values: [writeListeners.size, freePages] });
+    this.#session.send({ type: 'disk', values: [writeListeners.size, freePages, Number(hasShortWrites)] });
     if (this.disk.failedSyncs > 0) this.#markFailedFiles();
   }
 

@@ -70,7 +70,11 @@ export function machineFiles(
     'proc/self/cmdline': 'capcheck\0',
     'proc/self/comm': lines('capcheck'),
     'proc/self/mounts': mounts,
-    'proc/self/mountinfo': lines('1 1 0:1 / / ro - rootfs root ro', '2 1 0:2 / /run rw - tmpfs disk rw', '3 1 0:2 / /tmp rw - tmpfs disk rw'),
+    'proc/self/mountinfo': lines(
+      '1 1 0:1 / / ro - rootfs root ro',
+      '2 1 0:2 / /run rw - tmpfs disk rw',
+      '3 1 0:2 / /tmp rw - tmpfs disk rw',
+    ),
     'proc/self/cgroup': lines('0::/'),
     'proc/self/cpuset': lines('/'),
     'proc/self/coredump_filter': lines('00000033'),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../../../../src/runners/service/cluster.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
-import { on, outputOf, runHosts, runPrograms } from '../../../helpers/service-run.ts';
+import { during, on, outputOf, runHosts, runPrograms } from '../../../helpers/service-run.ts';
 
 const SLEEP = `const sleep = require('node:timers/promises').setTimeout;`;
 
@@ -55,6 +55,13 @@ describe('the life of a simulated process', () => {
       setTimeout(() => Promise.reject('rejected'), 2);
       setTimeout(() => console.log('alive'), 3);`);
     expect(output).toEqual(['thrown', 'rejected', 'alive']);
+  });
+
+  it('has started if it runs until a fault, although it then never starts again', async () => {
+    const program = `require('fs').writeFileSync('lock', '', { flag: 'wx' })`;
+    const faults = [{ kind: 'crash', targets: ['app'], ...during(600, 800) }] as const;
+    const { simulation } = await runPrograms({ 'app.cjs': program }, { faults });
+    expect(simulation.recorder.operations.filter(({ f }) => f === 'exit').length).toBeGreaterThan(3);
   });
 
   it.each([

@@ -21,7 +21,8 @@ function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<Shr
     prerequisites: [],
     citedSpans: [],
     digest: '',
-    observedFaults: [], lostChanges: [],
+    observedFaults: [],
+    lostChanges: [],
     isSimulated: true,
   };
   const prober: Prober = {

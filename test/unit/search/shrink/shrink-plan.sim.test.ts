@@ -120,7 +120,8 @@ test('keeps a server without which the cluster would fail by itself', async () =
               prerequisites: [],
               citedSpans: [],
               digest: '',
-              observedFaults: [], lostChanges: [],
+              observedFaults: [],
+              lostChanges: [],
               isSimulated: true,
             }
           : undefined,

@@ -75,8 +75,8 @@ export class NodeDisk extends PageCache {
     const needed = pagesOf(from, from + bytes.length).filter((page) => !file.isAllocated(page));
     const granted = needed.splice(0, this.disk.freePages ?? Infinity);
     const to = needed.length === 0 ? from + bytes.length : needed[0]! * PAGE_BYTES;
-    if (to < from + bytes.length) this.disk.rejectedWrites++;
-    if (to <= from) throw new Errno('ENOSPC');
+    if (needed.length > 0) this.disk.rejectedWrites++;
+    if (to <= from || (needed.length > 0 && !this.disk.hasShortWrites)) throw new Errno('ENOSPC');
     this.#usePages(granted.length);
     const replaced = [{ offset: from, bytes: Buffer.from(file.bytes.subarray(from, to)) }];
     this.recordContents(cached, { kind: 'write', from, to, oldSize: file.size, replaced, descriptor });

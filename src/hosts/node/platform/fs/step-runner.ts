@@ -120,8 +120,7 @@ export class StepRunner {
 
   #submit(job: Job): void {
     step(CALL_STEPS);
-    this.#idleThreads ??=
-      Number(settingsOf(this.#process)['UV_THREADPOOL_SIZE']) || DEFAULT_THREADS;
+    this.#idleThreads ??= Number(settingsOf(this.#process)['UV_THREADPOOL_SIZE']) || DEFAULT_THREADS;
     this.#pending.add(job);
     if (this.#idleThreads === 0) return void this.#queue.push(job);
     this.#idleThreads--;
