@@ -24,7 +24,7 @@ describe.each(['node', 'command'] as const)('%s', (host) => {
   });
 
   test('a failed sync leaves its data readable, and is reported once to each descriptor that wrote', async () => {
-    const script = 'open a 1; open a 2; write 1 0 x; write 2 2 y; sync 1; dsync a 1 z; sync 1; show a; sync 2; sync 2';
+    const script = 'open a 1; open a 2; write 1 0 x; write 2 2 y; sync 1; sync 1; dsync a 1 z; show a; sync 2; sync 2';
     expect(await linesOf(script, fault('sync-error', 2 * BOOT_MS))).toEqual([
       'sync: EIO',
       'dsync: EIO',
@@ -51,7 +51,7 @@ describe.each(['node', 'command'] as const)('%s', (host) => {
     const scripts = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => `write ${name} 0 x; sync .; mkdir ${name}2`);
     const { simulation } = await runScripts(host, scripts, { powerMs: 1_000 });
     const lost = simulation.recorder.operations.filter(({ f }) => f === 'lost-changes').map(({ value }) => value);
-    const missing = { count: 1, state: 'missing', ageMicros: expect.closeTo(1_000_000, -5) };
+    const missing = { id: expect.stringMatching(/^db \d /), positions: [0, 0], count: 1, state: 'missing', ageMicros: expect.closeTo(1_000_000, -5) };
     expect(lost).toContainEqual({
       path: expect.stringMatching(/^[a-e]$/),
       changes: ['write of 512 bytes at 0'],

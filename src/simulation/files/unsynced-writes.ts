@@ -175,7 +175,7 @@ export class UnsyncedWrites {
     const appended = next?.kind === 'write' ? sectorsOf({ from: next.oldSize, to: next.to }) : [];
     return {
       ofSize,
-      ...(appended.length > 1 && below(2) === 0 && { tornSize: appended[below(appended.length)]!.from }),
+      ...(appended.length > 1 && below(2) === 0 && { tornSize: appended[below(appended.length - 1)]!.to }),
       ofSector(offset) {
         const block = floorTo(unit, offset);
         if (!counts.has(block)) counts.set(block, draw());
