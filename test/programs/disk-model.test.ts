@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { FileSystemName } from '../../src/simulation/files/disk-files.ts';
+import type { Simulation } from '../../src/simulation/simulation.ts';
 import { DISK_HOSTS, type DiskHost, runScripts } from '../helpers/file-scripts.ts';
 import { requireHosts } from '../helpers/programs.ts';
 
@@ -52,6 +53,7 @@ async function losePower(
   host: DiskHost,
   boots: readonly (readonly string[])[],
   fileSystem: FileSystemName = 'posix',
+  hasErrors = false,
 ): Promise<readonly string[]> {
   const scripts = [...boots, []].map((cases, boot) =>
     [
@@ -61,7 +63,11 @@ async function losePower(
       ...cases.map((script, i) => `chdir ${boot}-${i}; ${script}; chdir ..`),
     ].join(';'),
   );
-  return (await runScripts(host, scripts, { fileSystem, powerMs: 20_000 })).lines;
+  let syncs = 0;
+  const failSome = (simulation: Simulation): void =>
+    void simulation.nodeNamed('db').disk.syncErrors.add(() => ++syncs % 3 === 0);
+  return (await runScripts(host, scripts, { fileSystem, powerMs: 20_000, at: hasErrors ? { 50_000: failSome } : {} }))
+    .lines;
 }
 
 const repeat = <T>(count: number, item: T): T[] => Array.from({ length: count }, () => item);
@@ -75,7 +81,7 @@ describe.each([
 
   test('a power loss can leave each allowed state, and no other', async () => {
     const copies = scripts.flatMap((script) => repeat(10, script));
-    const lines = await losePower('node', repeat(24, copies), fileSystem);
+    const lines = await losePower('node', repeat(60, copies), fileSystem);
     for (const script of scripts) {
       const states = lines
         .filter((_, line) => copies[line % copies.length] === script)
@@ -94,7 +100,7 @@ describe.each([
 describe('on all hosts', () => {
   beforeEach((context) => requireHosts(context, '/usr/bin/python3'));
 
-  test('random operations leave the same files', async () => {
+  test.each([false, true])('random operations leave the same files; with failed syncs: %s', async (hasErrors) => {
     const file = fc.constantFrom('a', 'b', 'c', 'd/a', 'd/b', 'e/a', 'd/e/a');
     const folder = fc.constantFrom('d', 'e', 'd/e');
     const call = fc.oneof(
@@ -108,8 +114,9 @@ describe('on all hosts', () => {
       .array(call, { minLength: 30, maxLength: 40 })
       .map((calls) => calls.map((words) => words.join(' ')).join(';'));
     const boots = fc.sample(fc.tuple(script, script, script), { seed: 1, numRuns: 12 });
-    const expected = await losePower('node', boots);
-    for (const host of ['command', 'overlay'] as const) expect(await losePower(host, boots)).toEqual(expected);
+    const expected = await losePower('node', boots, 'posix', hasErrors);
+    for (const host of ['command', 'overlay'] as const)
+      expect(await losePower(host, boots, 'posix', hasErrors)).toEqual(expected);
   });
 
   test.each(DISK_HOSTS)('changes are durable after 30 seconds: %s', async (host) => {

@@ -21,7 +21,10 @@ async function perform(
 ): Promise<Completion | undefined> {
   const cwd = realpathSync(temporaryFolder());
   const [file, entry] = [join(cwd, 'test.cjs'), join(cwd, 'server.cjs')];
-  writeFileSync(file, `module.exports = { definition: { client: () => ({ async add() { ${body} } }) } };`);
+  writeFileSync(
+    file,
+    `module.exports = { definition: { nodes: { api: {} }, client: () => ({ async add() { ${body} } }) } };`,
+  );
   writeFileSync(entry, "require('node:http').createServer((_, response) => response.end()).listen(80);");
   const definition = { nodes: { api: node(entry) }, workload: counter(), client: () => ({}) };
   const tested = serviceTest({ ...definition, ...(singleRequests !== undefined && { singleRequests }) }, file);

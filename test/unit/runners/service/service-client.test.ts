@@ -20,7 +20,10 @@ const WORKLOAD = {
 /** The completions of operations, each with the argument 7, under a test whose `client` has this body. */
 async function perform(body: string, ...operations: readonly string[]): Promise<readonly Completion[]> {
   const file = join(realpathSync(temporaryFolder()), 'test.cjs');
-  writeFileSync(file, `let calls = 0; module.exports = { definition: { async client({ pick }) { ${body} } } };`);
+  writeFileSync(
+    file,
+    `let calls = 0; module.exports = { definition: { nodes: { api: {} }, async client({ pick }) { ${body} } } };`,
+  );
   const definition = { nodes: { api: node('none.js', { count: 2 }) }, workload: WORKLOAD, client: () => ({}) };
   const completions: Completion[] = [];
   function* performAll(machine: Machine) {
