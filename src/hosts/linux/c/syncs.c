@@ -95,10 +95,7 @@ static void on_sync(Thread *thread) {
 }
 
 const Call sync_calls[] = {
-    {SYS_fsync, on_sync_descriptor},
-    {SYS_fdatasync, on_sync_descriptor},
-    {SYS_syncfs, on_sync_descriptor},
-    {SYS_sync, on_sync},
-    {SYS_fadvise64, on_fadvise},
-    {0},
+    {SYS_fsync, on_sync_descriptor},  {SYS_fdatasync, on_sync_descriptor},
+    {SYS_syncfs, on_sync_descriptor}, {SYS_sync, on_sync},
+    {SYS_fadvise64, on_fadvise},      {0},
 };
