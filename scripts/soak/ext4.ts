@@ -28,7 +28,7 @@ for (const [i, observed] of observations.entries()) {
     (await compareResults(observed, fileSystem)) ??
     (canLeave(observed, fileSystem)
       ? undefined
-      : `after the ${ending}, ext4 has ${state}, which the model never leaves`);
+      : `after the ${ending}, ext4 has ${state}, which no attempt of the model has left`);
   if (difference === undefined) continue;
   differing++;
   const calls = steps.map(({ call, result }) => (result === '' ? call : `${call} [${result}]`));

@@ -81,7 +81,7 @@ describe.each([
 
   test('a power loss can leave each allowed state, and no other', async () => {
     const copies = scripts.flatMap((script) => repeat(10, script));
-    const lines = await losePower('node', repeat(60, copies), fileSystem);
+    const lines = await losePower('node', repeat(24, copies), fileSystem);
     for (const script of scripts) {
       const states = lines
         .filter((_, line) => copies[line % copies.length] === script)

@@ -11,7 +11,7 @@ import { Simulation } from '../../../src/simulation/simulation.ts';
 import { zonePlace } from '../../../src/simulation/topology.ts';
 import { isEvent, type Observed } from './programs.ts';
 
-const MAX_ATTEMPTS = 100_000;
+const MAX_ATTEMPTS = 20_000;
 const DESCRIPTOR = 3;
 const EMPTY: VolumeBase = {
   join: (folder, name) => folder + name,

@@ -123,7 +123,7 @@ export class UnsyncedWrites {
   /** @param isSyncing whether the disk was writing these changes, which makes a partial state more likely */
   loseSome(saved: number, below: Below, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
     const ways = [
-      () => (isSyncing ? this.#omitOne(below) : upTo(0)),
+      () => (isSyncing ? this.#omitOne(below) : fileSystem === 'safe-append' ? upTo(0) : this.#sizeOnly(below)),
       () => upTo(below(this.#changes.length + 1)),
       () => this.#omitOne(below),
       () => this.#tear(below),
@@ -164,24 +164,35 @@ export class UnsyncedWrites {
     return { ofSize: count, tornSize, ofSector: (offset) => (offset < tornSize ? count + 1 : count) };
   }
 
-  /** The disk has written each sector, or each page, at a time of its own. The size may end within an append. */
+  /** The disk has written each sector, or each page, at a time of its own. */
   #reorder(below: Below): Progress {
     const { length } = this.#changes;
     const draw = (): number => [0, length, below(length + 1)][below(3)]!;
     const unit = below(2) === 0 ? SECTOR_BYTES : PAGE_BYTES;
     const counts = new Map<number, number>();
-    const ofSize = below(2) === 0 ? length : draw();
-    const next = this.#changes[ofSize];
-    const appended = next?.kind === 'write' ? sectorsOf({ from: next.oldSize, to: next.to }) : [];
     return {
-      ofSize,
-      ...(appended.length > 1 && below(2) === 0 && { tornSize: appended[below(appended.length - 1)]!.to }),
+      ...this.#sizeAfter(below(2) === 0 ? length : draw(), below),
       ofSector(offset) {
         const block = floorTo(unit, offset);
         if (!counts.has(block)) counts.set(block, draw());
         return counts.get(block)!;
       },
     };
+  }
+
+  /** The journal has saved a size, but none of the data has arrived. This is common on ext4. */
+  #sizeOnly(below: Below): Progress {
+    return { ...this.#sizeAfter(below(this.#changes.length + 1), below), ofSector: () => 0 };
+  }
+
+  /** The size after some changes, or one within the append that follows them. */
+  #sizeAfter(ofSize: number, below: Below): Omit<Progress, 'ofSector'> {
+    const next = this.#changes[ofSize];
+    if (next?.kind !== 'write') return { ofSize };
+    const first = floorTo(SECTOR_BYTES, next.oldSize);
+    const boundaries = Math.ceil((next.to - first) / SECTOR_BYTES) - 1;
+    if (boundaries < 1 || below(2) === 0) return { ofSize };
+    return { ofSize, tornSize: first + SECTOR_BYTES * (1 + below(boundaries)) };
   }
 
   /** Undoes the changes that have not reached the disk, the latest first. */
