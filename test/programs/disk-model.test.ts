@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { FileSystemName } from '../../src/simulation/files/disk-files.ts';
+import type { Simulation } from '../../src/simulation/simulation.ts';
 import { DISK_HOSTS, type DiskHost, runScripts } from '../helpers/file-scripts.ts';
 import { requireHosts } from '../helpers/programs.ts';
 
@@ -17,7 +18,10 @@ const POSIX: Cases = {
   'write a 0 x; write a 1 y': ['a=oo', 'a=xo', 'a=oy', 'a=xy'],
   'write a 0 x; sync a; write a 1 y': ['a=xo', 'a=xy'],
   'write a 0 x; sync .': ['a=oo', 'a=xo'],
-  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy', 'a=oo00', 'a=oox0', 'a=oo0y'],
+  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy', 'a=oo0', 'a=oo00', 'a=oox0', 'a=oo0y'],
+  // The synced page is the first of two.
+  'write a 8 x; dsync a 0 y': ['a=yo000000', 'a=yo0000000', 'a=yo000000x'],
+  'truncate a 1; write a 0 x': ['a=oo', 'a=o', 'a=x', 'a=xo'],
   'write a 0 x; dsync a 8 y': ['a=oo000000y', 'a=xo000000y'],
   'write a 0 x; dsync a 1 y': ['a=xy'],
   'truncate a 0; write a 0 x': ['a=oo', 'a=', 'a=0', 'a=x'],
@@ -34,9 +38,14 @@ const POSIX: Cases = {
 
 const ORDERED: Cases = {
   'write b 0 x; sync b': ['a=oo b=x'],
-  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy'],
+  'write a 2 x': ['a=oo', 'a=oo0', 'a=oox'],
   'write a 0 xy': ['a=oo', 'a=xo', 'a=oy', 'a=xy'],
   'symlink a b; unlink a': ['a=oo', 'a=oo b=@a', 'b=@a'],
+};
+
+const SAFE_APPEND: Cases = {
+  'write b 0 x; sync b': ['a=oo b=x'],
+  'write a 2 xy': ['a=oo', 'a=oox', 'a=ooxy'],
 };
 
 /** In each boot, shows the folders of the previous one, and runs each script in a new folder. */
@@ -44,6 +53,7 @@ async function losePower(
   host: DiskHost,
   boots: readonly (readonly string[])[],
   fileSystem: FileSystemName = 'posix',
+  hasErrors = false,
 ): Promise<readonly string[]> {
   const scripts = [...boots, []].map((cases, boot) =>
     [
@@ -53,7 +63,11 @@ async function losePower(
       ...cases.map((script, i) => `chdir ${boot}-${i}; ${script}; chdir ..`),
     ].join(';'),
   );
-  return (await runScripts(host, scripts, { fileSystem, powerMs: 20_000 })).lines;
+  let syncs = 0;
+  const failSome = (simulation: Simulation): void =>
+    void simulation.nodeNamed('db').disk.syncErrors.add(() => ++syncs % 3 === 0);
+  return (await runScripts(host, scripts, { fileSystem, powerMs: 20_000, at: hasErrors ? { 50_000: failSome } : {} }))
+    .lines;
 }
 
 const repeat = <T>(count: number, item: T): T[] => Array.from({ length: count }, () => item);
@@ -61,6 +75,7 @@ const repeat = <T>(count: number, item: T): T[] => Array.from({ length: count },
 describe.each([
   ['posix', POSIX],
   ['ordered', ORDERED],
+  ['safe-append', SAFE_APPEND],
 ] as const)('%s', (fileSystem, cases) => {
   const scripts = Object.keys(cases);
 
@@ -85,7 +100,7 @@ describe.each([
 describe('on all hosts', () => {
   beforeEach((context) => requireHosts(context, '/usr/bin/python3'));
 
-  test('random operations leave the same files', async () => {
+  test.each([false, true])('random operations leave the same files; with failed syncs: %s', async (hasErrors) => {
     const file = fc.constantFrom('a', 'b', 'c', 'd/a', 'd/b', 'e/a', 'd/e/a');
     const folder = fc.constantFrom('d', 'e', 'd/e');
     const call = fc.oneof(
@@ -99,8 +114,9 @@ describe('on all hosts', () => {
       .array(call, { minLength: 30, maxLength: 40 })
       .map((calls) => calls.map((words) => words.join(' ')).join(';'));
     const boots = fc.sample(fc.tuple(script, script, script), { seed: 1, numRuns: 12 });
-    const expected = await losePower('node', boots);
-    for (const host of ['command', 'overlay'] as const) expect(await losePower(host, boots)).toEqual(expected);
+    const expected = await losePower('node', boots, 'posix', hasErrors);
+    for (const host of ['command', 'overlay'] as const)
+      expect(await losePower(host, boots, 'posix', hasErrors)).toEqual(expected);
   });
 
   test.each(DISK_HOSTS)('changes are durable after 30 seconds: %s', async (host) => {

@@ -1,4 +1,12 @@
-import { type Below, type DiskFile, type FileSystemName, PAGE_BYTES, SECTOR_BYTES } from './disk-files.ts';
+import {
+  assertRule,
+  type Below,
+  type DiskFile,
+  type FileSystemName,
+  PAGE_BYTES,
+  pagesOf,
+  SECTOR_BYTES,
+} from './disk-files.ts';
 
 /** Some bytes of a file. */
 export interface Extent {
@@ -27,6 +35,8 @@ export interface UnsyncedWrite extends ContentChange {
   readonly micros: number;
   /** Set if a sync of other pages has made the size of the file durable. */
   readonly isSizeSaved?: true;
+  /** Set if a sync of it has failed. */
+  readonly hasFailed?: true;
 }
 
 export interface Fate {
@@ -49,10 +59,16 @@ const upTo = (count: number): Progress => ({ ofSize: count, ofSector: () => coun
 /**
  * The changes of one file's contents that are not durable. After a power loss, each sector and the size have one of the
  * values that they have had since their last sync.
+ *
+ * Linux marks a page as clean even if it has failed to write it. The writes to such a page stay in this log, and syncs
+ * skip them until the page is changed again.
  */
 export class UnsyncedWrites {
   readonly #file: DiskFile;
   #changes: UnsyncedWrite[] = [];
+  readonly #failedPages = new Set<number>();
+  /** The last change that a successful sync of the whole file has covered. */
+  #syncedOrder = 0;
 
   constructor(file: DiskFile) {
     this.#file = file;
@@ -62,42 +78,68 @@ export class UnsyncedWrites {
     return this.#changes.length === 0;
   }
 
+  get hasFailedPages(): boolean {
+    return this.#failedPages.size > 0;
+  }
+
+  /** The changes that a sync has yet to write. */
+  get dirty(): readonly UnsyncedWrite[] {
+    const isClean = ({ kind, from, to }: UnsyncedWrite): boolean =>
+      kind !== 'resize' && pagesOf(from, to).every((page) => this.#failedPages.has(page));
+    return this.#changes.filter((change) => !change.hasFailed || !isClean(change));
+  }
+
   add(change: UnsyncedWrite): void {
     this.#changes.push(change);
+    // A truncation zeroes the rest of the last page, and so changes it too.
+    const [from, to] = [change.from, change.kind === 'resize' ? change.oldSize : change.to];
+    if (this.hasFailedPages) for (const page of pagesOf(from, to)) this.#failedPages.delete(page);
   }
 
-  /** Makes the changes up to `order` durable: those of the size, and the writes within a range. */
+  /** Makes some changes up to `order` durable: the dirty pages within a range, the size up to its end, and truncations. */
   save(order: number, range: Range): void {
-    const outside = this.#writesUpTo(order).flatMap((write) => outsideOf(range, write));
-    this.#changes = [...outside, ...this.#changes.filter((change) => change.order > order)];
+    const left = this.#writesUpTo(order).flatMap((write) => [
+      ...clip({ ...write, isSizeSaved: true }, { from: 0, to: range.from }),
+      ...clip({ ...write, isSizeSaved: true }, range).flatMap((part) => this.#inFailedPages(part)),
+      ...clip({ ...write, oldSize: Math.max(write.oldSize, range.to) }, { from: range.to, to: Infinity }),
+    ]);
+    this.#changes = [...left, ...this.#changes.filter((change) => change.order > order)];
+    if (range.from === 0 && range.to === Infinity) this.#syncedOrder = Math.max(this.#syncedOrder, order);
   }
 
-  /** Discards the writes within a range, as a failed write-back does. Truncations remain. */
-  drop(range: Range): readonly Fate[] {
-    const writes = this.#writesUpTo(Infinity);
-    const outside = writes.flatMap((write) => outsideOf(range, write));
-    this.#changes = writes.flatMap((write) =>
-      clip(outside.length > 0 ? { ...write, isSizeSaved: true } : write, range),
-    );
-    const fates = this.loseAll();
-    this.#changes = outside;
-    return fates;
+  /** Marks the dirty pages within a range as clean, without saving them. */
+  fail(range: Range): void {
+    const parts = this.#writesUpTo(Infinity).flatMap((write) => clip(write, range));
+    for (const page of parts.flatMap(({ from, to }) => pagesOf(from, to))) this.#failedPages.add(page);
+    const orders = new Set(parts.map(({ order }) => order));
+    this.#changes = this.#changes.map((change) => (orders.has(change.order) ? { ...change, hasFailed: true } : change));
   }
 
-  loseAll(): readonly Fate[] {
-    return this.#revert(upTo(0), 'posix');
+  /** @param saved the number of the first changes that survive nevertheless */
+  loseAll(saved: number): readonly Fate[] {
+    return this.#revert(upTo(saved), 'posix');
   }
 
   /** @param isSyncing whether the disk was writing these changes, which makes a partial state more likely */
-  loseSome(below: Below, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
+  loseSome(saved: number, below: Below, fileSystem: FileSystemName, isSyncing: boolean): readonly Fate[] {
     const ways = [
-      () => (isSyncing ? this.#omitOne(below) : upTo(0)),
+      () => (isSyncing ? this.#omitOne(below) : fileSystem === 'safe-append' ? upTo(0) : this.#sizeOnly(below)),
       () => upTo(below(this.#changes.length + 1)),
       () => this.#omitOne(below),
       () => this.#tear(below),
       () => this.#reorder(below),
     ];
-    return this.#revert(ways[below(ways.length)]!(), fileSystem);
+    const drawn = ways[below(ways.length)]!();
+    const ofSector = (offset: number): number => Math.max(saved, drawn.ofSector(offset));
+    return this.#revert({ ...(saved > drawn.ofSize ? upTo(saved) : drawn), ofSector }, fileSystem);
+  }
+
+  #inFailedPages(write: UnsyncedWrite): readonly UnsyncedWrite[] {
+    if (!this.hasFailedPages) return [];
+    const pages = pagesOf(write.from, write.to);
+    const failed = pages.filter((page) => this.#failedPages.has(page));
+    if (failed.length === pages.length) return [write];
+    return failed.flatMap((page) => clip(write, { from: page * PAGE_BYTES, to: (page + 1) * PAGE_BYTES }));
   }
 
   /** As in ALICE's test of ordering, later changes have overtaken one write, or one of its sectors. */
@@ -129,7 +171,7 @@ export class UnsyncedWrites {
     const unit = below(2) === 0 ? SECTOR_BYTES : PAGE_BYTES;
     const counts = new Map<number, number>();
     return {
-      ofSize: below(2) === 0 ? length : draw(),
+      ...this.#sizeAfter(below(2) === 0 ? length : draw(), below),
       ofSector(offset) {
         const block = floorTo(unit, offset);
         if (!counts.has(block)) counts.set(block, draw());
@@ -138,18 +180,39 @@ export class UnsyncedWrites {
     };
   }
 
+  /** The journal has saved a size, but none of the data has arrived. This is common on ext4. */
+  #sizeOnly(below: Below): Progress {
+    return { ...this.#sizeAfter(below(this.#changes.length + 1), below), ofSector: () => 0 };
+  }
+
+  /** The size after some changes, or one within the append that follows them. */
+  #sizeAfter(ofSize: number, below: Below): Omit<Progress, 'ofSector'> {
+    const next = this.#changes[ofSize];
+    if (next?.kind !== 'write') return { ofSize };
+    const first = floorTo(SECTOR_BYTES, next.oldSize);
+    const boundaries = Math.ceil((next.to - first) / SECTOR_BYTES) - 1;
+    if (boundaries < 1 || below(2) === 0) return { ofSize };
+    return { ofSize, tornSize: first + SECTOR_BYTES * (1 + below(boundaries)) };
+  }
+
   /** Undoes the changes that have not reached the disk, the latest first. */
   #revert(progress: Progress, fileSystem: FileSystemName): readonly Fate[] {
     const changes = this.#changes.splice(0);
+    this.#failedPages.clear();
     const { ofSize, tornSize = 0 } = progress;
-    // The writes after a truncation go to new blocks, which the file does not have if the truncation is lost.
-    const lostFrom = changes.findIndex(({ kind, to, oldSize }, i) => i >= ofSize && kind === 'resize' && to < oldSize);
+    // Writes beyond a truncation go to new blocks, which the file does not have if the truncation is lost.
+    let cut = Infinity;
+    const newBlocksFrom = changes.map(({ kind, to, oldSize }, i) =>
+      i >= ofSize && kind === 'resize' && to < oldSize ? (cut = Math.min(cut, to)) : cut,
+    );
     const finalSize = Math.max(tornSize, changes.slice(ofSize).find((one) => !one.isSizeSaved)?.oldSize ?? Infinity);
     const keptSectors = new Set<number>();
     const fates: Fate[] = [];
     let end = Infinity;
     for (const [i, change] of [...changes.entries()].reverse()) {
-      const { kind, from, oldSize, isSizeSaved } = change;
+      const { kind, from, oldSize, isSizeSaved, hasFailed = false } = change;
+      assertRule(hasFailed || change.order > this.#syncedOrder, 'a synced change is never undone');
+      assertRule(change.order <= (changes[i + 1]?.order ?? Infinity), 'changes are undone in reverse order');
       if (kind === 'resize') {
         if (i < ofSize) end = Math.min(end, from);
         else restoreContents(this.#file, oldSize, change.replaced);
@@ -161,8 +224,8 @@ export class UnsyncedWrites {
       if (reached < wanted) this.#file.resize(reached);
       const lost = sectorsOf({ from, to: Math.min(wanted, reached) }).filter((part) => {
         const sector = floorTo(SECTOR_BYTES, part.from);
-        if ((lostFrom >= 0 && i > lostFrom) || part.from >= finalSize) return true;
-        const precedesSize = fileSystem === 'ordered' && part.to > oldSize;
+        if (sector + SECTOR_BYTES > newBlocksFrom[i]! || part.from >= finalSize) return true;
+        const precedesSize = fileSystem === 'safe-append' && !hasFailed && part.to > oldSize;
         if (precedesSize || i < progress.ofSector(sector)) keptSectors.add(sector);
         return !keptSectors.has(sector);
       });
@@ -199,11 +262,6 @@ export function restoreContents(file: DiskFile, size: number, extents: readonly 
 function clip(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
   const [from, to] = [Math.max(write.from, range.from), Math.min(write.to, range.to)];
   return from < to ? [{ ...write, from, to }] : [];
-}
-
-function outsideOf({ from, to }: Range, write: UnsyncedWrite): readonly UnsyncedWrite[] {
-  const parts = [...clip(write, { from: 0, to: from }), ...clip(write, { from: to, to: Infinity })];
-  return parts.map((part) => ({ ...part, isSizeSaved: true }));
 }
 
 function sectorsOf({ from, to }: Range): readonly Range[] {
