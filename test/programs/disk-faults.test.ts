@@ -51,7 +51,13 @@ describe.each(['node', 'command'] as const)('%s', (host) => {
     const scripts = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => `write ${name} 0 x; sync .; mkdir ${name}2`);
     const { simulation } = await runScripts(host, scripts, { powerMs: 1_000 });
     const lost = simulation.recorder.operations.filter(({ f }) => f === 'lost-changes').map(({ value }) => value);
-    const missing = { id: expect.stringMatching(/^db \d /), positions: [0, 0], count: 1, state: 'missing', ageMicros: expect.closeTo(1_000_000, -5) };
+    const missing = {
+      id: expect.stringMatching(/^db \d /),
+      positions: [0, 0],
+      count: 1,
+      state: 'missing',
+      ageMicros: expect.closeTo(1_000_000, -5),
+    };
     expect(lost).toContainEqual({
       path: expect.stringMatching(/^[a-e]$/),
       changes: ['write of 512 bytes at 0'],

@@ -73,8 +73,10 @@ function overlap(one: Finding, other: Finding): boolean {
   const kinds = new Set([one.diagnosis.kind, other.diagnosis.kind]);
   if (kinds.has('lost-update') && kinds.has('duplicate-insert')) return false;
   // Wherever a request without a transaction is cut off, the fix is the same.
-  if (one.diagnosis.kind === 'partial-write' && ['partial-write', 'not-atomic'].includes(other.diagnosis.kind)) return true;
-  if (dataTables(one).length === 0 && kinds.size === 1) return !kinds.has('unexpected-error') || suspectOf(one) === suspectOf(other);
+  if (one.diagnosis.kind === 'partial-write' && ['partial-write', 'not-atomic'].includes(other.diagnosis.kind))
+    return true;
+  if (dataTables(one).length === 0 && kinds.size === 1)
+    return !kinds.has('unexpected-error') || suspectOf(one) === suspectOf(other);
   if (kinds.has('repeated-write') && kinds.size > 1) return false;
   const explained = one.diagnosis.table === undefined ? tablesOf(inData(one.differences)) : [one.diagnosis.table];
   return tablesOf(mainDifferences(other)).some((table) => explained.includes(table));

@@ -176,7 +176,8 @@ export class Experimenter {
     const { profiles } = this.service;
     const result = await runTrial(this.service, experiment, pace);
     for (const [i, actor] of result.trial.actors.entries())
-      if (isJob(actor) && (experiment.kind === 'serial' || !profiles.of(actor))) profiles.learn(actor, result.profiles[i]!);
+      if (isJob(actor) && (experiment.kind === 'serial' || !profiles.of(actor)))
+        profiles.learn(actor, result.profiles[i]!);
     return result;
   }
 

@@ -87,7 +87,10 @@ export class ServiceUnderTest {
       },
     };
     // It may make the same call as a poller, or share a connection with one.
-    await this.#unblock(this.#attempt('"reset"', async () => reset(context)), STALL_MILLIS);
+    await this.#unblock(
+      this.#attempt('"reset"', async () => reset(context)),
+      STALL_MILLIS,
+    );
     traffic.listener = undefined;
   }
 
@@ -176,10 +179,12 @@ export class ServiceUnderTest {
     };
     this.environment.record(process, 'invoke', operation, null);
     if (this.#running++ === 0) EXCHANGES.subscribe(this.#listen);
-    const ending = await within(this.test.timeoutMillis, call().catch(retryIfUnsent).catch(describeFailure)).catch((): Ending => ({
-      outcome: 'timeout',
-      body: 'timeout',
-    }));
+    const ending = await within(this.test.timeoutMillis, call().catch(retryIfUnsent).catch(describeFailure)).catch(
+      (): Ending => ({
+        outcome: 'timeout',
+        body: 'timeout',
+      }),
+    );
     if (--this.#running === 0) EXCHANGES.unsubscribe(this.#listen);
     const type = ending.outcome === 'ok' ? 'ok' : ending.outcome === 'refused' ? 'fail' : 'info';
     const fields = type === 'ok' ? {} : { error: clipped(String(ending.body), MAX_ERROR_LENGTH) };

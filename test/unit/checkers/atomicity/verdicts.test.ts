@@ -263,5 +263,7 @@ test('one serial run that fails does not erase a finding', () => {
 
 test('errors of different requests in one pair are different findings', () => {
   const second = times(3, () => race('b1 a0:500', total(2)));
-  expect(checkTrials([...adding('a0 b1'), ...times(3, () => race('a0 b1:500', total(1))), ...second]).kinds).toHaveLength(2);
+  expect(
+    checkTrials([...adding('a0 b1'), ...times(3, () => race('a0 b1:500', total(1))), ...second]).kinds,
+  ).toHaveLength(2);
 });
