@@ -62,6 +62,7 @@ describe.for([
     });
     afterAll(() => server.stop());
     // The gateway shares the command's error output, so even a killed command is only over when that has cleaned up.
+    // oxlint-disable-next-line vitest/no-standalone-expect -- every test must leave the server as it was
     afterEach(async () => expect(await server.describe()).toEqual(before));
 
     test('when a lost update is found, with its line', async (context) => {
@@ -88,6 +89,7 @@ describe.for([
       expect(output).not.toContain('hunter2');
     });
 
+    // oxlint-disable-next-line vitest/no-conditional-tests -- the table of servers decides
     if (snapshots === undefined) {
       test('when its database is not empty', async (context) => {
         expect(await run(context, 'lost-update', server.urls.admin.replace(/9$/, '0'))).toContain(

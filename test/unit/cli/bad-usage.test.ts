@@ -53,7 +53,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
       'invalid --max-faults "everything": expected an integer from 1 to 4.',
     ],
     [['run', 'synod', '--node-count', '3'], '--node-count requires --bin or `run --exhaustive`.'],
-    [['run', 'synod', '--max-faults', '1'], '--max-faults requires --exhaustive.'],
+    [['run', 'synod', '--max-faults', '1'], '--max-faults requires --exhaustive and a small model.'],
     [['run', 'synod', '--rate', '3'], '--rate requires --bin; a test file has its own settings.'],
     [
       ['run', 'synod', '--time-limit', '10'],

@@ -38,7 +38,7 @@ test('a bulk command shows the values of all its executions', () => {
     ['fromClient', encodePacket(0, Buffer.from('\x16update a set n = ?'))],
     // The statement has the id 1, no columns and one parameter, whose definition follows.
     ['fromServer', packet(1, '00 01000000 0000 0100 00 0000')],
-    ['fromServer', packet(2, '03'.repeat(20))],
+    ['fromServer', packet(2, '03646566 00 00 00 013f 00 0c 3f00 00000000 06 8000 00 0000')],
     ['fromServer', packet(3, 'fe 0000 0200')],
     // The type is TINY, and the values are 7 and NULL.
     ['fromClient', packet(0, 'fa 01000000 8000 0100 0007 01')],

@@ -15,16 +15,17 @@ test.for<[unknown, string]>([
 
 test.for<[unknown, string]>([
   [{ ignore: [] }, 'ignore'],
-  [{ compare: 'log' }, 'must be lists'],
-  [{ compare: [''] }, 'names of tables'],
+  [{ accept: 'log' }, 'must be a list'],
+  [{ repairMillis: '5s' }, 'positive integer'],
+  [{ accept: [{ damage: 'missing', reason }] }, 'unknown damage'],
   [{ reset: true }, 'must be a function'],
-  [{ accept: ['log'] }, 'accept[0] must be like'],
-  [{ accept: [null] }, 'accept[0] must be like'],
+  [{ accept: ['log'] }, 'accept[0] of workloads.atomic() must be like'],
+  [{ accept: [null] }, 'accept[0] of workloads.atomic() must be like'],
   [{ accept: [{ table: 'log', reason: ' ' }] }, 'needs a "reason"'],
-  [{ accept: [{ reason }] }, 'needs "operations", "table" or "column"'],
+  [{ accept: [{ reason }] }, 'needs "operations", "table", "column" or "damage"'],
   [{ accept: [{ table: 'log', columns: ['n'], reason }] }, 'columns'],
   [{ accept: [{ table: ['log'], reason }] }, 'one name'],
-  [{ accept: [{ operations: [], reason }] }, 'two names'],
+  [{ accept: [{ operations: [], reason }] }, 'two "operations"'],
   [{ accept: [{ operations: ['pay', 'pai'], reason }] }, 'unknown operation "pai"'],
 ])('refuses the options %j', ([options, message]) => {
   expect(() => atomic({ pay }, options as never)).toThrow(message);

@@ -153,7 +153,7 @@ test('an unknown level is rejected before any file is read', async () => {
   });
 });
 
-test('--dot into a missing directory is a usage error, not an internal one', async () => {
+test('--dot into a missing directory is reported, and does not hide the violation', async () => {
   const cyclic = linesOf(
     '0 invoke txn [["append","x",1],["r","y",null]]',
     '1 invoke txn [["append","y",1],["r","x",null]]',
@@ -163,5 +163,5 @@ test('--dot into a missing directory is a usage error, not an internal one', asy
   const dot = join(temporaryFolder(), 'none', 'x.dot');
   const question = ['--workload', 'list-append', '--isolation', 'serializable', '--dot', dot];
   const { code, err } = await checkContent('h.jsonl', cyclic, ...question);
-  expect({ code, err }).toEqual({ code: 254, err: expect.stringContaining('ENOENT') as unknown });
+  expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('ENOENT') as unknown });
 });
