@@ -10,12 +10,13 @@ const VIOLATED = /atomicity +violated.*exit 1$/s;
 test.for([
   ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
-  ['early-reply', /job of addLater \+ job of addLater.*exit 1/s],
+  ['early-reply', /jobs of addLater \+ addLater share a connection.*exit [12]/s],
   ['single-thread', /atomicity +unknown.*one request at a time.*exit 2/s],
+  ['job-on-shared-connection', /addAtOnce \+ (job of )?addSoon.*exit [12]/s],
   ['restarts', HOLDS],
   ['coarse-time', HOLDS],
   ['sweeper', HOLDS],
-  ['idle-sweeper', /partial-write.*exit 1/s],
+  ['idle-sweeper', /submit interrupted.*exit 1/s],
 ] as const)('a counter: %s', async ([variant, expected], context) => {
   expect(await runVariant(context, COUNTER, variant)).toMatch(expected);
 });

@@ -6,8 +6,11 @@ import type { Difference } from '../../checkers/atomicity/differences.ts';
 import {
   type Experiment,
   isJob,
+  isRequest,
+  type Job,
   nameExperiment,
   operationsOf,
+  type Request,
   type SerialOrder,
 } from '../../checkers/atomicity/experiment.ts';
 import { type Finding, findingOf, isRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
@@ -39,6 +42,8 @@ export class Experimenter {
   readonly service: ServiceUnderTest;
   readonly specification: Specification;
   readonly findings: Finding[] = [];
+  /** See `Limits.gaps`. */
+  readonly gaps: Set<string> = new Set();
   /** The differences that need no further confirmation. */
   readonly #confirmed = new Set<string>();
 
@@ -50,7 +55,25 @@ export class Experimenter {
   async runOrder(order: SerialOrder, pace: Pace = 'usual'): Promise<TrialResult> {
     const result = await this.#run(order, pace);
     this.#record(result.trial, false);
+    if (result.hasOverlappingJob && order.actors.filter(isRequest).length > 1) await this.#checkSerial(result.trial);
     return result;
+  }
+
+  /** Jobs that share a connection overlap even in a serial order. It is trusted only if it ends as when each job runs at once. */
+  async #checkSerial(run: Trial): Promise<void> {
+    const requests = run.experiment.actors.filter(isRequest);
+    const pollers = run.experiment.actors.filter((actor) => isJob(actor) && actor.isPoller);
+    const jobsOf = (request: Request): readonly Job[] =>
+      this.service.profiles.of(request)?.jobs.map((job) => ({ job, caller: request.caller })) ?? [];
+    if (pollers.length + requests.flatMap(jobsOf).length === 0) return;
+    for (const some of [requests, requests.toReversed()]) {
+      const order = inOrder(...some.flatMap((request) => [request, ...jobsOf(request), ...pollers]));
+      await this.#runOnce(order);
+      if (this.specification.compareData(run, this.specification.runsOf(order).at(-1)!).length === 0) return;
+    }
+    this.gaps.add(
+      `the jobs of ${operationsOf(run.experiment).join(' + ')} share a connection, and give another result when they overlap; to test them, give each job its own connection`,
+    );
   }
 
   /** Runs a serial order until its outcomes repeat. Returns whether it can serve as a specification. */

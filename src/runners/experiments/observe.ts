@@ -30,9 +30,11 @@ export async function findJobs(service: ServiceUnderTest, request: Request): Pro
     profiles.forget(request);
     profiles.learn(request, (await runTrial(service, inOrder(request), 'careful')).profiles[0]!);
   }
-  // A job that appears only once was a rare poller.
-  profiles.learn(request, (await runTrial(service, inOrder(request), 'careful')).profiles[0]!);
-  for (const job of profiles.of(request)!.jobs) traffic.jobs.add(job);
+  // A job that appears only once was a rare poller. The second time, it may begin before the reply.
+  const again = (await runTrial(service, inOrder(request), 'careful')).profiles[0]!;
+  const seen = [...again.jobs, ...again.calls.map((call) => traffic.jobOf(call))];
+  for (const job of profiles.of(request)!.jobs) if (seen.includes(job)) traffic.jobs.add(job);
+  if (!profiles.of(request)!.jobs.every((job) => seen.includes(job))) profiles.learn(request, again);
 }
 
 function mayBeginJob(call: UsualCall, earlier: readonly UsualCall[]): boolean {

@@ -67,7 +67,8 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   for (const name of usable) await experimenter.runOrder(inOrder(requestOf(name, 0)));
   for (const order of experimenter.specification.orders)
     if (experimenter.specification.variantsOf(order).length > 1) await experimenter.stabilize(order);
-  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, await limitsOf(service, operations, results));
+  const { gaps, untested } = await limitsOf(service, operations, results);
+  environment.record(EXPERIMENTER, 'info', LAST_TRIAL, { gaps: [...experimenter.gaps, ...gaps], untested });
 }
 
 /** Runs each operation alone, and returns those whose outcome repeats. */

@@ -18,11 +18,15 @@ export type Pace = 'quick' | 'usual' | 'careful';
 /** Starts the actors of one trial, and waits until each is held, blocked or done. */
 export class Scheduler {
   readonly router: CallRouter;
+  /** The jobs that had to run because another actor could not end without them. */
+  readonly released: ActiveActor[] = [];
   readonly effects: RowChange[] = [];
   /** The earliest time at which one of its actors may have read the clock. */
   startMillis: number;
   /** Set if an actor has waited for the other one without a call, and so inside of the service. */
   wasQueued = false;
+  /** Set if a job was held on a connection that a running job was using, so that the two could not run in turn. */
+  hasSharedConnection = false;
   readonly #service: ServiceUnderTest;
   readonly #pace: Pace;
 
@@ -158,7 +162,8 @@ export class Scheduler {
 
   #startReadyJobs(): void {
     const { ready } = this.#service.traffic;
-    for (let count = ready.length; count > 0; count--) this.#startJob(this.#jobOf(ready[0]!), ready[0]);
+    for (let count = ready.length; count > 0; count--)
+      this.released.push(this.#startJob(this.#jobOf(ready[0]!), ready[0]));
   }
 
   /** The time for which to wait for a job of a request. An unusual write may cause one that it does not cause alone. */
@@ -226,7 +231,14 @@ export class Scheduler {
       if (!isJob(active.actor) || !active.isRunning) continue;
       const silentMillis = this.#now() - active.activeMillis;
       const limit = active.openCall ? this.#service.test.timeoutMillis : this.#silenceMillis(active, active.actor);
-      if (silentMillis >= limit) active.hasEnded = true;
+      if (silentMillis < limit) continue;
+      active.hasEnded = true;
+      this.hasSharedConnection ||= this.#service.traffic.ready.some(
+        ({ caller, sinceMillis, held }) =>
+          caller !== undefined &&
+          sinceMillis <= active.activeMillis &&
+          held.call.connection === active.calls.at(-1)!.call.connection,
+      );
     }
   }
 

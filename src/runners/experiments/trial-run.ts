@@ -22,13 +22,13 @@ import { STEP_MILLIS } from './timing.ts';
 const MAX_ATTEMPTS = 3;
 const MAX_STALLED_WRITES = 16;
 
-export interface TrialResult extends Pick<Performed, 'detached'> {
+export interface TrialResult extends Pick<Performed, 'detached'>, Pick<Scheduler, 'wasQueued'> {
   /** With all its calls. */
   readonly trial: Trial;
+  /** Whether a job could not be kept apart from another actor, as on a shared connection. */
+  readonly hasOverlappingJob: boolean;
   /** The behaviour of each of its actors. */
   readonly profiles: readonly Profile[];
-  /** See `Scheduler.wasQueued`. */
-  readonly wasQueued: boolean;
 }
 
 interface Performed {
@@ -69,7 +69,10 @@ export async function runTrial(service: ServiceUnderTest, experiment: Experiment
     calls,
     exchanges: actors.map(({ exchanges }) => exchanges),
   };
-  return { trial, profiles, detached, wasQueued: scheduler.wasQueued };
+  const hasOverlappingJob =
+    scheduler.hasSharedConnection ||
+    scheduler.released.some(({ hasWritten, profile }) => hasWritten || (profile?.calls.length ?? 0) > 1);
+  return { trial, profiles, detached, wasQueued: scheduler.wasQueued, hasOverlappingJob };
 }
 
 /** Brings the service into its saved state, with all background work held. */
