@@ -18,7 +18,7 @@ import { pointOf } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { IDLE_MILLIS, STEP_MILLIS, TICK_MILLIS } from './timing.ts';
 
-const PAIRS_PER_LINE = 10;
+const MAX_PROGRESS_LINES = 10;
 
 /**
  * Performs the experiments of a plan or, if it lists none, all that the operations give. Simulated and live runs share this.
@@ -52,7 +52,8 @@ export async function runExperiments(service: ServiceUnderTest, plan: Plan): Pro
   const raceAll = async (noun: string, candidates: readonly Pair[]): Promise<void> => {
     const wanted = candidates.filter((pair) => isWanted(asRace(pair)));
     for (const [i, pair] of wanted.entries()) {
-      if (i % PAIRS_PER_LINE === 0) environment.progress(`racing ${noun}: pair ${i + 1} of ${wanted.length}`);
+      if (i % Math.ceil(wanted.length / MAX_PROGRESS_LINES) === 0)
+        environment.progress(`racing ${noun}: pair ${i + 1} of ${wanted.length}`);
       results.push([nameExperiment(asRace(pair)), await race(experimenter, pair, options)]);
     }
   };

@@ -211,7 +211,8 @@ export class Scheduler {
       (isWaiting ? this.#now() - active.activeMillis < IDLE_MILLIS : isJob(active.actor))
     )
       return false;
-    const mayBeOwn = ({ sinceMillis, held: { call } }: ReadyJob): boolean =>
+    const mayBeOwn = ({ sinceMillis, caller = active.actor.caller, held: { call } }: ReadyJob): boolean =>
+      caller === active.actor.caller &&
       sinceMillis >= active.activeMillis &&
       !active.avoided.has(call.from) &&
       active.countCalls(call.name) < MAX_RECLAIMED;
