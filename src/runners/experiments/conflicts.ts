@@ -74,7 +74,12 @@ export function conflictsOf(sides: readonly [Side, Side], ordered: Tables): read
 function accessesOf(side: Side, other: Side): readonly Access[] {
   const calls = callsOf(side);
   const published = callsOf(other).map((call) => publishedBy(call, other));
-  const observed = (call: UsualCall): Tables => (isAffected(call, side, published) ? readsOf(call) : []);
+  const own = calls.map((call) => publishedBy(call, side));
+  // Once the other actor has seen a change of this one, it may write what it does not write when it runs first.
+  const seen = callsOf(other).flatMap((call) => (isAffected(call, other, own) ? readsOf(call) : []));
+  const influence = own.findIndex((tables) => overlap(tables, seen));
+  const observed = (call: UsualCall): Tables =>
+    isAffected(call, side, published) || (influence >= 0 && calls.indexOf(call) > influence) ? readsOf(call) : [];
   return calls.map((call) => {
     const unit = transactionOf(call, side);
     const covered = call.kind === 'commit' ? unit : [call];
