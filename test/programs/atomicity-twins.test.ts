@@ -11,6 +11,7 @@ const SAMPLE = [
   'poller-request',
   'procedure-writes-first',
   'shared-variable',
+  'stale-cache',
 ];
 
 test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) =>

@@ -109,7 +109,10 @@ class PairRaces {
       if (isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES) await this.#race(cut);
       else this.#result.skipped++;
     }
-    await this.#holdReplies(holds.filter((cut) => this.#queuedAt.has(this.#callAt(cut).to)));
+    // Holding the reply to the previous call delays a call without blocking its connection.
+    const isNearQueue = ({ first, at }: Cut): boolean =>
+      this.#reduction.calls[first]!.slice(at, at + 2).some(({ to }) => this.#queuedAt.has(to));
+    await this.#holdReplies(holds.filter(isNearQueue));
     if (this.#result.isSequential && !isExhaustive) return this.#result;
     await this.#overlapStatements();
     if (this.#pair.before.length === 2) await this.#overtake(holds);
