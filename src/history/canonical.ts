@@ -50,7 +50,8 @@ export function compareCanonically(a: unknown, b: unknown): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a === 'number') return -1;
   if (typeof b === 'number') return 1;
-  const [textA, textB] = [canonicalText(a), canonicalText(b)];
+  const textA = canonicalText(a);
+  const textB = canonicalText(b);
   if (textA === textB) return 0;
   return textA < textB ? -1 : 1;
 }

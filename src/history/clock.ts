@@ -16,7 +16,8 @@ export interface AssumedTimeUnit {
 }
 
 /** The seconds since 1970 at which a history may have been recorded: from 2012 to 2040. */
-const [MIN_DATE, MAX_DATE] = [1_325_376_000, 2_208_988_800];
+const MIN_DATE = 1_325_376_000;
+const MAX_DATE = 2_208_988_800;
 
 /**
  * The longest typical gap between events, in seconds, at which a unit is plausible. At some uptimes, nanoseconds since

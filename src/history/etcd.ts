@@ -71,7 +71,8 @@ export class EtcdTransactions {
    * @throws HistoryError for an unknown type of request
    */
   of(record: Fields, line: number): Fields | undefined {
-    const [input, output] = [record['Input'] as Fields, (record['Output'] ?? {}) as Fields];
+    const input = record['Input'] as Fields;
+    const output = (record['Output'] ?? {}) as Fields;
     const type = input['Type'];
     if (type === 'leaseRevoke') {
       this.#revocations.push({ lease: objectIn(input, 'LeaseRevoke')['LeaseID'], call: record['Call'], line });
@@ -225,7 +226,8 @@ function stepsOf(request: Fields, response: Fields): MicroOperation[] {
 
 /** A limit ends a range after the last returned key; an end of one zero byte means no end. */
 function rangeOf(range: Fields, response: Fields | null | undefined): MicroOperation {
-  const [start, end] = [keyIn(range, 'Start'), range['End']];
+  const start = keyIn(range, 'Start');
+  const end = range['End'];
   const rows = listIn(response, 'KVs').map((row) => [keyIn(row), valueOf(row)] as const);
   if ((end ?? '') === '') return ['r', start, rows[0]?.[1] ?? null];
   const isLimited = Number(response?.['Count'] ?? 0) > rows.length;

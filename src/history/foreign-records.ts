@@ -21,8 +21,19 @@ export interface Names {
  * and the result.
  */
 export const FIELDS: readonly string[] = [
-  ...['index', 'time', 'process', 'type', 'f', 'key', 'value', 'error', 'node', 'final?'],
-  ...['call', 'return', 'result'],
+  'index',
+  'time',
+  'process',
+  'type',
+  'f',
+  'key',
+  'value',
+  'error',
+  'node',
+  'final?',
+  'call',
+  'return',
+  'result',
 ];
 
 /** Porcupine has no pending calls; users set a return time at the end of time instead. */

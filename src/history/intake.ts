@@ -20,8 +20,17 @@ interface IntakeOptions {
 
 /** The fields that all checks honour or refuse, and those that say where and how an operation ran. */
 const COMMON_FIELDS: ReadonlySet<string> = new Set([
-  ...['index', 'time', 'process', 'type', 'f', 'value', 'key'],
-  ...['client', 'node', 'sent', 'declarations'],
+  'index',
+  'time',
+  'process',
+  'type',
+  'f',
+  'value',
+  'key',
+  'client',
+  'node',
+  'sent',
+  'declarations',
 ]);
 
 /** Converts the records of a file into operations, one by one: fills in optional fields and validates the others. */

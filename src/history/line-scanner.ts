@@ -1,9 +1,21 @@
 import { INVOKE, OPERATION_TYPES } from './operation.ts';
 
-const [NEWLINE, CARRIAGE_RETURN] = [10, 13];
-const [SPACE, QUOTE, MINUS, ZERO, NINE, SEMICOLON] = [32, 34, 45, 48, 57, 59];
-const [OPEN_BRACKET, BACKSLASH, CLOSE_BRACKET, LETTER_N, ASCII_END] = [91, 92, 93, 110, 128];
-const [COMMA, OPEN_BRACE, CLOSE_BRACE] = [44, 123, 125];
+const NEWLINE = 10;
+const CARRIAGE_RETURN = 13;
+const SPACE = 32;
+const QUOTE = 34;
+const MINUS = 45;
+const ZERO = 48;
+const NINE = 57;
+const SEMICOLON = 59;
+const OPEN_BRACKET = 91;
+const BACKSLASH = 92;
+const CLOSE_BRACKET = 93;
+const LETTER_N = 110;
+const ASCII_END = 128;
+const COMMA = 44;
+const OPEN_BRACE = 123;
+const CLOSE_BRACE = 125;
 /** Integers with at most this many digits are exact as numbers. */
 const DIGIT_LIMIT = 15;
 

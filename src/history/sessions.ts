@@ -201,7 +201,8 @@ export async function readDbcopBinary(chunks: AsyncIterable<Uint8Array>, sink: R
   /** Undefined for an event that failed. */
   function readEvent(): MicroOperation | undefined {
     const f = readFlag() ? 'w' : 'r';
-    const [variable, value] = [integerOf(readInteger()), integerOf(readInteger())];
+    const variable = integerOf(readInteger());
+    const value = integerOf(readInteger());
     return readFlag() ? [f, variable, value] : undefined;
   }
 }

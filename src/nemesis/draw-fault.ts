@@ -113,7 +113,12 @@ export function drawFault(
   };
   const { durationMicros } = interval;
   const fields = behaviorOf(kind, field.customFaults).draw({
-    ...{ random, faultModel, topology, durationMicros, shapes, eligible },
+    random,
+    faultModel,
+    topology,
+    durationMicros,
+    shapes,
+    eligible,
     targets,
     names,
   });

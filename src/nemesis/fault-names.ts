@@ -31,8 +31,20 @@ const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {
   kill: ['crash'],
   clock: ['clock-offset', 'clock-drift', 'clock-jump'],
   network: [
-    ...['random-node', 'halves', 'minority-third', 'majorities-ring', 'majorities-ring-stochastic'],
-    ...['bisect', 'bridge', 'one-way', 'link', 'swizzle', 'loss', 'duplication', 'reordering', 'delay'],
+    'random-node',
+    'halves',
+    'minority-third',
+    'majorities-ring',
+    'majorities-ring-stochastic',
+    'bisect',
+    'bridge',
+    'one-way',
+    'link',
+    'swizzle',
+    'loss',
+    'duplication',
+    'reordering',
+    'delay',
   ],
 } satisfies Record<FaultAlias, unknown>;
 

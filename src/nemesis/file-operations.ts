@@ -28,7 +28,8 @@ export function atFileOperation(
   { count, untilSync, timeoutMicros, key }: Wait,
   crash: () => void,
 ): () => void {
-  let [left, isOver] = [count, false];
+  let left = count;
+  let isOver = false;
   const finish = (): void => {
     if (isOver) return;
     isOver = true;

@@ -140,7 +140,8 @@ export function narrateRuns(terminal: Terminal): Required<Pick<SaveOptions, 'onS
   const print = (text: string, nanos?: number): void =>
     terminal.err(`${(nanos === undefined ? '' : instantText(nanos)).padStart(TIME_WIDTH)}  ${text}\n`);
   let topology: Topology | undefined;
-  let [operations, dueNanos] = [0, 0];
+  let operations = 0;
+  let dueNanos = 0;
   return {
     onStart(plan) {
       [topology, operations, dueNanos] = [plan.topology, 0, PROGRESS_NANOS];

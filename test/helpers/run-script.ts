@@ -50,7 +50,10 @@ export async function runScript(file: string, variant: string, ...steps: Step[])
   };
   const history = (read('history.jsonl').match(/.+/g) ?? []).map((line) => JSON.parse(line) as Operation);
   return {
-    ...{ code, history, text: out + err, page: read('.html') },
+    code,
+    history,
+    text: out + err,
+    page: read('.html'),
     entry: (f: string) => history.find((one) => one.f === f)!,
     results: history.filter(({ type }) => type === 'ok').map(({ value }) => value),
   };

@@ -59,8 +59,12 @@ test.each(subjects.filter(({ spec }) => spec in truth))(
       const rejected = history.invocations
         .filter(({ invoke, outcome }) => outcome === 'fail' && invoke.f !== 'enqueue')
         .map(({ invoke, completion }) => ({
-          ...{ f: String(completion!['error']), argument: invoke.value, result: null, known: true },
-          ...{ call: invoke.index, ret: completion!.index },
+          f: String(completion!['error']),
+          argument: invoke.value,
+          result: null,
+          known: true,
+          call: invoke.index,
+          ret: completion!.index,
         }));
       const isLegal = hasOrder(oracle, [{ state: spec.initial, left: [...callsOf(history), ...rejected] }]);
       const options = { spec, rejections };

@@ -2,8 +2,12 @@
 import { command, defineTest, http, mariadb, Refused, workloads } from 'capcheck';
 
 const env = {
-  ...{ DB_DRIVER: 'mysql', DB_HOSTNAME: 'db', DB_PORT: '3306', DB_NAME: 'test' },
-  ...{ API_AUTHENTICATION_TOKEN: 'test', PHP_CLI_SERVER_WORKERS: '3' },
+  DB_DRIVER: 'mysql',
+  DB_HOSTNAME: 'db',
+  DB_PORT: '3306',
+  DB_NAME: 'test',
+  API_AUTHENTICATION_TOKEN: 'test',
+  PHP_CLI_SERVER_WORKERS: '3',
 };
 const api = http.client({ baseUrl: 'http://web:8000', headers: { authorization: `Basic ${btoa('jsonrpc:test')}` } });
 

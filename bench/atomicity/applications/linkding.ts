@@ -3,8 +3,12 @@ import { command, defineTest, http, postgres, workloads } from 'capcheck';
 
 const TOKEN = 'a'.repeat(40);
 const env = {
-  ...{ APP: process.env['APP']!, DJANGO_SETTINGS_MODULE: 'bookmarks.settings.prod', LD_DISABLE_BACKGROUND_TASKS: '1' },
-  ...{ LD_DB_ENGINE: 'postgres', LD_DB_HOST: 'db', LD_DB_PORT: '5432' },
+  APP: process.env['APP']!,
+  DJANGO_SETTINGS_MODULE: 'bookmarks.settings.prod',
+  LD_DISABLE_BACKGROUND_TASKS: '1',
+  LD_DB_ENGINE: 'postgres',
+  LD_DB_HOST: 'db',
+  LD_DB_PORT: '5432',
   SEED: `ApiToken.objects.get_or_create(key='${TOKEN}', user=User.objects.get_or_create(username='ada')[0])`,
 };
 const start = `cd "$APP" && .venv/bin/python manage.py migrate && .venv/bin/python manage.py shell -c "$SEED" &&

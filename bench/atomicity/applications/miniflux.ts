@@ -9,8 +9,12 @@ const BLOG = `require('node:http').createServer(({ headers }, response) => {
 }).listen(80)`;
 
 const env = {
-  ...{ DATABASE_URL: 'postgres://postgres@db/postgres?sslmode=disable', LISTEN_ADDR: '0.0.0.0:8080' },
-  ...{ RUN_MIGRATIONS: '1', CREATE_ADMIN: '1', ADMIN_USERNAME: 'ada', ADMIN_PASSWORD: 'lovelace' },
+  DATABASE_URL: 'postgres://postgres@db/postgres?sslmode=disable',
+  LISTEN_ADDR: '0.0.0.0:8080',
+  RUN_MIGRATIONS: '1',
+  CREATE_ADMIN: '1',
+  ADMIN_USERNAME: 'ada',
+  ADMIN_PASSWORD: 'lovelace',
   FETCHER_ALLOW_PRIVATE_NETWORKS: '1',
 };
 const baseUrl = 'http://web:8080/v1';

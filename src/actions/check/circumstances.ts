@@ -109,7 +109,8 @@ function circumstancesOf(
   // Each of several anomalies occurs at its last operation; the earlier ones may be innocent.
   const ends = new Set(alike.flatMap((one) => one.occurrences ?? Math.max(...one.operations)));
   const moments = total > 1 ? occurrences.filter(({ operation }) => ends.has(operation.index)) : occurrences;
-  const [first, last] = [moments[0], moments.at(-1)];
+  const first = moments[0];
+  const last = moments.at(-1);
   if (found === undefined || first === undefined || last === undefined) {
     const indices = [...wanted].sort((a, b) => a - b);
     if (indices.length === 0) return [countOf(total, 'occurrence')];

@@ -221,7 +221,8 @@ export async function keepOthers(
   const kept = new Set(groups.map(({ fastest }) => caseName(fastest)));
   const cases = new Map<string, string>();
   for (const result of results.filter(isViolated)) {
-    const [system, name] = [systemNamed(systems, result.system), caseName(result)];
+    const system = systemNamed(systems, result.system);
+    const name = caseName(result);
     if (directory === null || kept.has(name) || capabilitiesOf(system).runsExperiments) continue;
     const caseFile = join(directory, 'cases', 'others', name.replace(/\.json$/, `-${result.digest}.json`));
     makeFolderFor(caseFile);

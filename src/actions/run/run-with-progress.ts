@@ -43,7 +43,8 @@ export async function runWithProgress(
   const bailing = new AbortController();
   const timeLimit = new AbortController();
   const signals = [terminal.signal, bailing.signal, timeLimit.signal];
-  const [startedAt, countAtStart] = [Date.now(), results.count];
+  const startedAt = Date.now();
+  const countAtStart = results.count;
   // For engines that wait without giving an outcome, such as a queue without workers.
   const timer =
     deadline === Infinity ? undefined : setTimeout(() => timeLimit.abort(), Math.max(0, deadline - startedAt));

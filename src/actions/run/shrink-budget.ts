@@ -37,7 +37,9 @@ export class ShrinkBudget {
 
   /** The smallest run found, with its trace; undefined if there is none that can be replayed. */
   async shrink(firstRun: Run, signature: Signature): Promise<ShrunkRun | undefined> {
-    const [system, terminal, { plan }] = [this.#system, this.#terminal, firstRun];
+    const system = this.#system;
+    const terminal = this.#terminal;
+    const { plan } = firstRun;
     const budget = this.#runs + (lostChangesOf(firstRun.history).length > 0 ? LOST_WRITE_RUNS : 0);
     terminal.err(
       `shrinking seed ${plan.seed} in at most ${countOf(budget, 'run')}; Ctrl-C or --no-shrink skips this\n`,

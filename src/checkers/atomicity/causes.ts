@@ -86,7 +86,8 @@ function overlap(one: Finding, other: Finding): boolean {
 function suspectOf(finding: Finding): string {
   const { experiment, actors } = finding.trial;
   const { kind, calls } = finding.diagnosis;
-  const [first, last] = [calls[0], calls.at(-1)];
+  const first = calls[0];
+  const last = calls.at(-1);
   const main = mainDifferences(finding);
   if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
   if (kind === 'lost-update') return `${nameActor(actors[last!.actor]!, actors)} overwrites ${last!.writes.join()}`;

@@ -130,7 +130,8 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
     return undefined;
   const pairs = pairsOfWrites(log, sides).filter(([one, other]) => isUsual(one, first) && isUsual(other, second));
   for (const [one, other] of pairs.toSorted((a, b) => countDiffering(b) - countDiffering(a))) {
-    const [read, twin] = [log.staleReads(one, other).at(-1), log.staleReads(other, one).at(-1)];
+    const read = log.staleReads(one, other).at(-1);
+    const twin = log.staleReads(other, one).at(-1);
     if (read && twin) return { kind: 'write-skew', calls: [read, twin, one, other] };
   }
   return undefined;

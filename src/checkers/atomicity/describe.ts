@@ -120,7 +120,8 @@ function describeRowDifference(
     return sentence`${table} still has a deleted row (${describeRow(actual!)})`;
   if (damage === 'extra-row') return sentence`${table} has an extra row (${describeRow(actual!)})`;
   if (damage === 'missing-row') return sentence`${table} lacks a row (${describeRow(expected!)})`;
-  const [reply, twin] = [replyOf(actual), replyOf(expected)];
+  const reply = replyOf(actual);
+  const twin = replyOf(expected);
   if (reply !== undefined && damage !== 'wrong-value') {
     const usual = twin === undefined ? 'only when the two overlap' : `instead of ${nameOutcome(twin)}`;
     const message = reply.outcome === 'ok' ? '' : ` (${clipped(String(reply.body), MAX_ERROR_LENGTH)})`;

@@ -94,7 +94,8 @@ function isCopy(copy: MaskedRow, old: MaskedRow): boolean {
   const { table, key } = old.change;
   if (copy.identity !== undefined || old.identity === undefined || copy.change.table !== table) return false;
   return [...old.columns, ...copy.columns].every((column) => {
-    const [cell, original] = [cellAfter(copy, column), cellAfter(old, column)];
+    const cell = cellAfter(copy, column);
+    const original = cellAfter(old, column);
     const isNewId = key.length === 1 && key[0] === column && cell.generated.some(({ kind }) => kind !== 'text');
     return isNewId || areAlike(cell, original) || (isTime(cell) && isTime(original));
   });

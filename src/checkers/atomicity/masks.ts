@@ -134,7 +134,8 @@ function maskText(text: string, known: PathVariation, trial: Trial): readonly Pa
       for (const { token, generated } of found) replace([token.index, endOf(token)], generated);
       continue;
     }
-    const [first, last] = [found[0]!.token, found.at(-1)!.token];
+    const first = found[0]!.token;
+    const last = found.at(-1)!.token;
     const isShort = endOf(last) - first.index < MIN_UNIQUE_LENGTH;
     const prefix = isShort ? (run[run.indexOf(first) - 1]?.text ?? '') : '';
     replace(extentOf(text, run, first, last), { kind: 'text', value: prefix + text.slice(first.index, endOf(last)) });

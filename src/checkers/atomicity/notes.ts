@@ -9,7 +9,8 @@ import { nameExperiment } from './experiment.ts';
 export function notesOf(analysis: Analysis): readonly string[] {
   const { accept, baseline, scope, limits, different, causes } = analysis;
   const known = baseline?.entries ?? [];
-  const [unused, fixed] = [unusedAmong(accept, analysis), unusedAmong(known, analysis)];
+  const unused = unusedAmong(accept, analysis);
+  const fixed = unusedAmong(known, analysis);
   const reported = new Set(causes.flat().map(({ trial }) => nameExperiment(trial.experiment)));
   const once = different.flatMap(([one, again]) => {
     const name = nameExperiment(one!.trial.experiment);

@@ -43,7 +43,8 @@ export function outcomeOf(options: MaskOptions): Outcome {
   const numbers = new Map<string, number>();
   const numberOf = ({ value }: Generated): number => numbers.get(value) ?? numbers.set(value, numbers.size + 1).size;
   const maskRow = (change: RowChange, identity: string | undefined): MaskedRow => {
-    const [before, after] = [columnsOf(change.before ?? {}), columnsOf(change.after ?? {})];
+    const before = columnsOf(change.before ?? {});
+    const after = columnsOf(change.after ?? {});
     const columns = [...new Set([...before.keys(), ...after.keys()])];
     const cellOf = (column: string, isOld: boolean): Cell =>
       mask((isOld ? before : after).get(column), `${change.table}.${column}`, { ...options, isOld });

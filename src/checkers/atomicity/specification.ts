@@ -120,7 +120,8 @@ export class Specification {
     const isCorrect = (difference: Difference): boolean =>
       (difference.damage === 'missing-row' && this.#caches.has(difference.table)) ||
       (isExpiringLeftover(difference, trial) && !this.#changedTables.has(difference.table));
-    const [own, other] = [this.outcomeOf(trial), this.outcomeOf(serial)];
+    const own = this.outcomeOf(trial);
+    const other = this.outcomeOf(serial);
     const replies = pairReplies(trial, own, other);
     const rows = compareRows(
       [...own.rows, ...replies.actual],

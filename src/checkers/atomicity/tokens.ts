@@ -36,7 +36,8 @@ export function endOf({ index, text }: Token): number {
 
 /** The range of a random value from one token of a run to another, with any punctuation that may belong to it. */
 export function extentOf(text: string, run: readonly Token[], first: Token, last: Token): readonly [number, number] {
-  let [start, end] = [first.index, endOf(last)];
+  let start = first.index;
+  let end = endOf(last);
   while (JOINER.test(text.charAt(start - 1))) start--;
   while (JOINER.test(text.charAt(end))) end++;
   // One character separates it from a constant part of its run.

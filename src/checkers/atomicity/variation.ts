@@ -82,7 +82,8 @@ function learnTimes(variation: PathVariation, one: Sample, other: Sample): void 
     const texts = new Set(rest.times.map(({ text }) => text));
     return own.times.filter(({ text }) => !texts.has(text)).sort((a, b) => a.low - b.low);
   };
-  const [ones, others] = [onlyIn(one, other), onlyIn(other, one)];
+  const ones = onlyIn(one, other);
+  const others = onlyIn(other, one);
   if (ones.length !== others.length) return;
   for (const [i, time] of ones.entries())
     variation.timeSpreadMillis = Math.max(variation.timeSpreadMillis ?? 0, distanceBetween(time, others[i]!));

@@ -93,7 +93,8 @@ function compareTotals(read: BalanceRead, expected: Balances, mayBeNegative: boo
   const reader = (): Sentence => cite.operation(completion, 'read');
   const unknown = [...balances.keys()].filter((account) => !expected.has(account));
   const missing = [...expected.keys()].filter((account) => !balances.has(account));
-  const [found, total] = [totalOf(balances), totalOf(expected)];
+  const found = totalOf(balances);
+  const total = totalOf(expected);
   if (unknown.length > 0 || missing.length > 0)
     findings.add('other-accounts', () => {
       const differences = [

@@ -41,7 +41,8 @@ export function noLostCommit({ txn, read, write }: CommitNames): Guarantee {
  * missing on another. O(n).
  */
 export function checkNoLostCommit(history: History): Verdict {
-  const [appends, writes] = [findLostAppends(history), findLostWrites(history)];
+  const appends = findLostAppends(history);
+  const writes = findLostWrites(history);
   const exercised = {
     appends: appends.commits,
     registers: writes.commits,

@@ -51,7 +51,8 @@ export function findFinalReads(
   for (const { key, operation } of accesses.writes) {
     if (operation.outcome === 'fail' || !isCovered(operation)) continue;
     const writes = writesByKey.get(identityOf(key)) ?? { key, starts: [], ends: [] };
-    const [end, latest] = [resultOf(operation), writes.ends.at(-1)];
+    const end = resultOf(operation);
+    const latest = writes.ends.at(-1);
     writes.starts.push(operation.invoke.index);
     writes.ends.push(latest !== undefined && latest.index > end.index ? latest : end);
     writesByKey.set(identityOf(key), writes);

@@ -120,7 +120,8 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   #addAttempt(attempt: Attempt): void {
     this.#attempts.push(attempt);
     if (attempt.scope === undefined || this.#options.reads === undefined || this.#complete === 'last') return;
-    const [id, scope] = [identityOf(attempt.id), identityOf(attempt.scope)];
+    const id = identityOf(attempt.id);
+    const scope = identityOf(attempt.scope);
     if (!this.#scopes.has(id)) this.#scopes.set(id, scope);
     this.#hasMovedRequest ||= this.#scopes.get(id) !== scope;
   }

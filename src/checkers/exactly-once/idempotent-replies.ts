@@ -113,7 +113,8 @@ function compareSuccesses(first: Invocation, other: Invocation, findings: Findin
 }
 
 function compareReply(success: Invocation, findings: Findings): void {
-  const [request, reply] = [success.invoke.value, resultOf(success).value];
+  const request = success.invoke.value;
+  const reply = resultOf(success).value;
   if (!isFields(request) || !isFields(reply)) return;
   const field = Object.keys(request).find((name) => name in reply && !sameValue(request[name], reply[name]));
   if (field === undefined) return;
@@ -124,7 +125,8 @@ function compareReply(success: Invocation, findings: Findings): void {
 
 /** The fields in which a reply differs from another; the whole reply if that leaves nothing. */
 function difference(success: Invocation, other: Invocation): Sentence {
-  const [reply, compared] = [resultOf(success).value, resultOf(other).value];
+  const reply = resultOf(success).value;
+  const compared = resultOf(other).value;
   if (!isFields(reply) || !isFields(compared)) return cite.value(reply);
   const differing = Object.entries(reply).filter(([name, value]) => !sameValue(value, compared[name]));
   return cite.value(differing.length === 0 ? reply : Object.fromEntries(differing));

@@ -205,7 +205,8 @@ function closingOf({ transactions }: Cycle): number {
 
 /** A 53-bit hash that does not depend on the order. A collision would only merge two sets in the count. */
 function hashOfSet(numbers: readonly number[]): number {
-  let [low, high] = [numbers.length, 0];
+  let low = numbers.length;
+  let high = 0;
   for (const number of numbers) {
     let mixed = Math.imul(number + 1, 0x9e3779b1);
     mixed = Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b);

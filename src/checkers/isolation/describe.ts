@@ -63,7 +63,8 @@ export function introduceStep(transactions: Transactions, op: number, focus?: nu
 
 /** A write as a noun phrase: `T15's append of 3 to key x`. */
 export function describeWrite(transactions: Transactions, write: number): Sentence {
-  const [writer, key] = [ownerOf(transactions, write), citeKey(transactions, transactions.opKey[write]!)];
+  const writer = ownerOf(transactions, write);
+  const key = citeKey(transactions, transactions.opKey[write]!);
   const value = transactions.opValue[write];
   if (value instanceof Increment) return sentence`${writer}'s increment of ${key}`;
   if (transactions.workload === 'list-append') return sentence`${writer}'s append of ${cite.literal(value)} to ${key}`;

@@ -46,7 +46,8 @@ function asLostUpdate(transactions: Transactions, links: readonly Link[]): Sente
 function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sentence | undefined {
   if (links.some(({ isForced }) => isForced === true)) return undefined;
   const [link, ...rest] = links as readonly [Link, ...Link[]];
-  const [from, to] = [nameOf(transactions, link.from), nameOf(transactions, link.to)];
+  const from = nameOf(transactions, link.from);
+  const to = nameOf(transactions, link.to);
   const write = describeWrite(transactions, link.first);
   if (rest.every(isOrder))
     return link.label === WR
@@ -64,7 +65,8 @@ function asWrongOrder(transactions: Transactions, links: readonly Link[]): Sente
 /** A cycle that starts with its only anti-dependency. The other links lead from the missed writer to the reader. */
 function asMissedWrite(transactions: Transactions, links: readonly Link[]): Sentence {
   const [miss, ...path] = links as readonly [Link, Link, ...Link[]];
-  const [reader, writer] = [nameOf(transactions, miss.from), nameOf(transactions, miss.to)];
+  const reader = nameOf(transactions, miss.from);
+  const writer = nameOf(transactions, miss.to);
   const missed = describeWrite(transactions, miss.second);
   if (path.every(isOrder)) {
     const when = path.every(({ label }) => label === PROCESS)
@@ -75,7 +77,8 @@ function asMissedWrite(transactions: Transactions, links: readonly Link[]): Sent
       ? sentence`${stale}; no later read shows it (lost write or stale read).`
       : sentence`${stale} (stale read).`;
   }
-  const [first, last] = [path[0], path.at(-1)!];
+  const first = path[0];
+  const last = path.at(-1)!;
   if (first.label === WR && path.length > 1 && path.slice(1).every(isOrder))
     return sentence`Transaction ${reader} missed ${missed}, although ${nameOf(transactions, first.to)} had seen ${writer} before ${reader} began (stale read).`;
   if (last.label !== WR) return sentence`Transaction ${reader} missed ${missed}, although ${writer} must precede it.`;
@@ -93,7 +96,8 @@ export function asUnrepeatableRead(transactions: Transactions, first: number, se
   const { opValue, opTransaction } = transactions;
   const isPhantom = isOfAbsentRow(opValue[first]) || isOfAbsentRow(opValue[second]);
   const focus = firstDifference(transactions, first, second);
-  const [before, after] = [describeStep(transactions, first, focus), describeStep(transactions, second, focus)];
+  const before = describeStep(transactions, first, focus);
+  const after = describeStep(transactions, second, focus);
   return sentence`Transaction ${nameOf(transactions, opTransaction[first]!)} ${before}, but then ${after} (${isPhantom ? sentence`phantom` : sentence`non-repeatable read`}).`;
 }
 

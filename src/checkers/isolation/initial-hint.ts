@@ -57,12 +57,14 @@ function collectFacts(transactions: Transactions): readonly KeyFacts[] | undefin
   }));
   for (let op = 0; op < opKind.length; op++) {
     if (opKind[op] === READ) continue;
-    const [key, t] = [facts[opKey[op]!]!, opTransaction[op]!];
+    const key = facts[opKey[op]!]!;
+    const t = opTransaction[op]!;
     if (!key.writtenAt.has(identityOf(opValue[op]))) key.writtenAt.set(identityOf(opValue[op]), invokedAt[t]!);
     if (outcome[t] === 'ok') key.acknowledgedAt = Math.min(key.acknowledgedAt, completedAt[t]!);
   }
   for (let op = 0; op < opKind.length; op++) {
-    const [key, t] = [facts[opKey[op]!]!, opTransaction[op]!];
+    const key = facts[opKey[op]!]!;
+    const t = opTransaction[op]!;
     const value = opValue[op] === ABSENT ? null : opValue[op];
     if (opKind[op] !== READ || outcome[t] !== 'ok' || value instanceof Condition) continue;
     const writtenAt = key.writtenAt.get(identityOf(value));

@@ -21,7 +21,8 @@ export function describeMissingAtEnd(transactions: Transactions): Sentence | und
   /** For a register, the position until which the value of the last read may have been written; -1 if it never was. */
   const sourceEnd = new Float64Array(keys.length).fill(-1);
   for (let op = 0; op < opKind.length; op++) {
-    const [key, t] = [opKey[op]!, opTransaction[op]!];
+    const key = opKey[op]!;
+    const t = opTransaction[op]!;
     const read = lastRead[key]!;
     if (opKind[op] === READ || read === -1 || outcome[t] === 'fail') continue;
     if (outcome[t] === 'ok' && completedAt[t]! < invokedAt[opTransaction[read]!]!) latestWrite[key] = op;

@@ -64,10 +64,8 @@ export class LostAppends {
     const known = this.#finals.get(key);
     if (known !== undefined) return known;
     const { lists, opTransaction, outcome } = this.#transactions;
-    const [last, longest] = [
-      (this.#lastReads ??= findLastReads(this.#transactions))[key]!,
-      this.#versions.longestRead[key]!,
-    ];
+    const last = (this.#lastReads ??= findLastReads(this.#transactions))[key]!;
+    const longest = this.#versions.longestRead[key]!;
     // A last read that is only stale proves nothing about the newer elements.
     const read = last === -1 || isPrefix(lists, last, longest) ? longest : last;
     let final: FinalList = { read, append: -1 };

@@ -17,7 +17,8 @@ type Witness = Omit<Anomaly, 'kind'>;
  */
 export function describeInternal(transactions: Transactions, earlier: readonly number[], read: number): Witness {
   const { opKind, opKey, opTransaction } = transactions;
-  const [t, first] = [opTransaction[read]!, earlier[0]!];
+  const t = opTransaction[read]!;
+  const first = earlier[0]!;
   const focus = opKind[first] === READ ? firstDifference(transactions, first, read) : undefined;
   const steps = cite.join(
     earlier.map((op) => describeStep(transactions, op, focus)),

@@ -313,7 +313,8 @@ function registerPairs(
     for (let second = opStart[to]!; second < opStart[to + 1]!; second++) {
       const key = opKey[first]!;
       if (key !== opKey[second]) continue;
-      const [firstReads, secondReads] = [opKind[first] === READ, opKind[second] === READ];
+      const firstReads = opKind[first] === READ;
+      const secondReads = opKind[second] === READ;
       const seen = readsFrom[first]!;
       if (label === WR && !firstReads && secondReads && readsFrom[second] === first)
         pairs.push({ key, first, second, certain: true });

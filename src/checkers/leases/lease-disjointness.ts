@@ -61,7 +61,8 @@ function mergeClaims(claims: readonly LeaseClaim[]): ReadonlyMap<string, readonl
   const groups = new Map<string, LeadershipInterval[]>();
   for (const claim of claims) {
     const { group, holder, clockOffset, isReleased } = claim;
-    const [from, until] = [claim.from - clockOffset, claim.until - clockOffset];
+    const from = claim.from - clockOffset;
+    const until = claim.until - clockOffset;
     const intervals = groups.get(group) ?? [];
     groups.set(group, intervals);
     const current = intervals.findLast((interval) => interval.holder === holder);
@@ -182,7 +183,8 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
     )
       throw new HistoryError(`invalid lease ${show(claim.value)}; expected ${SHAPE}`, { operation: claim.index });
     const under = ` under ballot ${stringifyJson(ballot)}`;
-    const [holder, lease] = [claim.process + under, group + under];
+    const holder = claim.process + under;
+    const lease = group + under;
     return {
       server: String(claim.process),
       ballot,

@@ -102,7 +102,8 @@ class Groups {
   }
 
   join(a: number, b: number): void {
-    const [first, second] = [this.of(a), this.of(b)];
+    const first = this.of(a);
+    const second = this.of(b);
     this.#parents[Math.max(first, second)] = Math.min(first, second);
   }
 }

@@ -139,7 +139,9 @@ export function observeRejections(
   const ids = new Map(
     errors.map((error) => [error, values.includes(error) ? values.indexOf(error) : values.push(error) - 1]),
   );
-  const [type, f, value] = [columns.type.slice(), Int32Array.from(columns.f), columns.value.slice()];
+  const type = columns.type.slice();
+  const f = Int32Array.from(columns.f);
+  const value = columns.value.slice();
   for (const [completion, error] of found) {
     const invocation = columns.pair[completion]!;
     type[completion] = OK;

@@ -48,7 +48,8 @@ export function findPrecommittedReads(log: Log, transactions: readonly LogOperat
   const { of: component } = findComponents(graph);
   const reported = new Set<number>();
   for (let edge = 0; edge < edges.size; edge++) {
-    const [reader, writer] = [edges.from[edge]!, edges.to[edge]!];
+    const reader = edges.from[edge]!;
+    const writer = edges.to[edge]!;
     if (component[reader] !== component[writer] || reported.has(component[reader]!)) continue;
     reported.add(component[reader]!);
     findings.add('G1c', () => {

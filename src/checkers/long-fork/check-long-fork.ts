@@ -83,7 +83,8 @@ function groupReads(
   const { count, outcome, opStart, opKind, opKey, opValue } = transactions;
   const groups = new Map<string, GroupRead[]>();
   for (let t = 0; t < count; t++) {
-    const [start, end] = [opStart[t]!, opStart[t + 1]!];
+    const start = opStart[t]!;
+    const end = opStart[t + 1]!;
     const keys = new Set(opKey.subarray(start, end));
     if (outcome[t] !== 'ok') continue;
     const seen = new Set<number>();
@@ -117,7 +118,8 @@ function compareReads(
 ): void {
   const sorted = reads.toSorted((a, b) => a.seen.size - b.seen.size || a.transaction - b.transaction);
   for (let i = 1; i < sorted.length; i++) {
-    const [less, more] = [sorted[i - 1]!, sorted[i]!];
+    const less = sorted[i - 1]!;
+    const more = sorted[i]!;
     const missed = [...less.seen].find((key) => !more.seen.has(key));
     if (missed === undefined) continue;
     const extra = [...more.seen].find((key) => !less.seen.has(key))!;

@@ -49,7 +49,9 @@ export function replayTokenBucket<Request extends TokenRequest>(
   /** Pending requests, each with the minimum of the lower bound since its start. */
   const pending = new Map<Request, number>();
   let periods: { readonly since: Request; tokens: number }[] = [];
-  let [left, claimed, time] = [burst, 0, 0];
+  let left = burst;
+  let claimed = 0;
+  let time = 0;
   for (const { request, entry, isEnd } of events.sort((a, b) => a.entry.index - b.entry.index)) {
     const { isAdmitted, maxTokens = Number(isAdmitted), lateTokens = 0 } = request;
     const refill = ((entry.time - time) * perSecond) / 1e9;

@@ -75,7 +75,8 @@ export const PROBE_OBSERVATION: ObservationDeclaration = {
 function describeLastSuccess(history: History, f: string): Sentence {
   const all = history.of(f);
   const last = all.findLastIndex(({ outcome }) => outcome === 'ok');
-  const [success, next] = [all[last], all[last + 1]];
+  const success = all[last];
+  const next = all[last + 1];
   if (success === undefined) return sentence``;
   return sentence` Its last success was ${success}${next === undefined ? sentence`` : sentence`; then ${next} ${cite.outcome(next)}`}.`;
 }

@@ -214,7 +214,8 @@ class SessionCheck {
     const seenHere = sessions.get(read.process)!.seen;
     for (const [guarantee, verb] of PROPAGATED) {
       for (const [process, { [verb]: accesses }] of sessions) {
-        const [write, writeHere] = [seen.get(process), seenHere.get(process)];
+        const write = seen.get(process);
+        const writeHere = seenHere.get(process);
         const due = write && accesses.newestBefore(writtenAt(write));
         if (write === undefined || due === undefined) continue;
         if (due.writer !== undefined || writeHere !== undefined) this.#count(guarantee);

@@ -136,7 +136,8 @@ export function findStaleReads(
     if (step !== undefined && isDue(step.effect, read, deadline))
       found.stale.push({ read, source, missed: step.write, effect: step.effect });
     else if (source !== undefined && versions === 0) {
-      const [earlier, effect] = [settled.get(key), effects.get(source)];
+      const earlier = settled.get(key);
+      const effect = effects.get(source);
       if (earlier !== undefined && earlier.source !== source && isDue(effect, earlier.read, deadlineOf(earlier.read)))
         found.unsettled.push({ read, source, earlier: earlier.read });
       else if (isDue(effect, read, deadline)) settled.set(key, current);

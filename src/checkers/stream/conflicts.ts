@@ -73,7 +73,8 @@ export function describeDetour(other: Delivery, source: Delivery): Conflict {
 
 /** Consecutive deliveries that form a cycle, or lead to an item that precedes the position before the first. */
 export function describeBackwards(links: readonly Delivery[]): Conflict {
-  const [first, last] = [previousOf(links[0]!) as Item, links.at(-1)!.item];
+  const first = previousOf(links[0]!) as Item;
+  const last = links.at(-1)!.item;
   const path = (): Sentence => cite.list(links.map(received));
   return first === last
     ? conflict('divergent-order', () => sentence`the items form a cycle: ${path()}`)

@@ -84,7 +84,9 @@ export class TimestampedBuilder {
     const count = this.#count;
     const [commits, strongReads, staleReads] = this.#counts;
     const readOnly = this.#level.strongReads === undefined ? { snapshots: strongReads } : { strongReads, staleReads };
-    const [unknownOutcomes, reads, keys] = [this.#unknownOutcomes, this.#reads, this.#keys.count];
+    const unknownOutcomes = this.#unknownOutcomes;
+    const reads = this.#reads;
+    const keys = this.#keys.count;
     return {
       count,
       historyLength: this.#position,
@@ -280,12 +282,14 @@ const BUCKETS = 2 ** 11;
  * significant digit first, O(n) for each 11 bits of the range.
  */
 function radixOrder(integers: Float64Array, first: Int32Array): Int32Array {
-  let [low, high] = [Infinity, -Infinity];
+  let low = Infinity;
+  let high = -Infinity;
   for (let i = 0; i < integers.length; i++) {
     if (integers[i]! < low) low = integers[i]!;
     if (integers[i]! > high) high = integers[i]!;
   }
-  let [from, to] = [first.slice(), new Int32Array(first.length)];
+  let from = first.slice();
+  let to = new Int32Array(first.length);
   for (let unit = 1; unit <= high - low; unit *= BUCKETS) {
     const start = new Int32Array(BUCKETS + 1);
     for (let i = 0; i < from.length; i++) start[digitOf(integers[from[i]!]! - low, unit) + 1]!++;

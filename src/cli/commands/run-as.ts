@@ -70,8 +70,13 @@ export const MAELSTROM: CommandDefinition<'seeds'> = {
   // Maelstrom inherits them from Jepsen, for remote machines and its own log.
   ignored: {
     flags: [
-      ...['--username <user>', '--password <password>', '--ssh-private-key <file>', '--strict-host-key-checking'],
-      ...['--no-ssh', '--leave-db-running', '--logging-json'],
+      '--username <user>',
+      '--password <password>',
+      '--ssh-private-key <file>',
+      '--strict-host-key-checking',
+      '--no-ssh',
+      '--leave-db-running',
+      '--logging-json',
     ],
     reason: 'all nodes are local, and end with the run',
   },

@@ -18,7 +18,10 @@ function blank(wanted: string): never {
 export function formatTest(test: FirstTest): string {
   const { name, stores, workers, module, usesStripe, port, health, notes } = test;
   const imports = new Set([
-    ...['defineTest', 'http', 'workloads', module ? 'node' : 'command'],
+    'defineTest',
+    'http',
+    'workloads',
+    module ? 'node' : 'command',
     ...stores.map(({ value }) => value.factory),
     ...(workers.length > 0 ? ['command'] : []),
     ...(usesStripe ? ['paymentProvider'] : []),

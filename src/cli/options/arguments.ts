@@ -19,7 +19,8 @@ export function parseSeed(flag: string, given: string): number {
 export function parseSeeds(flag: string, given: string): SeedRange {
   const [from = '', to = from, ...rest] = given.split('..');
   if (rest.length > 0) throw new UsageError(`invalid ${flag} "${given}": expected a range A..B, such as 1..300.`);
-  const [first, last] = [parseSeed(flag, from), parseSeed(flag, to)];
+  const first = parseSeed(flag, from);
+  const last = parseSeed(flag, to);
   if (first > last) throw new UsageError(`${flag} "${given}" is an empty range: ${first} is greater than ${last}.`);
   if (last - first >= MAX_SEEDS)
     throw new UsageError(`${flag} "${given}" has more than ${MAX_SEEDS} seeds; split it into smaller ranges.`);

@@ -86,14 +86,17 @@ function describeChoices(scored: readonly Scored[]): readonly string[] {
 
 /** Compares a store that refuses writes during the long partition with one that accepts them. */
 function describeCosts(catalog: Catalog, { settings }: CampaignSummary): readonly string[] {
-  const [cp, ap] = [exampleOf(catalog, 'CP'), exampleOf(catalog, 'AP')];
+  const cp = exampleOf(catalog, 'CP');
+  const ap = exampleOf(catalog, 'AP');
   if (cp === undefined || ap === undefined) return [];
   const scoreOf = ({ name }: System, scenario?: Scenario): Score | undefined =>
     settings.find(
       ({ setting }) =>
         setting.system === name && setting.preset === 'none' && setting.scenario?.name === scenario?.name,
     )?.score;
-  const [refusing, answering, undisturbed] = [scoreOf(cp, LONG_PARTITION), scoreOf(ap, LONG_PARTITION), scoreOf(ap)];
+  const refusing = scoreOf(cp, LONG_PARTITION);
+  const answering = scoreOf(ap, LONG_PARTITION);
+  const undisturbed = scoreOf(ap);
   if (refusing === undefined || answering === undefined || undisturbed === undefined) return [];
   const accepted = ({ name, claim }: System, { availabilityCost }: Score): string => {
     const { observed, of } = minorityShares(availabilityCost).writes;

@@ -48,7 +48,8 @@ export class CallLayer implements CallSource {
 
   /** Whether the traffic between two hosts consists of calls: they are different servers, and not both of stores. */
   covers(from: string, to: string): boolean {
-    const [sender, receiver] = [this.#roles.get(from), this.#roles.get(to)];
+    const sender = this.#roles.get(from);
+    const receiver = this.#roles.get(to);
     if (sender === undefined || receiver === undefined || from === to) return false;
     return !this.#nodes[sender]!.isStore || !this.#nodes[receiver]!.isStore;
   }

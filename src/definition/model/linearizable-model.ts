@@ -98,7 +98,13 @@ export function linearizableModel<State extends object, Calls = UntypedCalls, Se
     spec: { name: 'model', operations: [], initial: null, step: () => [] },
   });
   const guarantee: Guarantee = {
-    ...{ name, promise, evidence, anomalies, fields: ['final?'], isPrefixClosed: true, isRequired: true },
+    name,
+    promise,
+    evidence,
+    anomalies,
+    fields: ['final?'],
+    isPrefixClosed: true,
+    isRequired: true,
     property: { name: 'linearizability', of: 'the model' },
     check(history) {
       if (typeof initial !== 'function') return decide(history, initial, operations);

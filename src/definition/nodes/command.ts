@@ -35,10 +35,23 @@ export interface CommandOptions extends RoleHooks, MigrationOptions {
 }
 
 const OPTIONS = {
-  ...{ count: undefined, env: undefined, files: undefined, cwd: undefined, refusesRoot: undefined },
-  ...{ aliases: undefined, requires: undefined, diskMebibytes: undefined, graceMillis: undefined, upgrade: undefined },
-  ...{ prepare: undefined, ready: undefined, afterReady: undefined, leader: undefined, promote: undefined },
-  ...{ fixedPorts: undefined, migrate: undefined },
+  count: undefined,
+  env: undefined,
+  files: undefined,
+  cwd: undefined,
+  refusesRoot: undefined,
+  aliases: undefined,
+  requires: undefined,
+  diskMebibytes: undefined,
+  graceMillis: undefined,
+  upgrade: undefined,
+  prepare: undefined,
+  ready: undefined,
+  afterReady: undefined,
+  leader: undefined,
+  promote: undefined,
+  fixedPorts: undefined,
+  migrate: undefined,
 };
 
 /**

@@ -65,7 +65,14 @@ const SERVICE_OPTIONS: readonly string[] = [
 ];
 const PROGRAM_OPTIONS: readonly string[] = ['messages', 'maelstrom'];
 const OPTIONS: readonly string[] = [
-  ...['name', 'description', 'expect', 'nodes', 'workload', 'guarantees', 'faults', 'targets'],
+  'name',
+  'description',
+  'expect',
+  'nodes',
+  'workload',
+  'guarantees',
+  'faults',
+  'targets',
   ...new Set([...Object.keys(MINIMA), ...SERVICE_OPTIONS, ...PROGRAM_OPTIONS]),
 ];
 const ATOMIC_OPTIONS: readonly string[] = [

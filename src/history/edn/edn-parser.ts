@@ -6,9 +6,23 @@ import { HistoryError, show } from '../history-error.ts';
 export const END_OF_TEXT: unique symbol = Symbol('end of text');
 export const CLOSING: unique symbol = Symbol('closing bracket');
 
-const [TAB, SPACE, QUOTE, HASH, COMMA, SEMICOLON, COLON, BACKSLASH, UNDERSCORE] = [9, 32, 34, 35, 44, 59, 58, 92, 95];
-const [PLUS, MINUS, ZERO, NINE] = [43, 45, 48, 57];
-const [CARRIAGE_RETURN, PARENTHESIS, BRACKET, BRACE] = [13, 40, 91, 123];
+const TAB = 9;
+const SPACE = 32;
+const QUOTE = 34;
+const HASH = 35;
+const COMMA = 44;
+const SEMICOLON = 59;
+const COLON = 58;
+const BACKSLASH = 92;
+const UNDERSCORE = 95;
+const PLUS = 43;
+const MINUS = 45;
+const ZERO = 48;
+const NINE = 57;
+const CARRIAGE_RETURN = 13;
+const PARENTHESIS = 40;
+const BRACKET = 91;
+const BRACE = 123;
 const closers: Readonly<Record<number, number>> = { [PARENTHESIS]: 41, [BRACKET]: 93, [BRACE]: 125 };
 
 /** 1 for each character code that ends a keyword, a symbol or a number. */

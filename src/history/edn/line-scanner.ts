@@ -1,6 +1,8 @@
 import { LineScanner, NO_MATCH, type ScannedValue } from '../line-scanner.ts';
 
-const [SPACE, COLON, ASCII_END] = [32, 58, 128];
+const SPACE = 32;
+const COLON = 58;
+const ASCII_END = 128;
 
 /** 1 for each byte that ends a keyword or is not supported in one here. */
 const endsWord = Uint8Array.from({ length: 256 }, (_, code) =>

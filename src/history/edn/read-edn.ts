@@ -7,7 +7,8 @@ import { INVOKE } from '../operation.ts';
 import { type LineFormat, readLines } from '../rows.ts';
 import { decodeText, isLongOperation, rejectLongOperation } from '../lines.ts';
 
-const [PARENTHESIS, BRACKET] = [40, 91];
+const PARENTHESIS = 40;
+const BRACKET = 91;
 
 /** Reads EDN maps as records: the elements of a single vector or list, or all forms of the file. */
 export async function readEdn(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {

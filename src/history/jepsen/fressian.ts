@@ -82,7 +82,8 @@ export class FressianReader {
         return { '#inst': new Date(Number(this.read())).toISOString() };
       case 0xc9:
       case 0xca: {
-        const [namespace, name] = [this.read() as string | null, this.read() as string];
+        const namespace = this.read() as string | null;
+        const name = this.read() as string;
         return namespace === null ? name : `${namespace}/${name}`;
       }
       case 0xcc:

@@ -5,7 +5,10 @@ import { FressianReader, type Struct } from './fressian.ts';
 
 const HEADER_BYTES = 28;
 const INDEX_ENTRY_BYTES = 12;
-const [INDEX, PARTIAL_MAP, STREAM, BIG_VECTOR] = [1, 3, 4, 5];
+const INDEX = 1;
+const PARTIAL_MAP = 3;
+const STREAM = 4;
+const BIG_VECTOR = 5;
 
 /** A reference to a value in another block. */
 class BlockReference {

@@ -3,8 +3,15 @@ import type { RecordSink } from '../format.ts';
 import { decodeText, rejectLongOperation } from '../lines.ts';
 import { parseJson } from './exact-json.ts';
 
-const [NEWLINE, SPACE, QUOTE, COMMA, BACKSLASH] = [10, 32, 34, 44, 92];
-const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [91, 93, 123, 125];
+const NEWLINE = 10;
+const SPACE = 32;
+const QUOTE = 34;
+const COMMA = 44;
+const BACKSLASH = 92;
+const OPEN_BRACKET = 91;
+const CLOSE_BRACKET = 93;
+const OPEN_BRACE = 123;
+const CLOSE_BRACE = 125;
 
 /**
  * Reads the elements of a single JSON array, as elle-cli and similar tools write it, or concatenated objects, with any

@@ -150,7 +150,8 @@ const MAX_RECORDS = 6;
 function polledText(partitions: object = {}): string {
   const texts = Object.entries(partitions).flatMap(([partition, records]: [string, unknown]) => {
     if (!Array.isArray(records) || !records.every(isPair)) return [`${shown(records)} of ${partition}`];
-    const [first, last] = [records[0], records.at(-1)];
+    const first = records[0];
+    const last = records.at(-1);
     if (first === undefined || last === undefined) return [];
     const values =
       records.length > MAX_RECORDS

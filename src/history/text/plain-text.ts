@@ -51,7 +51,8 @@ export function millisText(nanos: number): string {
 export function instantText(nanos: number): string {
   const millis = Math.round(nanos / NANOS_PER_MILLI);
   if (Math.abs(millis) < LONG_MILLIS) return `${(millis / 1000).toFixed(3)} s`;
-  const [hours, minutes] = [Math.floor(millis / 3_600_000), Math.floor(millis / 60_000) % 60];
+  const hours = Math.floor(millis / 3_600_000);
+  const minutes = Math.floor(millis / 60_000) % 60;
   const seconds = ((millis % 60_000) / 1000).toFixed(3);
   return `${hours}:${String(minutes).padStart(2, '0')}:${seconds.padStart(6, '0')}`;
 }

@@ -45,7 +45,10 @@ export class Scheduler {
     const [program = '', ...args] = [
       ...(command.forksPerConnection ? asNobody() : []),
       ...endWithThisProcess(this.#killSignal),
-      ...['env', `LD_PRELOAD=${workspace.library}`, command.program, ...command.args],
+      'env',
+      `LD_PRELOAD=${workspace.library}`,
+      command.program,
+      ...command.args,
     ];
     const log = openSync(this.#log, 'w');
     const env = { PATH: SEARCH_PATH, TZ: 'UTC', CAPCHECK_LOCKSTEP: workspace.path('processes') };

@@ -11,7 +11,8 @@ export class ByteQueue {
 
   take(maxBytes: number): Buffer {
     const wanted = Math.min(maxBytes, this.length);
-    let [count, length] = [0, 0];
+    let count = 0;
+    let length = 0;
     while (length < wanted) length += this.#chunks[count++]!.length;
     const chunks = this.#chunks.splice(0, count);
     if (length > wanted) this.#chunks.unshift(chunks.at(-1)!.subarray(wanted - length));

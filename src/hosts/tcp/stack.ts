@@ -179,7 +179,8 @@ export class TcpStack implements EndpointOwner {
   connect(named: string, wanted: number, handler: EndpointHandler, bound?: SocketAddress): Endpoint {
     const found = this.#resolve(named)?.name;
     const substitute = this.#node.role === 'client' ? this.#simulation.substitutes.get(found ?? '') : undefined;
-    const [host, peer] = [substitute ?? named, substitute ?? found];
+    const host = substitute ?? named;
+    const peer = substitute ?? found;
     // TLS is left out, so a fake's one server gets both kinds of requests.
     const port = wanted === HTTPS_PORT && this.isFake(peer ?? '') ? HTTP_PORT : wanted;
     const route = this.route(

@@ -41,7 +41,8 @@ export class EndpointTimers {
 
   /** Repeats a retransmission or a window probe with doubling delays, until `onProgress`. */
   retry(isHandshake: boolean, attempt: () => ProbeAnswer): void {
-    const [stack, endpoint] = [this.#stack, this.#endpoint];
+    const stack = this.#stack;
+    const endpoint = this.#endpoint;
     let delayMicros = isHandshake ? SYN_RETRANSMIT_MICROS : RETRANSMIT_MICROS;
     let unanswered = 0;
     // After the handshake, the user timeout counts from the first retry.

@@ -119,8 +119,15 @@ export class FileCalls {
     return {
       path_open: (
         ...[fd, , name, length, how, rights, , flags, result]: [
-          ...[number, number, number, number, number],
-          ...[bigint, bigint, number, number],
+          number,
+          number,
+          number,
+          number,
+          number,
+          bigint,
+          bigint,
+          number,
+          number,
         ]
       ) => {
         const target = this.#open(this.#resolve(fd, name, length), how, rights);
@@ -151,7 +158,8 @@ export class FileCalls {
         return 0;
       },
       path_rename: (fd: number, name: number, length: number, toFd: number, toName: number, toLength: number) => {
-        const [from, to] = [this.#resolve(fd, name, length), this.#resolve(toFd, toName, toLength)];
+        const from = this.#resolve(fd, name, length);
+        const to = this.#resolve(toFd, toName, toLength);
         const kind = this.#existing(from) instanceof File ? 'file' : 'directory';
         if (from === to) return 0;
         if (to.startsWith(posix.join(from, '/'))) return ERRNO.INVAL;

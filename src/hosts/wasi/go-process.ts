@@ -5,7 +5,8 @@ import { type HostOptions, WasiHost } from './wasi-host.ts';
 import type { CommandExports } from './webassembly.ts';
 
 /** The offsets of `stackguard0` and `stackguard1` in `runtime.g`. */
-const [STACK_GUARD, SYSTEM_STACK_GUARD] = [16, 24];
+const STACK_GUARD = 16;
+const SYSTEM_STACK_GUARD = 24;
 /** A step with preemption draws the maximum number of preemption points between two preemptions from these. */
 const MAX_GAPS = [8, 32];
 const NEVER = 2 ** 30;

@@ -22,14 +22,38 @@ export interface PatchExports {
 /** Go's `stackPreempt`: as a stack guard, it makes the next stack check call the scheduler. */
 export const STACK_PREEMPT = -1314;
 
-const [UNREACHABLE, BLOCK, LOOP, IF, END, RETURN, CALL, DROP] = [0x00, 0x02, 0x03, 0x04, 0x0b, 0x0f, 0x10, 0x1a];
-const [LOCAL_GET, LOCAL_SET, LOCAL_TEE, GLOBAL_GET, GLOBAL_SET] = [0x20, 0x21, 0x22, 0x23, 0x24];
-const [LOAD, CONST, EQZ, EQ, LE_U, ADD, SUB, WRAP] = [0x28, 0x41, 0x45, 0x46, 0x4d, 0x6a, 0x6b, 0xa7];
-const [STORE, I64_STORE32, I64_CONST] = [0x36, 0x3e, 0x42];
-const [NO_RESULT, MINUS_ONE] = [0x40, 0x7f];
+const UNREACHABLE = 0x00;
+const BLOCK = 0x02;
+const LOOP = 0x03;
+const IF = 0x04;
+const END = 0x0b;
+const RETURN = 0x0f;
+const CALL = 0x10;
+const DROP = 0x1a;
+const LOCAL_GET = 0x20;
+const LOCAL_SET = 0x21;
+const LOCAL_TEE = 0x22;
+const GLOBAL_GET = 0x23;
+const GLOBAL_SET = 0x24;
+const LOAD = 0x28;
+const CONST = 0x41;
+const EQZ = 0x45;
+const EQ = 0x46;
+const LE_U = 0x4d;
+const ADD = 0x6a;
+const SUB = 0x6b;
+const WRAP = 0xa7;
+const STORE = 0x36;
+const I64_STORE32 = 0x3e;
+const I64_CONST = 0x42;
+const NO_RESULT = 0x40;
+const MINUS_ONE = 0x7f;
 
 /** Go's globals are SP, CTXT, g, RET0 to RET3, and PAUSE. */
-const [SP, G, PAUSE, GO_GLOBALS] = [0, 2, 7, 8];
+const SP = 0;
+const G = 2;
+const PAUSE = 7;
+const GO_GLOBALS = 8;
 const RELOAD_SP = [GLOBAL_GET, SP, LOCAL_SET, 1];
 const LOAD_STACK_GUARD = Buffer.of(GLOBAL_GET, G, WRAP, LOAD, 2, 16);
 /** Has no locals, pops the return address, and returns without unwinding. */
@@ -130,7 +154,8 @@ function enlargeStacks(binary: WasmBinary): void {
   if (adapt === undefined || end < 0) return;
   const start = adapt.body.subarray(0, end - 1).findLastIndex((byte) => byte < 0x80);
   if (adapt.body[start] !== I64_CONST) return;
-  const [address, signed8192] = [adapt.body.subarray(start + 1, end), [0x80, 0xc0, 0]];
+  const address = adapt.body.subarray(start + 1, end);
+  const signed8192 = [0x80, 0xc0, 0];
   const entry = binary.exportedFunction('_start')!;
   insert(entry, instructionsOf(entry).position, [CONST, ...address, CONST, ...signed8192, STORE, 2, 0]);
   adapt.body = EMPTY_FUNCTION;

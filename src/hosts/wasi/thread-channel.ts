@@ -28,7 +28,8 @@ export type WorkerMessage =
 /** A channel between two threads, on which the receiver blocks. */
 export function openChannel(): [ChannelEnd, ChannelEnd] {
   const { port1, port2 } = new MessageChannel();
-  const [first, second] = [new Int32Array(new SharedArrayBuffer(4)), new Int32Array(new SharedArrayBuffer(4))];
+  const first = new Int32Array(new SharedArrayBuffer(4));
+  const second = new Int32Array(new SharedArrayBuffer(4));
   return [
     { port: port1, incoming: first, outgoing: second },
     { port: port2, incoming: second, outgoing: first },

@@ -7,12 +7,14 @@ import { type CommandExports, wasm, type WasmModule } from './webassembly.ts';
 
 const REALTIME_CLOCK = 0;
 const EVENT = { clock: 0, read: 1 } as const;
-const [SUBSCRIPTION_BYTES, EVENT_BYTES] = [48, 32];
+const SUBSCRIPTION_BYTES = 48;
+const EVENT_BYTES = 32;
 const ABSOLUTE_TIME = 1;
 /** An idle Go process on Linux also sleeps for at least a millisecond. */
 const MIN_SLEEP_MICROS = 1_000;
 /** Nothing of the real machine is visible, so that a run depends only on the module and its arguments. */
-const [PROGRAM_NAME, ENVIRONMENT] = ['program', ['PWD=/', 'HOME=/']];
+const PROGRAM_NAME = 'program';
+const ENVIRONMENT = ['PWD=/', 'HOME=/'];
 
 export interface HostOptions {
   readonly module: WasmModule;
@@ -173,7 +175,9 @@ function asImport(call: SystemCalls[string] | undefined, block: HostHooks['block
 
 /** Programs make identifiers from these bytes, so the streams of two seeds must never overlap. */
 function randomBytes(seed: number): (target: Buffer) => void {
-  let [block, blockCount, position] = [Buffer.alloc(0), 0, 0];
+  let block = Buffer.alloc(0);
+  let blockCount = 0;
+  let position = 0;
   return (target) => {
     for (let i = 0; i < target.length; i++) {
       if (position === block.length) {

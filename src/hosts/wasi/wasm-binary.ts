@@ -140,7 +140,8 @@ export class WasmBinary {
       const section = new Reader(content);
       if (id !== SECTION.custom || section.bytes().toString() !== 'name') continue;
       while (!section.isDone) {
-        const [kind, names] = [section.integer(), new Reader(section.bytes())];
+        const kind = section.integer();
+        const names = new Reader(section.bytes());
         if (kind === FUNCTION_NAMES) return new Map(names.list(() => [names.integer(), names.bytes().toString()]));
       }
     }

@@ -33,7 +33,8 @@ export const CADENCE: DefinedSystem = defineSystem({
   supports: ({ topology }) => hasRoles(topology, ROLES),
   workload: WORKLOAD,
   server(host, { servers, settings }) {
-    const [hosts, stores] = [named('host', servers), named('store', servers)];
+    const hosts = named('host', servers);
+    const stores = named('store', servers);
     if (stores.includes(host.name)) return new StoreServer(host, stores, hosts);
     if (host.name === PROVIDER) return new PaymentProvider(host);
     if (!hosts.includes(host.name)) return new Worker({ host, hosts });

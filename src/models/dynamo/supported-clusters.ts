@@ -23,7 +23,8 @@ const ROUND_TRIP_MICROS = 100_000;
 
 export function supports({ topology: { servers }, settings }: Cluster): true | string {
   const { replicas, readQuorum, writeQuorum, ...config } = readConfig(settings);
-  const [quorum, copies] = [Math.max(readQuorum, writeQuorum), Math.min(replicas, servers.length)];
+  const quorum = Math.max(readQuorum, writeQuorum);
+  const copies = Math.min(replicas, servers.length);
   if (quorum > copies) return `a quorum of ${quorum} exceeds the number of replicas, which is ${copies}`;
   if (readQuorum + writeQuorum <= copies)
     return `readQuorum and writeQuorum must add up to more than the ${copies} replicas, or clients miss their own writes`;

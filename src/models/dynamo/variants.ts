@@ -23,7 +23,8 @@ export const VARIANTS: readonly VariantDefinition[] = [
     overrides: [
       class extends ReplicaStore {
         override merge(stored: Versions, incoming: Versions): Versions {
-          const [held, news] = [stored[0], incoming[0]];
+          const held = stored[0];
+          const news = incoming[0];
           if (held === undefined || news === undefined) return held === undefined ? incoming : stored;
           if (held.writtenMicros !== news.writtenMicros)
             return news.writtenMicros > held.writtenMicros ? incoming : stored;

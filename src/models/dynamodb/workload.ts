@@ -110,7 +110,8 @@ function generator(random: Random, { topology, count }: RunOutline): SystemGener
   const focus = random.pick(['items', 'items', 'transactions', 'sessions']);
   const transactionWeight = focus === 'transactions' ? 150 : random.percent(45) ? 12 : 0;
   const sessionWeight = focus === 'sessions' ? 200 : random.percent(40) ? 10 : 0;
-  const [hasTransactions, hasSessions] = [transactionWeight > 0, sessionWeight > 0];
+  const hasTransactions = transactionWeight > 0;
+  const hasSessions = sessionWeight > 0;
   const hasDeletes = random.percent(focus === 'items' ? 50 : 20);
   const unwritten = random.shuffle(COLD_KEYS).slice();
   const transactions = new Map<string, DrawnOperation[]>(clients.map(({ name }) => [name, []]));
@@ -191,7 +192,8 @@ const FINAL_WRITE_MICROS = 200_000;
  * and transactions can succeed after the recovery.
  */
 function finalWrites(region: string, id: number, readLists: DrawnOperation | undefined): readonly DrawnOperation[] {
-  const [key, lists] = [`cart-${region}`, listsOf(region)];
+  const key = `cart-${region}`;
+  const lists = listsOf(region);
   const swaps: readonly DrawnOperation[] = [
     ['cas', [key, [null, 'a']]],
     ['cas', [key, ['a', 'b']]],

@@ -43,7 +43,8 @@ export const EVCACHE: DefinedSystem = defineSystem({
     const placement = placementOf(servers);
     const others = (region: string): Placement => new Map([...placement].filter(([name]) => name !== region));
     for (const { name, ...place } of servers) {
-      const [region, otherRegions] = [regionOf(placement, place.region), others(place.region)];
+      const region = regionOf(placement, place.region);
+      const otherRegions = others(place.region);
       simulation.addNode(name, place, 'server', (host) => new CacheServer({ host, region, otherRegions, config }));
     }
     const aside = { rack: SHADOW, zone: SHADOW, region: servers[0]?.region ?? SHADOW };

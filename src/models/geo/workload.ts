@@ -120,7 +120,8 @@ export const WORKLOAD: SystemWorkload = {
       const { region } = clients[client]!;
       const { drivers, queued } = blocks[client]!;
       if (queued.length > 0) return [...queued.shift()!, { thinkMicros: RUSH_MICROS }];
-      const [trip, version] = [`t${id}`, id + 1];
+      const trip = `t${id}`;
+      const version = id + 1;
       const operation = mix<DrawnOperation>(random, [
         [42, () => ['locate', { driver: drawDriver(random, drivers, id), version, ...drawLocation(random, stands) }]],
         [client === 0 ? 60 : 0, () => ['drive', drawFix(random, version)]],

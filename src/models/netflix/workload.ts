@@ -85,7 +85,8 @@ export const WORKLOAD: SystemWorkload = {
     const userWeight = random.pick([8, 8, 25]);
     const burstPages = hasBursts(readConfig(settings)) ? 0.7 * count : 0;
     const next = (id: number, client: number): GeneratedOperation => {
-      const [profile, turn] = [random.pick(PROFILES), Math.floor(id / clients.length)];
+      const profile = random.pick(PROFILES);
+      const turn = Math.floor(id / clients.length);
       if (id < burstPages)
         return [
           'browse',
@@ -112,7 +113,8 @@ export const WORKLOAD: SystemWorkload = {
  */
 function finalOperations(clients: Topology['clients'], i: number): readonly GeneratedOperation[] {
   const turn = clients.slice(0, i).filter(({ home }) => home === clients[i]!.home).length;
-  const [profile, title] = [PROFILES[turn % PROFILES.length], TITLES[i % TITLES.length]];
+  const profile = PROFILES[turn % PROFILES.length];
+  const title = TITLES[i % TITLES.length];
   return [
     ...PROFILES.map((name): GeneratedOperation => ['activity', { profile: name }]),
     ['browse', { profile }],

@@ -21,7 +21,8 @@ export const WORKLOAD: SystemWorkload = {
         const schedule = { thinkMicros: random.between(0, paceMicros >> 1) };
         if (id > lastPublication || random.percent(90))
           return ['watch', { title: zipf(random, TITLES), lineKbps: random.pick(LINES_KBPS) }, schedule];
-        const [title, version] = [random.pick(TITLES), id + 1];
+        const title = random.pick(TITLES);
+        const version = id + 1;
         const forecast = random.between(1, 1_000);
         return ['publish', { title, version, content: `${title}-${version}`, forecast }, schedule];
       },

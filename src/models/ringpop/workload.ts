@@ -85,7 +85,8 @@ function drawRepeat(random: Random, trips: readonly string[], id: number): Drawn
  * up, and then ended, by alternating clients. A moment later, the clients search again, and each requests a driver.
  */
 function finalOperations(client: number, trips: readonly string[], count: number): readonly GeneratedOperation[] {
-  const [driver, here] = [`d${client + 1}`, CELLS[client % CELLS.length]];
+  const driver = `d${client + 1}`;
+  const here = CELLS[client % CELLS.length];
   const elsewhere = CELLS.filter((cell) => cell !== here);
   return [
     ...CELLS.map((cell): DrawnOperation => ['nearby', { cell }]),

@@ -150,7 +150,9 @@ function drawTransfer(random: Random): unknown {
  * arrive after them.
  */
 function* drawReshardings(random: Random, servers: readonly string[], maxSplits: number): Iterable<GeneratedOperation> {
-  const [splits, moves, invalid] = [random.stream('admin'), random.stream('moves'), random.stream('invalid')];
+  const splits = random.stream('admin');
+  const moves = random.stream('moves');
+  const invalid = random.stream('invalid');
   function* drawMoves(max: number): Iterable<GeneratedOperation> {
     if (servers.length !== MOVING_REPLICAS + 1) return;
     for (let left = moves.between(max >> 1, max); left > 0; left--)

@@ -112,7 +112,8 @@ export const WORKLOAD: SystemWorkload = { name: 'chats', ...VOCABULARY, guarante
 /** Draws messages and albums, opened chats, and devices that are temporarily offline. */
 function generator(random: Random, { topology, count, paceMicros }: RunOutline): SystemGenerator {
   const users = topology.clients.map(({ name }) => name);
-  const [chaos, texts] = [random.stream('chaos'), random.stream('texts')];
+  const chaos = random.stream('chaos');
+  const texts = random.stream('texts');
   const final = drawFinal(random.stream('final'), users, count);
   const withText = ([thinkMicros, [f, value]]: Step): GeneratedOperation => {
     const isCommon = f === 'send' && texts.percent(COMMON_PERCENT);

@@ -100,7 +100,8 @@ export function drawGrudge(random: Random, shape: PartitionShape, topology: Topo
     case 'majorities-ring-stochastic':
       return stochasticRing(random, names);
     case 'one-way': {
-      const [left, right] = [names.slice(0, half), names.slice(half)];
+      const left = names.slice(0, half);
+      const right = names.slice(half);
       return Object.fromEntries(left.map((name) => [name, right]));
     }
   }

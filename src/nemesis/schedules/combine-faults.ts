@@ -36,7 +36,8 @@ export function combineFaults(faults: readonly Fault[], setting: Setting): reado
   const { random } = setting;
   const result: Fault[] = [];
   for (let i = 0; i < faults.length; i++) {
-    const [first, second] = [faults[i]!, faults[i + 1]];
+    const first = faults[i]!;
+    const second = faults[i + 1];
     const isPair = second !== undefined && [first, second].every(isCombinable) && random.percent(COMBINED_PERCENT);
     result.push(...(isPair ? combine(first, second, setting) : [first]));
     if (isPair) i++;
@@ -122,7 +123,8 @@ const changeQuorum: Pattern = (first, second, { random, preset, field, faultMicr
   const spare = separating.length > 1 ? separating.filter((kind) => kind !== restart) : separating;
   const [before, after] = own.map((kind) => (kind === restart ? random.pick(spare) : kind));
   const downMicros = Math.ceil(faultMicros / RESTARTS_PER_FAULT);
-  const [atMicros, durationMicros] = [first.atMicros + faultMicros, faultMicros + downMicros];
+  const atMicros = first.atMicros + faultMicros;
+  const durationMicros = faultMicros + downMicros;
   if (atMicros + durationMicros >= field.healMicros) return undefined;
   return [
     draw(before!, { id: first.id, atMicros: first.atMicros, durationMicros }, others.slice(0, size)),

@@ -183,7 +183,8 @@ function unpackTrace(columns: TraceColumns): TracedRun {
     const first = next;
     next += columns.arrived[at] ?? 0;
     const now = sentMicros;
-    const [text, source] = [names[columns.text[at] ?? -1], names[columns.source[at] ?? -1]];
+    const text = names[columns.text[at] ?? -1];
+    const source = names[columns.source[at] ?? -1];
     return {
       sentMicros,
       from: names[columns.from[at] ?? 0] ?? '',

@@ -141,7 +141,8 @@ function sortResults<T>(
     result.preset,
   ];
   return items.toSorted((one, other) => {
-    const [a, b] = [resultOf(one), resultOf(other)];
+    const a = resultOf(one);
+    const b = resultOf(other);
     return place(a.system) - place(b.system) || compareTexts(texts(a), texts(b)) || a.seed - b.seed;
   });
 }

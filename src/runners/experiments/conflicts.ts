@@ -50,7 +50,8 @@ export function readsThenWrites(own: readonly UsualCall[], others: readonly Usua
 
 /** @param ordered the tables that the two serial orders leave in different states */
 export function conflictsOf(sides: readonly [Side, Side], ordered: Tables): readonly Conflict[] {
-  const [ones, others] = [accessesOf(sides[0], sides[1]), accessesOf(sides[1], sides[0])];
+  const ones = accessesOf(sides[0], sides[1]);
+  const others = accessesOf(sides[1], sides[0]);
   const sees = (own: Access, other: Access): boolean => overlap(own.observes, other.publishes);
   // From its first affected call on, an actor may write values that no serial order has shown.
   const isDerived = (own: readonly Access[], rest: readonly Access[]): readonly boolean[] => {
@@ -98,7 +99,8 @@ function accessesOf(side: Side, other: Side): readonly Access[] {
 function isAffected(call: UsualCall, { asFirst, asSecond }: Side, published: readonly Tables[]): boolean {
   if (!usesData(call)) return false;
   const at = asFirst.findIndex((one) => isSamePoint(one, call));
-  const [first, second] = [asFirst[at]?.reply, asSecond.find((one) => isSamePoint(one, call))?.reply];
+  const first = asFirst[at]?.reply;
+  const second = asSecond.find((one) => isSamePoint(one, call))?.reply;
   // Only the replies to SQL are known in full, and they do not show what a subquery or a trigger has read.
   if (first?.rows === undefined || call.isCompound || call.runsCode) return true;
   if (first.rows !== second?.rows || first.checksum !== second.checksum) return true;

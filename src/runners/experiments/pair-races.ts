@@ -45,7 +45,8 @@ export async function racePair(experimenter: Experimenter, pair: Pair, options: 
   const { before, actors } = pair;
   const forward = await experimenter.runOrder(inOrder(...before, ...actors));
   const backward = await experimenter.runOrder(inOrder(...before, ...actors.toReversed()));
-  const [first, second] = [before.length, before.length + 1];
+  const first = before.length;
+  const second = before.length + 1;
   const runs = [forward, backward];
   // A job that changes nothing in either order has no result that could be wrong.
   const isIdle = (side: number): boolean =>

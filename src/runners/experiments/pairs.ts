@@ -60,7 +60,8 @@ export class Pairs {
     const { profiles } = this.#experimenter.service;
     const isReader = (request: Request): boolean => this.#callsOf(request).every(({ kind }) => kind !== 'write');
     const riskOf = ([one, other]: readonly [Request, Request]): number => {
-      const [ones, others] = [this.#callsOf(one), this.#callsOf(other)];
+      const ones = this.#callsOf(one);
+      const others = this.#callsOf(other);
       const signs = [shareData(ones, others), readsThenWrites(ones, others), readsThenWrites(others, ones)];
       return signs.filter(Boolean).length;
     };

@@ -69,7 +69,8 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
   return [...groupBy(counted, ({ kind }) => kind)].map(([kind, own]) => {
     if (explainsDisconnects(slices, own, disconnects)) return { kind, count: own.length, effect: 'errors' };
     const isCaused = (symptom: readonly boolean[]): boolean => {
-      const [during, faulty] = [slices.during(own, symptom), slices.during(faults, symptom)];
+      const during = slices.during(own, symptom);
+      const faulty = slices.during(faults, symptom);
       return isMoreFrequent(
         symptom.filter((_, i) => slices.isActive[i] && during[i]),
         symptom.filter((_, i) => slices.isActive[i] && !faulty[i]),
@@ -145,10 +146,12 @@ class Slices {
 
 /** Whether a symptom is clearly more frequent in a sample than in its control, by Fisher's exact test, one-sided. */
 function isMoreFrequent(sample: readonly boolean[], control: readonly boolean[]): boolean {
-  const [hits, controlHits] = [sample.filter(Boolean).length, control.filter(Boolean).length];
+  const hits = sample.filter(Boolean).length;
+  const controlHits = control.filter(Boolean).length;
   if (hits * control.length < MIN_RATIO * controlHits * sample.length) return false;
   const logFactorials = [0];
-  const [size, allHits] = [sample.length + control.length, hits + controlHits];
+  const size = sample.length + control.length;
+  const allHits = hits + controlHits;
   for (let n = 1; n <= size; n++) logFactorials.push(logFactorials[n - 1]! + Math.log(n));
   const logChoose = (n: number, k: number): number => logFactorials[n]! - logFactorials[k]! - logFactorials[n - k]!;
   let chance = 0;

@@ -162,7 +162,10 @@ export class Cluster {
    */
   describeWaits(): readonly string[] {
     const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
-      ...{ name: node.name, isClient: node.role === 'client', tcp, protocol: this.#protocols.get(node.name) },
+      name: node.name,
+      isClient: node.role === 'client',
+      tcp,
+      protocol: this.#protocols.get(node.name),
       store: node.isRunning ? this.#stores.get(node) : undefined,
     }));
     return describeWaits(hosts);

@@ -89,7 +89,8 @@ function describeDatagram({ kind, from, to, data, source }: Datagram, directory:
 function joinSplitWrites(messages: readonly TracedMessage[]): readonly TracedMessage[] {
   const arrivalOf = ({ arrivals }: TracedMessage): number => arrivals.find(({ isLost }) => !isLost)?.micros ?? Infinity;
   return messages.flatMap((message, i) => {
-    const [{ segment }, first] = [message, messages[i - 1]];
+    const { segment } = message;
+    const first = messages[i - 1];
     if (segment?.isContinued === true) return [];
     if (segment === undefined || first?.segment?.isContinued !== true) return [message];
     const later = arrivalOf(first) > arrivalOf(message) ? first : message;

@@ -37,8 +37,10 @@ export function* awaitStart(
   watched?: readonly string[],
 ): Task<Start> {
   const limit = startTimeoutMillis && startTimeoutMillis * MICROS_PER_MILLI;
-  let [traffic, listening] = [0, 0];
-  let [trafficMicros, listenedMicros] = [0, 0];
+  let traffic = 0;
+  let listening = 0;
+  let trafficMicros = 0;
+  let listenedMicros = 0;
   let readyMicros: number | undefined;
   for (let micros = POLL_MICROS; ; micros += POLL_MICROS) {
     yield* host.sleep(POLL_MICROS);

@@ -245,7 +245,8 @@ export class RoleOperator implements Operator {
     const since = operations.length;
     const deadline = this.#host.now() + startTimeoutOf(this.#test) * MICROS_PER_MILLI;
     const failure = (host: string, problem: string, isTimeout: boolean): Failure => ({
-      ...{ host, isTimeout },
+      host,
+      isTimeout,
       message: [`${host} ${problem}.`, ...this.#cluster.describeWrongPorts()].join(' ') + this.#output.of(host),
     });
     for (const waiting = [...this.#remaining(role)]; waiting.length > 0;) {

@@ -64,7 +64,8 @@ export function findDifferentEntry(
   second: History,
 ): { index: number; first: string; second: string } | undefined {
   const linesOf = ({ operations }: History): readonly string[] => [...operations.map(formatOperation), 'absent'];
-  const [ones, others] = [linesOf(first), linesOf(second)];
+  const ones = linesOf(first);
+  const others = linesOf(second);
   const index = ones.findIndex((line, i) => line !== others[i]);
   if (index < 0) return undefined;
   return { index, first: clipped(ones[index]!, MAX_ENTRY_LENGTH), second: clipped(others[index]!, MAX_ENTRY_LENGTH) };

@@ -61,7 +61,16 @@ export function checkRun(system: System, original: Run): CheckedRun {
     run,
     result: {
       system: plan.system,
-      ...{ variant, preset, outsideFaultModel, seed, digest, checkpoints, events, faults, coverage, claimResult },
+      variant,
+      preset,
+      outsideFaultModel,
+      seed,
+      digest,
+      checkpoints,
+      events,
+      faults,
+      coverage,
+      claimResult,
       ...(scenario !== undefined && { scenario }),
     },
   };

@@ -30,7 +30,8 @@ function closeGaps(plan: Plan, kept: readonly Fault[]): Plan {
   const pauseMicros = plan.faults[0]?.atMicros ?? 0;
   if (plan.durationMicros === undefined || plan.operations.length > 0 || kept.length === 0 || pauseMicros === 0)
     return { ...plan, faults: kept };
-  let [busyUntil, removed] = [0, 0];
+  let busyUntil = 0;
+  let removed = 0;
   const faults = kept.map((fault) => {
     removed += Math.max(0, fault.atMicros - busyUntil - pauseMicros);
     busyUntil = Math.max(busyUntil, fault.atMicros + fault.durationMicros);

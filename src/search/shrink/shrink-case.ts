@@ -48,7 +48,8 @@ export async function shrinkCase(
   const { maxTime = isExact(system) ? undefined : REAL_TIME_MILLIS, maxRuns: budget, attempts } = options;
   // `AbortSignal.any` does not keep a timeout from being collected, so it must stay referenced until the end.
   const timeout = maxTime === undefined ? undefined : AbortSignal.timeout(maxTime);
-  const [startedAt, deadline] = [Date.now(), deadlineIn(maxTime)];
+  const startedAt = Date.now();
+  const deadline = deadlineIn(maxTime);
   const early = new AbortController();
   const signal = AbortSignal.any([options.signal, early.signal, ...(timeout ? [timeout] : [])]);
   /** For runs that cannot be repeated: that of the smallest plan so far. */
@@ -78,7 +79,11 @@ export async function shrinkCase(
       });
   try {
     const shrunk = await shrinkPlan(system, plan, {
-      ...{ signature, budget, prober, signal, firstRun },
+      signature,
+      budget,
+      prober,
+      signal,
+      firstRun,
       ...(journal && { failures: journal.failures, onFailure: (key) => journal.add(key) }),
       async onDecision(progress, isSmaller) {
         options.onProgress(progress);

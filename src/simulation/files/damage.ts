@@ -39,7 +39,8 @@ export function damageFile(
       return { path, text: `is truncated from ${bytes.length} to ${size} bytes` };
     }
     case 'misdirected-write': {
-      const [source, target] = [drawSector(), drawSector()];
+      const source = drawSector();
+      const target = drawSector();
       file.overwrite(target, Buffer.concat([bytes.subarray(source)], SECTOR_BYTES));
       file.overwrite(source, EMPTY_SECTOR);
       return {

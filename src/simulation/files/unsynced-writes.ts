@@ -92,7 +92,8 @@ export class UnsyncedWrites {
   add(change: UnsyncedWrite): void {
     this.#changes.push(change);
     // A truncation zeroes the rest of the last page, and so changes it too.
-    const [from, to] = [change.from, change.kind === 'resize' ? change.oldSize : change.to];
+    const from = change.from;
+    const to = change.kind === 'resize' ? change.oldSize : change.to;
     if (this.hasFailedPages) for (const page of pagesOf(from, to)) this.#failedPages.delete(page);
   }
 
@@ -260,7 +261,8 @@ export function restoreContents(file: DiskFile, size: number, extents: readonly 
 }
 
 function clip(write: UnsyncedWrite, range: Range): readonly UnsyncedWrite[] {
-  const [from, to] = [Math.max(write.from, range.from), Math.min(write.to, range.to)];
+  const from = Math.max(write.from, range.from);
+  const to = Math.min(write.to, range.to);
   return from < to ? [{ ...write, from, to }] : [];
 }
 

@@ -163,11 +163,10 @@ export class Volume {
       if (inode === undefined) continue;
       Object.assign(inode, stamp, 'inode' in change ? change.attributes : { modifiedMicros: micros });
       if ('inode' in change) continue;
-      const [parent, { name }] = [inode as Directory, change];
-      const [old, target] = [
-        this.find({ parent, name }),
-        change.target === null ? undefined : this.#inode(change.target),
-      ];
+      const parent = inode as Directory;
+      const { name } = change;
+      const old = this.find({ parent, name });
+      const target = change.target === null ? undefined : this.#inode(change.target);
       if (old !== undefined) Object.assign(old, stamp).links--;
       if (target !== undefined) Object.assign(target, stamp).links++;
       if (typeof parent.id === 'string') this.changedNames.add(this.#storage.base.join(parent.id, name));

@@ -11,8 +11,12 @@ const STATE =
 
 /** A node that is silent for two seconds is removed, instead of five. */
 const PROVIDER_OPTIONS = [
-  ...['gcache.size=32M', 'evs.keepalive_period=PT0.5S', 'evs.join_retrans_period=PT0.5S'],
-  ...['evs.suspect_timeout=PT2S', 'evs.inactive_timeout=PT4S', 'evs.install_timeout=PT3S'],
+  'gcache.size=32M',
+  'evs.keepalive_period=PT0.5S',
+  'evs.join_retrans_period=PT0.5S',
+  'evs.suspect_timeout=PT2S',
+  'evs.inactive_timeout=PT4S',
+  'evs.install_timeout=PT3S',
 ].join(';');
 
 function refuseSimulation(): never {
@@ -34,8 +38,12 @@ export function galera(options: StoreOptions = {}): NodeDefinition {
   const store = commandStore('galera', options, {
     argv: ({ host, hosts, isFirstStart }) => [
       ...serverArgv(host),
-      ...['--binlog-format=row', '--innodb-autoinc-lock-mode=2', '--wsrep-on=ON', `--wsrep-provider=${PROVIDER}`],
-      ...[`--wsrep-node-name=${host.name}`, `--wsrep-node-address=${host.address}`],
+      '--binlog-format=row',
+      '--innodb-autoinc-lock-mode=2',
+      '--wsrep-on=ON',
+      `--wsrep-provider=${PROVIDER}`,
+      `--wsrep-node-name=${host.name}`,
+      `--wsrep-node-address=${host.address}`,
       `--wsrep-provider-options=${PROVIDER_OPTIONS}`,
       `--wsrep-cluster-address=gcomm://${hosts.map(({ address }) => address).join()}`,
       // After a restart, this flag would found a second cluster.

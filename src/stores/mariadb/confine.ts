@@ -55,7 +55,8 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
 /** In `a.b`, the first part is a database, unless the statement has a table of that name whose column it may be. */
 function namesDatabase(tokens: readonly Token[], i: number): boolean {
   const keyAt = (index: number): string => tokens[index]?.key ?? '';
-  const [verb, before] = [keyAt(0), keyAt(i - 1)];
+  const verb = keyAt(0);
+  const before = keyAt(i - 1);
   if (verb === 'USE') return i === 1;
   if (verb === 'SHOW' && /^(TABLES|STATUS|TRIGGERS) (FROM|IN)$/.test(`${keyAt(i - 2)} ${before}`)) return true;
   if (keyAt(i + 1) !== '.' || before === '.' || before === '@') return false;

@@ -4,7 +4,8 @@ import type { Link } from '../gateway/gateway.ts';
 import type { ServerAddress } from '../gateway/node.ts';
 import { CAPABILITY, encodePacket, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
 
-const [NATIVE, SHA2] = ['mysql_native_password', 'caching_sha2_password'];
+const NATIVE = 'mysql_native_password';
+const SHA2 = 'caching_sha2_password';
 const SHA2_STEP = { moreData: 1, requestKey: 2, accepted: 3, needsPassword: 4 } as const;
 const NONCE_BYTES = 20;
 /** The start of a login has the capabilities, the largest packet and the character set. */

@@ -24,8 +24,16 @@ const NO_SYNC = ['--innodb-flush-log-at-trx-commit=2', '--debug-no-sync'];
 
 export function serverArgv({ data, bind }: LiveHost): Argv {
   return [
-    ...['mariadbd', '--no-defaults', `--datadir=${data}/db`, `--socket=${data}/socket`, `--tmpdir=${data}`, SMALL_LOG],
-    ...[`--bind-address=${bind}`, '--skip-grant-tables', '--skip-name-resolve', '--log-warnings=1'],
+    'mariadbd',
+    '--no-defaults',
+    `--datadir=${data}/db`,
+    `--socket=${data}/socket`,
+    `--tmpdir=${data}`,
+    SMALL_LOG,
+    `--bind-address=${bind}`,
+    '--skip-grant-tables',
+    '--skip-name-resolve',
+    '--log-warnings=1',
     // As in the packages and images of MariaDB. Without their files, versions before 11.6 use latin1.
     '--character-set-server=utf8mb4',
   ];

@@ -14,7 +14,8 @@ export function restoreFolder(
   if (mkdirSync(copy, { mode, recursive: true }) !== undefined) chownSync(copy, uid, gid);
   const added = new Set(readdirSync(copy));
   for (const entry of readdirSync(original, { withFileTypes: true })) {
-    const [from, to] = [join(original, entry.name), join(copy, entry.name)];
+    const from = join(original, entry.name);
+    const to = join(copy, entry.name);
     const exists = added.delete(entry.name);
     if (entry.isDirectory()) restoreFolder(from, to, { uid, gid });
     else if (!exists || statSync(to).mtimeMs !== UNCHANGED) {

@@ -32,7 +32,9 @@ order by holder.wait_event_type is not distinct from 'Lock', waiter.pid, holder.
 /** Asks a real server. The waits for sessions that are not blocked themselves come first, since these are the cause. */
 export function readLockWaits(query: (sql: string) => Rows): readonly LockWait[] {
   return query(LOCK_WAITS).map(([pid, statement, holder, state, last, lock]) => ({
-    ...{ pid: Number(pid), statement: String(statement), lock: String(lock) },
+    pid: Number(pid),
+    statement: String(statement),
+    lock: String(lock),
     holder: { pid: Number(holder), state: String(state), statement: String(last) },
   }));
 }

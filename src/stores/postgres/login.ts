@@ -40,7 +40,8 @@ export function logIn(address: ServerAddress, parameters: Readonly<Record<string
     server.write(serialize.startup({ ...parameters, user }));
     for (;;) {
       const { body } = await readAnswer(server);
-      const [method, data] = [body.readInt32BE(), body.subarray(4)];
+      const method = body.readInt32BE();
+      const data = body.subarray(4);
       if (method === AUTHENTICATION.ok) return;
       if (method === AUTHENTICATION.clear) server.write(serialize.password(password));
       else if (method === AUTHENTICATION.md5) server.write(serialize.password(`md5${md5(md5(password, user), data)}`));

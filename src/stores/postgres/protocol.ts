@@ -105,7 +105,8 @@ class PostgresConversation implements Conversation {
       return undefined;
     }
     if (this.#isSkipping) return undefined;
-    const [isPortal, target] = [name.startsWith('P'), name.slice(1)];
+    const isPortal = name.startsWith('P');
+    const target = name.slice(1);
     const statement = isPortal ? this.#portalNamed(target).statement : this.#statementNamed(target);
     if (message.type === 'D') this.#pending.push({ type: 'describe', statement });
     else (isPortal ? this.#portals : this.#statements).delete(target);

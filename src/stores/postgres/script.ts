@@ -39,7 +39,10 @@ function find(pattern: RegExp, text: string, start: number): number {
 
 /** A rule has semicolons in brackets, and a function between BEGIN ATOMIC and END. */
 function endOfStatement(script: string, start: number): number {
-  let [end, brackets, blocks, previous] = [start, 0, 0, ''];
+  let end = start;
+  let brackets = 0;
+  let blocks = 0;
+  let previous = '';
   while (end < script.length) {
     const { type, text } = lexemeAt(script, end, 'postgres');
     end += text.length;

@@ -133,7 +133,8 @@ export async function saveTables(host: string): Promise<Snapshot> {
     // PGlite refuses advisory locks, and its statements cannot overlap anyway.
     ...(!hasOneSession && {
       async stallWrites() {
-        const [lock, unlock] = [`select pg_advisory_lock(${STALL_LOCK})`, `select pg_advisory_unlock(${STALL_LOCK})`];
+        const lock = `select pg_advisory_lock(${STALL_LOCK})`;
+        const unlock = `select pg_advisory_unlock(${STALL_LOCK})`;
         await query(lock);
         return { step: () => query(`${unlock}; ${lock}`), end: () => query(unlock) };
       },

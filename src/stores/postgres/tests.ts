@@ -8,7 +8,9 @@ import { isPrimary } from './live.ts';
 import { postgres } from './postgres.ts';
 
 const SETTINGS = {
-  ...{ shared_buffers: '16MB', deadlock_timeout: '20ms', lock_timeout: '1s' },
+  shared_buffers: '16MB',
+  deadlock_timeout: '20ms',
+  lock_timeout: '1s',
   // A client that is cut off would keep its locks.
   idle_in_transaction_session_timeout: '3s',
 };

@@ -66,7 +66,8 @@ function showBinary(bytes: Buffer, type: number, mark: string): string {
 }
 
 function showArray(bytes: Buffer): string {
-  const [dimensions, type] = [bytes.readUInt32BE(0), bytes.readUInt32BE(8)];
+  const dimensions = bytes.readUInt32BE(0);
+  const type = bytes.readUInt32BE(8);
   const items: string[] = [];
   for (let offset = 12 + 8 * dimensions; offset < bytes.length;) {
     const length = bytes.readInt32BE(offset);

@@ -9,8 +9,11 @@ import { redisProtocol } from '../redis/protocol.ts';
 const SHARDS = 3;
 const SLOTS = 16_384;
 const SETTINGS = {
-  ...{ appendonly: 'yes', appendfsync: 'always' },
-  ...{ 'cluster-enabled': 'yes', 'cluster-node-timeout': 1_000, 'cluster-allow-replica-migration': 'no' },
+  appendonly: 'yes',
+  appendfsync: 'always',
+  'cluster-enabled': 'yes',
+  'cluster-node-timeout': 1_000,
+  'cluster-allow-replica-migration': 'no',
 };
 
 type SlotRange = readonly [first: number, last: number, master: readonly [address: string], ...replicas: unknown[]];
@@ -33,7 +36,8 @@ async function isHealthy(host: string): Promise<boolean> {
 async function formCluster({ hosts }: RoleContext): Promise<void> {
   for (const [i, { name }] of hosts.entries()) {
     await call(name, PORT, 'CLUSTER', 'SET-CONFIG-EPOCH', i + 1);
-    const [first, end] = [Math.round((i * SLOTS) / SHARDS), Math.round(((i + 1) * SLOTS) / SHARDS)];
+    const first = Math.round((i * SLOTS) / SHARDS);
+    const end = Math.round(((i + 1) * SLOTS) / SHARDS);
     if (i < SHARDS) await call(name, PORT, 'CLUSTER', 'ADDSLOTSRANGE', first, end - 1);
   }
   for (const [i, { name }] of hosts.entries())

@@ -14,9 +14,22 @@ const WITH_SUBCOMMANDS =
 /** The kinds that do not follow from the flags of a command. */
 const KINDS = new Map(
   Object.entries<CallKind>({
-    ...{ multi: 'begin', exec: 'commit', discard: 'rollback', watch: 'read', sentinel: 'other' },
-    ...{ eval: 'write', evalsha: 'write', fcall: 'write', eval_ro: 'read', evalsha_ro: 'read', fcall_ro: 'read' },
-    ...{ xgroup: 'write', xinfo: 'read', object: 'read', wait: 'other', waitaof: 'other' },
+    multi: 'begin',
+    exec: 'commit',
+    discard: 'rollback',
+    watch: 'read',
+    sentinel: 'other',
+    eval: 'write',
+    evalsha: 'write',
+    fcall: 'write',
+    eval_ro: 'read',
+    evalsha_ro: 'read',
+    fcall_ro: 'read',
+    xgroup: 'write',
+    xinfo: 'read',
+    object: 'read',
+    wait: 'other',
+    waitaof: 'other',
   }),
 );
 

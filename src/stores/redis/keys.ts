@@ -109,10 +109,12 @@ export async function saveKeys(host: string, password: string | undefined): Prom
     async restore() {
       const changes: RowChange[] = [];
       for (const database of await databases()) {
-        const [old, now] = [saved.get(database) ?? new Map<string, Entry>(), await readAll(send, database)];
+        const old = saved.get(database) ?? new Map<string, Entry>();
+        const now = await readAll(send, database);
         const all = new Map([...old, ...now]);
         const keys = [...all].flatMap(([key, { content }]) => (isQueueSetup(key, content) ? [] : [key])).sort();
-        const [kept, queues] = [lasting(now), bullmqQueuesIn(all)];
+        const kept = lasting(now);
+        const queues = bullmqQueuesIn(all);
         for (const key of keys)
           changes.push(...withoutBookkeeping(key, compareEntries(database, key, old.get(key), kept.get(key)), queues));
         const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));

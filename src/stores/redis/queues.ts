@@ -54,7 +54,8 @@ export function withoutBookkeeping(
   const table = `jobs:${queue?.split(':').at(-1) ?? 'celery'}`;
   const jobOf = queue === undefined ? celeryJobOf : bullmqJobOf;
   return changes.flatMap((change) => {
-    const [before, after] = [change.before && jobOf(change.before), change.after && jobOf(change.after)];
+    const before = change.before && jobOf(change.before);
+    const after = change.after && jobOf(change.after);
     if (before === null && after === null) return [];
     return [{ table, key: [], before, after, ...(after?.['state'] === 'retrying' && { isRetried: true as const }) }];
   });

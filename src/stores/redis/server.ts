@@ -49,12 +49,15 @@ export function realRedis(): RedisEngine {
       mkdirSync(data);
       if (records.length > 0) writeFileSync(join(data, 'appendonly.aof'), records.join(''), 'latin1');
       const settings = {
-        ...{ port: '0', unixsocket, dir: data, requirepass: password, save: '', 'jemalloc-bg-thread': 'no' },
-        ...{
-          appendonly: onRecord || records.length > 0 ? 'yes' : 'no',
-          appendfsync: 'no',
-          'auto-aof-rewrite-percentage': '0',
-        },
+        port: '0',
+        unixsocket,
+        dir: data,
+        requirepass: password,
+        save: '',
+        'jemalloc-bg-thread': 'no',
+        appendonly: onRecord || records.length > 0 ? 'yes' : 'no',
+        appendfsync: 'no',
+        'auto-aof-rewrite-percentage': '0',
         // Otherwise the reply to FLUSHDB waits for a background thread in Redis 8, and that takes no turns.
         'lazyfree-lazy-user-flush': 'yes',
       };

@@ -45,7 +45,8 @@ export function footprintsIn(catalogue: Catalogue): (call: Call) => Footprint {
   ];
 
   return (call) => {
-    const [reads, writes] = [new Set(lower(call.reads)), new Set<string>()];
+    const reads = new Set(lower(call.reads));
+    const writes = new Set<string>();
     const visited = new Set<string>();
     const write = (table: string, change: Change): void => {
       if (change === ANY_CHANGE && visited.has(table)) return;

@@ -52,13 +52,15 @@ function analyze(sql: string, dialect: Dialect): Analysis {
   const { tokens, comments } = tokenize(sql, dialect);
   const statements = statementsOf(tokens).map((group) => describeStatement(group, dialect));
   const bounds = statements.filter(({ kind }) => kind === 'begin' || kind === 'commit' || kind === 'rollback');
-  const [first, last] = [bounds[0], bounds.at(-1)];
+  const first = bounds[0];
+  const last = bounds.at(-1);
   const leavesTransactionOpen = last && (last.kind === 'begin' || / and chain/i.test(last.name));
   const strongest = (['write', 'read'] as const).find((kind) => statements.some((one) => one.kind === kind));
   const endsEarlier = first?.kind === 'commit' || (first?.kind === 'rollback' && strongest === undefined);
   const source = sourceIn(comments);
   const all = (list: keyof Lists): string[] => [...new Set(statements.flatMap((one) => one[list] ?? []))];
-  const [assigns, functions] = [all('assigns'), all('functions')];
+  const assigns = all('assigns');
+  const functions = all('functions');
   const flags = FLAGS.filter((flag) => statements.some((one) => one[flag]));
   const hasSeveral = statements.filter(touchesData).length > 1;
   if (hasSeveral) flags.push('isCompound');

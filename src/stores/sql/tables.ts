@@ -35,14 +35,16 @@ const BEFORE_ACTIONS = keywords('for key do on');
 /** The tables in some statements. It may also return other names, such as those of variables. */
 export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
   const mentions: number[] = [];
-  const [reads, writes] = [new Set<string>(), new Set<string>()];
+  const reads = new Set<string>();
+  const writes = new Set<string>();
   const scopes: Scope[] = [{}];
   const isUpsert = tokens.some(
     ({ key }, i) => key === 'IGNORE' || ((key === 'CONFLICT' || key === 'DUPLICATE') && tokens[i - 1]?.key === 'ON'),
   );
   for (const [i, token] of tokens.entries()) {
     const { key, type } = token;
-    const [scope, next] = [scopes.at(-1)!, tokens[i + 1]?.key];
+    const scope = scopes.at(-1)!;
+    const next = tokens[i + 1]?.key;
     if (key === 'WITH' || key === ';') scope.common = new Map();
     const body = scope.common && commonTableAt(tokens, i);
     if (body !== undefined)
@@ -94,7 +96,8 @@ export function isVerbAt(tokens: readonly Token[], i: number): boolean {
 
 /** The use of the table that follows a token, if one does. */
 function useAfter(tokens: readonly Token[], i: number, { use, verb }: Scope, dialect: Dialect): Use | undefined {
-  const [previous, next] = [tokens[i - 1]?.key, tokens[i + 1]?.key];
+  const previous = tokens[i - 1]?.key;
+  const next = tokens[i + 1]?.key;
   const isFirst = previous === undefined || previous === ';';
   switch (tokens[i]!.key) {
     case ',':

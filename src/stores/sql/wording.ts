@@ -23,7 +23,8 @@ export function withShortColumnLists(tokens: readonly Token[]): readonly Token[]
       kept.push({ type: 'symbol', text: '…', key: '…', followsSpace: true, end: token.end });
       i = cuts.get(i)! - 1;
     } else if (token.key === 'SELECT' || token.key === 'RETURNING') {
-      let [end, comma] = [i + 1, 0];
+      let end = i + 1;
+      let comma = 0;
       for (; end < tokens.length && !COLUMN_LIST_ENDS.has(tokens[end]!.key); end++) {
         if (tokens[end]!.key === '(' || tokens[end]!.key === '[') end = closingOf(tokens, end);
         else if (tokens[end]!.key === ',') comma ||= end;
@@ -49,7 +50,8 @@ export function nameOf(tokens: readonly Token[]): string {
   for (let i = 0; i < tokens.length; i++) {
     const token = tokens[i]!;
     const { type, key, text } = token;
-    const [second, previous] = [tokens[i - 2]?.key, tokens[i - 1]?.key];
+    const second = tokens[i - 2]?.key;
+    const previous = tokens[i - 1]?.key;
     if (skipped.has(i)) {
       i = skipped.get(i)!;
       continue;

@@ -28,7 +28,10 @@ export class ZooKeeperSession {
   static async open(host: string, port: number = PORT): Promise<ZooKeeperSession> {
     const { connect } = await importPackage<typeof Net>('node:net');
     const session = new ZooKeeperSession(connect({ host, port, noDelay: true }));
-    const [protocol, lastSeen, id, password] = [int(0), Buffer.alloc(8), Buffer.alloc(8), text('\0'.repeat(16))];
+    const protocol = int(0);
+    const lastSeen = Buffer.alloc(8);
+    const id = Buffer.alloc(8);
+    const password = text('\0'.repeat(16));
     const readOnly = Buffer.of(0);
     await session.#send(protocol, lastSeen, int(SESSION_MILLIS), id, password, readOnly);
     return session;

@@ -15,9 +15,15 @@ const PROGRAM = existsSync(DEBIAN_PROGRAM) ? DEBIAN_PROGRAM : 'zkServer.sh';
 function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): Readonly<Record<string, string>> {
   const addresses = hosts.map(({ name, address }) => (name === host.name ? host.bind : address));
   const config = {
-    ...{ dataDir: 'data', clientPort: PORT, clientPortAddress: host.bind, 'admin.enableServer': 'false' },
+    dataDir: 'data',
+    clientPort: PORT,
+    clientPortAddress: host.bind,
+    'admin.enableServer': 'false',
     // The leader drops a follower after four ticks without an answer.
-    ...{ tickTime: 500, initLimit: 20, syncLimit: 4, maxSessionTimeout: 60_000 },
+    tickTime: 500,
+    initLimit: 20,
+    syncLimit: 4,
+    maxSessionTimeout: 60_000,
     ...Object.fromEntries(addresses.map((address, i) => [`server.${i + 1}`, `${address}:2888:3888`])),
   };
   const id = hosts.findIndex(({ name }) => name === host.name) + 1;

@@ -105,7 +105,11 @@ export function transpilationOf(file: string, source: string): Transpilation | u
           ...(!isModule && { verbatimModuleSyntax: false }),
           module: isModule ? ts.ModuleKind.ESNext : ts.ModuleKind.CommonJS,
           target: ts.ScriptTarget.ES2022 ?? ts.ScriptTarget.ESNext,
-          ...{ noLib: true, types: [], preserveConstEnums: true, sourceMap: true, suppressOutputPathCheck: true },
+          noLib: true,
+          types: [],
+          preserveConstEnums: true,
+          sourceMap: true,
+          suppressOutputPathCheck: true,
         };
         const [code, map] = emit(ts, file, sources, options);
         return { code: keepLines(code, map, isModule ? 'module' : 'script'), format };

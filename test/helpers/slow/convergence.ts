@@ -67,7 +67,9 @@ export function randomReplicaHistory(seed: number): History {
       const isRead = random.chance(--left > 5 ? 30 : 85);
       const key = random.pick<string | undefined>(keys);
       const record: OperationRecord = {
-        ...{ process, type: 'invoke', f: isRead ? 'read' : random.pick(['insert', 'remove']) },
+        process,
+        type: 'invoke',
+        f: isRead ? 'read' : random.pick(['insert', 'remove']),
         value: isRead ? null : records.length,
         ...(key !== undefined && { key }),
         ...(isRead && hasMarks && { 'final?': random.chance(85) }),

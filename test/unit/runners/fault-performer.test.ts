@@ -15,7 +15,9 @@ async function eventsOf(options: Omit<FaultOptions, 'name'>, dueMillis = [1_000]
   const nodes = { n: implementationOf(command(['n'])) };
   const subject = { file: 'test.ts', nodes, faults: [defineFault({ name: 'x', ...options })] };
   const performer = new FaultPerformer({
-    ...{ test: subject, seed: 1, isHealed: () => Date.now() > 10_000 },
+    test: subject,
+    seed: 1,
+    isHealed: () => Date.now() > 10_000,
     contextOf: (host) => ({ ...roleContext(subject, 'n'), host: describeHost(subject, host) }),
     record: (f, value) => void (f.endsWith('-x') && log(f, Reflect.get(Object(value), 'whyMissed'))),
     kill: () => log('kill'),

@@ -62,7 +62,8 @@ export class Cluster {
    * states.
    */
   #isMinority(states: readonly FaultState[], side: readonly number[], quorum: string | undefined): boolean {
-    const [begin, end] = [states[0]?.from ?? 0, states.at(-1)?.until ?? Infinity];
+    const begin = states[0]?.from ?? 0;
+    const end = states.at(-1)?.until ?? Infinity;
     const current = this.#voters.filter(({ from, until }) => from < end && until > begin);
     if (current.length === 0) return isMinority(this.topology, side, quorum);
     const names = side.map((server) => this.topology.servers[server]?.name);
@@ -78,7 +79,8 @@ export class Cluster {
   canReachAnyone(invocation: Invocation, needsDisk = false): boolean {
     const home = this.topology.homes[this.clientOf(invocation)];
     if (home === undefined) return false;
-    const [begin, end] = [invocation.invoke.time, invocation.completion?.time ?? Infinity];
+    const begin = invocation.invoke.time;
+    const end = invocation.completion?.time ?? Infinity;
     let delayedNanos = 0;
     for (const state of this.statesDuring(invocation)) {
       const servers = usableServers(this.topology, state, home);

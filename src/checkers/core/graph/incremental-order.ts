@@ -72,7 +72,8 @@ export class IncrementalOrder {
    * which are as few as possible
    */
   add(from: number, to: number, tag: number): number[] | undefined {
-    const [low, high] = [this.rank[to]!, this.rank[from]!];
+    const low = this.rank[to]!;
+    const high = this.rank[from]!;
     if (low < high) {
       const ancestors = this.#reach(this.#backward, from, to, Infinity);
       if (this.#seen[to] === this.#round) return this.#tagsBetween(to, from);
@@ -98,7 +99,8 @@ export class IncrementalOrder {
   #reach({ fixed, first, next, end }: Direction, start: number, goal: number, limit: number): number[] {
     const { rank } = this;
     const { offsets, targets } = fixed;
-    const [low, high] = [Math.min(rank[start]!, rank[goal]!), Math.max(rank[start]!, rank[goal]!)];
+    const low = Math.min(rank[start]!, rank[goal]!);
+    const high = Math.max(rank[start]!, rank[goal]!);
     const seen = this.#seen;
     const round = ++this.#round;
     const reached = [start];

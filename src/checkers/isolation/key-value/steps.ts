@@ -98,7 +98,8 @@ const KINDS: Readonly<Record<string, StepKind>> = {
     form: RANGE_FORM,
     requestLength: 3,
     fits(step) {
-      const [range, rows] = [parseRange(step), step[3]];
+      const range = parseRange(step);
+      const rows = step[3];
       return range !== undefined && areRows(rows) && (rows ?? []).every(([key]) => fitsBounds(key, range));
     },
     perKey: (step, _isWritten, { keys, includesEnd }) => {

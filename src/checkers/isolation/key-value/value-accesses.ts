@@ -34,7 +34,8 @@ export function valueAccesses(transactions: Transactions, isIgnored: (read: numb
   const { outcome, opStart, opKind, opKey, opValue, keys } = transactions;
   const hasWrites = (t: number): boolean => opKind.subarray(opStart[t], opStart[t + 1]).some((kind) => kind !== READ);
   const members = membersOf(transactions, (t) => outcome[t] === 'ok' || (outcome[t] === 'info' && hasWrites(t)));
-  const [readStart, writeStart] = [new Int32Array(members.length + 1), new Int32Array(members.length + 1)];
+  const readStart = new Int32Array(members.length + 1);
+  const writeStart = new Int32Array(members.length + 1);
   const [readOp, reader, writeKey, writer]: [number[], number[], number[], number[]] = [[], [], [], []];
   const values = { results: [] as unknown[], written: [] as unknown[], isCounter: new Uint8Array(keys.length) };
   members.forEach((t, member) => {

@@ -44,7 +44,9 @@ export function accessesOf(dependencies: Dependencies): Accesses {
   const members = membersOf(transactions, (t) => present[t] === 1);
   const { writeOf, ...writes } = collectWrites(transactions, members);
   const capacity = opKind.length - writes.writer.length;
-  const [readKey, reader, source] = [new Int32Array(capacity), new Int32Array(capacity), new Int32Array(capacity)];
+  const readKey = new Int32Array(capacity);
+  const reader = new Int32Array(capacity);
+  const source = new Int32Array(capacity);
   const readStart = new Int32Array(members.length + 1);
   let size = 0;
   for (let member = 0; member < members.length; member++) {
@@ -84,7 +86,8 @@ function collectWrites(
 ): Pick<Accesses, 'writeStart' | 'writeKey' | 'writer'> & { readonly writeOf: Int32Array } {
   const writeOf = new Int32Array(opKind.length).fill(-1);
   const latest = new Int32Array(keys.length).fill(-1);
-  const [writeKey, writer] = [new Int32Array(opKind.length), new Int32Array(opKind.length)];
+  const writeKey = new Int32Array(opKind.length);
+  const writer = new Int32Array(opKind.length);
   const writeStart = new Int32Array(members.length + 1);
   let size = 0;
   for (let member = 0; member < members.length; member++) {

@@ -32,7 +32,8 @@ export function changeCounter(
       if (store.incrementOf(seen) === undefined) break;
     }
   else {
-    const [expected, actual] = [values!.results[read], value ?? store.valueOf(version, key)];
+    const expected = values!.results[read];
+    const actual = value ?? store.valueOf(version, key);
     const direction = isInteger(expected) && isInteger(actual) ? compareIntegers(expected, actual) : 0;
     addChanges(candidate, { key, event, origin: store.originOf(version), direction }, found);
   }
@@ -97,7 +98,8 @@ function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum
 function isInterchangeable({ accesses, base, order }: EventGraph, member: number): boolean {
   const { isOptional, readStart, writeStart, values } = accesses;
   if (isOptional[member] === 0 || order === 'session' || base === 'prefix') return false;
-  const [read, write] = [readStart[member]!, writeStart[member]!];
+  const read = readStart[member]!;
+  const write = writeStart[member]!;
   return (
     writeStart[member + 1] === write + 1 && readStart[member + 1] === read + 1 && values!.results[read] === ANY_INTEGER
   );

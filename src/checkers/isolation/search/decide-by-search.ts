@@ -120,7 +120,8 @@ function linkOfProof(transactions: Transactions, edge: ProofEdge, explain: Expla
   if (edge.isAssumed === true)
     return { from, to, label: 0, first: -1, second: -1, because: sentence`by that assumption` };
   if (label !== WW || key === -1) return linkOf(transactions, edge, explain, key);
-  const [first, second] = [lastWriteOf(transactions, from, key), lastWriteOf(transactions, to, key)];
+  const first = lastWriteOf(transactions, from, key);
+  const second = lastWriteOf(transactions, to, key);
   const because = sentence`${describeWrite(transactions, first)} precedes ${describeWrite(transactions, second)} (the opposite order would close a cycle)`;
   return { from, to, label, first, second, because, isForced: true };
 }

@@ -40,7 +40,8 @@ function setRecordedTimes(graph: EventGraph, times: Float64Array): void {
   const { members, dependencies } = graph.accesses;
   const { invokedAt, completedAt } = dependencies.transactions;
   members.forEach((transaction, t) => {
-    const [invoked, completed] = [invokedAt[transaction]!, completedAt[transaction]!];
+    const invoked = invokedAt[transaction]!;
+    const completed = completedAt[transaction]!;
     times[graph.begin(t)] = invoked;
     times[graph.commit(t)] = graph.begin(t) === graph.commit(t) ? (invoked + completed) / 2 : completed;
   });

@@ -84,8 +84,10 @@ export class KeyWriters {
     const graph = this.#graph;
     const { readKey, reader, writer, values, dependencies } = graph.accesses;
     const { results, written } = values!;
-    const [key, begin] = [readKey[read]!, graph.begin(reader[read]!)];
-    const [firstRun, endRun] = [this.firstRun[key]!, this.firstRun[key + 1]!];
+    const key = readKey[read]!;
+    const begin = graph.begin(reader[read]!);
+    const firstRun = this.firstRun[key]!;
+    const endRun = this.firstRun[key + 1]!;
     const latest: number[] = [];
     for (let run = firstRun; run < endRun; run++) {
       const i = this.#firstNotBefore(run, begin);

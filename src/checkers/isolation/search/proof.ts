@@ -129,8 +129,11 @@ class ProofBuilder {
     const { members, reader, source, writer, writeKey } = graph.accesses;
     const i = edge - this.#paths.firstDerived;
     if (i < 0) return undefined;
-    const [rule, cause, write] = [reasons.label[i]!, reasons.from[i]!, reasons.to[i]!];
-    const [key, other] = [writeKey[write]!, writer[write]!];
+    const rule = reasons.label[i]!;
+    const cause = reasons.from[i]!;
+    const write = reasons.to[i]!;
+    const key = writeKey[write]!;
+    const other = writer[write]!;
     if (rule === SEEN_BY_READER)
       return {
         rule,

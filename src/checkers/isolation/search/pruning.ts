@@ -85,7 +85,8 @@ export class Pruning {
     const mayContinue = (): boolean =>
       steps.stepsLeft > reserve && this.reasons.size < this.#maxEdges && this.impossibleRead === undefined;
     for (let isLast = false; ;) {
-      const [stepsBefore, edgesBefore] = [steps.stepsLeft, this.reasons.size];
+      const stepsBefore = steps.stepsLeft;
+      const edgesBefore = this.reasons.size;
       const order = sortTopologically(buildGraph(this.graph.nodeCount, this.reduced));
       if (order === undefined) return false;
       if (isLast) return true;

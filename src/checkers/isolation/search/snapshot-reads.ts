@@ -29,7 +29,8 @@ export function checkSnapshotReads(candidate: Candidate, member: number): Clause
 export function checkOverlap(candidate: Candidate, member: number): Clause | undefined {
   const { graph, store, rank, literals } = candidate;
   const { writeStart, writeKey, writer } = graph.accesses;
-  const [begin, commit] = [graph.begin(member), graph.commit(member)];
+  const begin = graph.begin(member);
+  const commit = graph.commit(member);
   for (let write = writeStart[member]!; write < writeStart[member + 1]!; write++) {
     const version = store.current[writeKey[write]!]!;
     if (version === INITIAL || rank[graph.commit(writer[version]!)]! < rank[begin]!) continue;
@@ -45,7 +46,8 @@ function uncover(candidate: Candidate, read: number, source: number): number[] {
   const { graph, store, literals } = candidate;
   const { readKey, reader, writer } = graph.accesses;
   const other = writer[store.current[readKey[read]!]!]!;
-  const [begin, commit] = [graph.begin(reader[read]!), graph.commit(other)];
+  const begin = graph.begin(reader[read]!);
+  const commit = graph.commit(other);
   const orders =
     source === INITIAL
       ? [literals.precedes(begin, commit)]
@@ -57,7 +59,8 @@ type Edge = readonly [from: number, to: number];
 
 /** Two alternative edges. The one that was chosen before comes first, or else the one that is closer to the first order. */
 function either({ literals, solver, firstRank }: Candidate, [a, b]: Edge, [c, d]: Edge): number[] {
-  const [first, second] = [literals.precedes(a, b), literals.precedes(c, d)];
+  const first = literals.precedes(a, b);
+  const second = literals.precedes(c, d);
   const wasFirst = solver.wasTrue(first) || solver.wasTrue(second ^ 1);
   const wasSecond = solver.wasTrue(second) || solver.wasTrue(first ^ 1);
   const isCloser = firstRank[a]! - firstRank[b]! <= firstRank[c]! - firstRank[d]!;
@@ -98,11 +101,9 @@ function costOf(
   const rankOf = (version: number): number => (version === INITIAL ? -1 : rank[graph.commit(writer[version]!)]!);
   if (solver.wasTrue(literal)) return -1;
   if (write !== INITIAL && isActive[writer[write]!] === 0) return 2 * graph.nodeCount - writer[write]!;
-  const [source, current, begin] = [
-    rankOf(write),
-    rankOf(store.current[readKey[read]!]!),
-    rank[graph.begin(reader[read]!)]!,
-  ];
+  const source = rankOf(write);
+  const current = rankOf(store.current[readKey[read]!]!);
+  const begin = rank[graph.begin(reader[read]!)]!;
   if (source > begin) return source - begin;
   return Math.min(current - source, 2 * (begin - current) + (current - source) / graph.nodeCount);
 }

@@ -173,7 +173,8 @@ function explainWeak(
     const { seen, before, reader, key } = step.forced;
     const sight = step.sight!.map((one) => link(one));
     const read = readOf(dependencies, step.forced);
-    const [first, second] = [lastWriteOf(transactions, seen, key), lastWriteOf(transactions, before, key)];
+    const first = lastWriteOf(transactions, seen, key);
+    const second = lastWriteOf(transactions, before, key);
     const saw = sentence`${nameOf(transactions, reader)} saw ${nameOf(transactions, seen)} (${cite.join(
       sight.map(({ because }) => because),
       ', and ',

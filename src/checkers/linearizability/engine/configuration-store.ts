@@ -219,7 +219,8 @@ export class ConfigurationStore {
     }
     const rival = this.#limit === undefined ? NOTHING : this.#rivalOf(head, cursor, this.#limit);
     if (rival !== NOTHING) {
-      const [sets, other] = [this.#crashed!, this.crashedOf(rival)];
+      const sets = this.#crashed!;
+      const other = this.crashedOf(rival);
       if (this.#limit!.kind === 'relaxed') cursor.crashed = sets.common(cursor.crashed, other);
       else if (sets.weightOf(cursor.crashed) >= sets.weightOf(other)) return false;
     }
@@ -248,7 +249,9 @@ export class ConfigurationStore {
    * or the one that has spent the most to drop.
    */
   #rivalOf(head: number, cursor: Cursor, { width, kind }: Limit): number {
-    let [rival, best, count] = [NOTHING, -Infinity, 0];
+    let rival = NOTHING;
+    let best = -Infinity;
+    let count = 0;
     for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!) {
       if (!this.#comparesOverwritten(entry, cursor, 1) || !this.#comparesOverwritten(entry, cursor, -1)) continue;
       const spent = this.crashedOf(entry);

@@ -56,13 +56,20 @@ export function proveViolation(
   const { failing, refutedBy } = explanation;
   const { kind, outside } = nameViolation(columns, partition, model, core, failing, fast?.anomaly);
   const alike = fast?.alike;
-  const [row, missed] = [core.calls[failing]!.row, refutedBy?.row];
+  const row = core.calls[failing]!.row;
+  const missed = refutedBy?.row;
   const isCas = operations[failing]!.f === 'cas';
   const isMiss = missed !== undefined && (kind === 'stale-read' || (isCas && kind === 'non-linearizable'));
   const loss = isMiss ? findLoss(model, calls, row, missed) : undefined;
   const lost = loss && describeLoss(loss, rowCiter(columns, calls, model), row, missed!);
   const plain = describePlainly({
-    ...{ kind, core, failing, refutedBy, columns, table: calls, outside },
+    kind,
+    core,
+    failing,
+    refutedBy,
+    columns,
+    table: calls,
+    outside,
     values: alike?.values ?? [],
     mayBeLost: loss !== undefined,
   });

@@ -34,9 +34,11 @@ export function findLoss(model: MemoizedModel, table: CallTable, read: number, u
     if (Array.isArray(state)) return state.some((item) => sameValue(item, value));
     return typeof state === 'string' && typeof value === 'string' ? state.includes(value) : sameValue(state, value);
   };
-  const [missed, old] = [callAt(update), observed(callAt(read))];
+  const missed = callAt(update);
+  const old = observed(callAt(read));
   let superseding: number | undefined;
-  let [reads, isLast] = [0, true];
+  let reads = 0;
+  let isLast = true;
   for (let row = 0; row < table.length; row++) {
     if (table.ret[row] === NEVER || row === update) continue;
     const call = callAt(row);

@@ -160,7 +160,8 @@ function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly F
 
   /** Two reads, each of which lacks an item that the other contains. */
   function incomparable(one: FullRead, other: FullRead): FastOutcome {
-    const [here, there] = [new Set(one.items), new Set(other.items)];
+    const here = new Set(one.items);
+    const there = new Set(other.items);
     const wrong = [one.items.find((item) => !there.has(item))!, other.items.find((item) => !here.has(item))!];
     return violation(
       'incompatible-order',

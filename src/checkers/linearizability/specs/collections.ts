@@ -152,7 +152,8 @@ function insertSorted(state: Items, item: unknown): Items {
 }
 
 function precedes(other: unknown, item: unknown, text: string): boolean {
-  const [a, b] = [priorityOf(other), priorityOf(item)];
+  const a = priorityOf(other);
+  const b = priorityOf(item);
   return a < b || (!(a > b) && canonicalText(other) < text);
 }
 

@@ -60,7 +60,8 @@ export const multiRegister: Spec<Registers> = {
 /** Whether a result has the accesses that were requested, apart from the values of reads. An empty request allows any. */
 function hasSameAccesses(argument: unknown, result: unknown): boolean {
   const requestOf = (access: Access): unknown => (isRead(access[0]) ? nameOf(access) : valueOf(access));
-  const [requested, done] = [argument as readonly Access[], result as readonly Access[]];
+  const requested = argument as readonly Access[];
+  const done = result as readonly Access[];
   return requested.length === 0 || sameValue(requested.map(requestOf), done.map(requestOf));
 }
 

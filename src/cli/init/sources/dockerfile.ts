@@ -68,7 +68,8 @@ export function readDockerfile(root: Folder, { file, context, target, args: give
       stages.set(instruction.getBuildStage(), image);
     } else if (instruction instanceof PropertyInstruction) {
       for (const property of instruction.getProperties()) {
-        const [name, value] = [property.getName(), expand(property.getValue() ?? '')];
+        const name = property.getName();
+        const value = expand(property.getValue() ?? '');
         if (instruction.getKeyword() === 'ARG') args[name] ??= value;
         if (instruction.getKeyword() === 'ENV') image.env = { ...image.env, [name]: value };
       }

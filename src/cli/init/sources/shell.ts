@@ -129,7 +129,8 @@ class Shell {
 
   /** The function is hidden meanwhile, so that a recursion ends. */
   #call(name: string, args: Words, isCertain: boolean): void {
-    const [body, outer] = [this.#functions.get(name)!, this.#args];
+    const body = this.#functions.get(name)!;
+    const outer = this.#args;
     this.#functions.delete(name);
     this.#args = args;
     this.visit(body, isCertain);

@@ -21,7 +21,16 @@ type Callback = (...args: unknown[]) => void;
 /** Shared objects that programs and polyfills often change. Restoring them keeps a run from affecting the next. */
 const OFTEN_CHANGED: readonly object[] = [
   globalThis,
-  ...[Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set],
+  Object,
+  Array,
+  String,
+  Number,
+  BigInt,
+  Function,
+  Error,
+  Promise,
+  Map,
+  Set,
   ...WATCHED,
 ];
 

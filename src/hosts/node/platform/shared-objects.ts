@@ -10,9 +10,27 @@ import util from 'node:util';
 import zlib from 'node:zlib';
 
 const CLASSES = [
-  ...[Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set, Date],
-  ...[Buffer, EventEmitter, Readable, Writable, Server, Socket],
-  ...[http.ClientRequest, http.IncomingMessage, http.ServerResponse, http.Server],
+  Object,
+  Array,
+  String,
+  Number,
+  BigInt,
+  Function,
+  Error,
+  Promise,
+  Map,
+  Set,
+  Date,
+  Buffer,
+  EventEmitter,
+  Readable,
+  Writable,
+  Server,
+  Socket,
+  http.ClientRequest,
+  http.IncomingMessage,
+  http.ServerResponse,
+  http.Server,
 ];
 
 /** Common modules of which a process has no copy of its own. */

@@ -21,7 +21,8 @@ export function readUptime(process: ProcessContext): number {
 function timeOf(args: readonly unknown[]): number {
   if (args.length === 0) return RealDate.now();
   if (args.length === 1) return typeof args[0] === 'string' ? RealDate.parse(args[0]) : (args[0] as number);
-  const [process, fields] = [currentProcess(), args as [number, number]];
+  const process = currentProcess();
+  const fields = args as [number, number];
   return process === undefined ? new RealDate(...fields).getTime() : fromLocal(process, RealDate.UTC(...fields));
 }
 

@@ -52,7 +52,8 @@ export function checkDeterministicReplay(history: History): Verdict {
       const differing = commands.findIndex((command, i) => !sameValue(command, recorded[i]));
       const i = differing < 0 ? commands.length : differing;
       findings.add('non-deterministic-code', () => {
-        const [now, before] = [nameOf(commands[i]), nameOf(recorded[i])];
+        const now = nameOf(commands[i]);
+        const before = nameOf(recorded[i]);
         const contents = sameValue(now.parts, before.parts) ? sentence` with different arguments` : sentence``;
         return sentence`On replay, the code of ${workflow} issued ${now}${cite.entries(report)}, but ${found.read} shows ${before}${contents} in event ${position}.`;
       });

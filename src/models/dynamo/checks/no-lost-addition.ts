@@ -60,7 +60,8 @@ interface Search {
  */
 export function checkNoLostAddition(history: History): Verdict {
   const isPromised = isDueAtEnd(history);
-  const [items, puts] = [findLostItems(history, isPromised), findLostPuts(history, isPromised)];
+  const items = findLostItems(history, isPromised);
+  const puts = findLostPuts(history, isPromised);
   const exercised = {
     additions: items.additions,
     puts: puts.additions,
@@ -98,7 +99,8 @@ function findLostItems(history: History, isPromised: IsPromised): Search {
     ({ key }) => key,
   );
   const anomalies: Loss[] = [];
-  const [readsUsed, replicasUsed] = [new Set<CartView>(), new Set<ReplicaState>()];
+  const readsUsed = new Set<CartView>();
+  const replicasUsed = new Set<ReplicaState>();
   let additions = 0;
   for (const added of readCartItems(history).values()) {
     if (added.add.outcome !== 'ok' || added.removes.length > 0 || !isPromised(added.add)) continue;

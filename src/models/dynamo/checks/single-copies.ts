@@ -34,7 +34,8 @@ export function restedOnLostDisk(history: History): (update: Invocation) => bool
  * the final phase has had no time to reach them.
  */
 export function isDueAtEnd(history: History): (update: Invocation) => boolean {
-  const [isInCore, isOnLostDisk] = [reachesCore(history), restedOnLostDisk(history)];
+  const isInCore = reachesCore(history);
+  const isOnLostDisk = restedOnLostDisk(history);
   const until = (readCore(history) === undefined ? undefined : finalPhaseStart(history)) ?? Infinity;
   return (update) => update.invoke.index < until && isInCore(update) && !isOnLostDisk(update);
 }

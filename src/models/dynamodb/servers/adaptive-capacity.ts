@@ -61,7 +61,8 @@ export class AdaptiveCapacity {
 
   #refill(): void {
     const now = this.#host.now();
-    const [income, max] = [Math.max(0, now - this.#filledAt) * this.#perSecond, WRITE * this.#perSecond];
+    const income = Math.max(0, now - this.#filledAt) * this.#perSecond;
+    const max = WRITE * this.#perSecond;
     const share = (amount: number): number => Math.floor(amount / this.#balances.size);
     for (const [partition, balance] of this.#balances)
       this.#balances.set(partition, Math.min(share(max), balance + share(income)));

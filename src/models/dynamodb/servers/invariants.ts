@@ -28,7 +28,9 @@ export function applyChecked(host: Host, table: Table, command: Command): readon
 function applyWrite(host: Host, table: Table, command: Extract<Command, { type: 'write' }>): readonly string[] {
   const { id, write, sent } = command;
   const { key } = write;
-  const [item, before, streamed] = [table.get(key), table.stateOf(key), table.stream.length];
+  const item = table.get(key);
+  const before = table.stateOf(key);
+  const streamed = table.stream.length;
   const isRepeated = table.isDecided(id);
   const details = (): object => ({ write, before, after: table.stateOf(key) });
   host.always(

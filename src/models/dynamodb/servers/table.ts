@@ -108,7 +108,9 @@ export class Table {
 
   get snapshot(): TableSnapshot {
     const { sent, range, leaving, outcomes } = this;
-    const [items, prepared, stream] = [[...this.#items], [...this.#prepared], [...this.stream]];
+    const items = [...this.#items];
+    const prepared = [...this.#prepared];
+    const stream = [...this.stream];
     return { sent, range, leaving, outcomes, items, prepared, stream };
   }
 

@@ -34,7 +34,8 @@ export function entryLimits(parameters: { readonly marginMicros: number }): Guar
 
 /** The limits are the plan's `lifeMicros` and `capacity`. O(operations + entries). */
 function check(history: History, marginMicros: number): Verdict {
-  const [lifeMicros, capacity] = [plannedSetting(history, 'lifeMicros'), plannedSetting(history, 'capacity')];
+  const lifeMicros = plannedSetting(history, 'lifeMicros');
+  const capacity = plannedSetting(history, 'capacity');
   const findings = new Findings();
   for (const { read, put } of history.view(readHits)) {
     const ageMicros = (read.invoke.time - put.invoke.time) / 1000;

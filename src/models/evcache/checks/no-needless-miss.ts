@@ -65,7 +65,8 @@ type CurrentPut = (key: string, nanos: number) => Invocation | undefined;
  */
 function check(history: History, { clockErrorMicros, aftermathMicros }: MissTolerances): Verdict {
   const cluster = Cluster.of(history);
-  const [micros, capacity] = [plannedSetting(history, 'lifeMicros'), plannedSetting(history, 'capacity')];
+  const micros = plannedSetting(history, 'lifeMicros');
+  const capacity = plannedSetting(history, 'capacity');
   const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
   if (cluster === undefined || updates.size > capacity)
     return { verdict: 'vacuous', exercised: {}, reason: 'any entry may have been evicted' };

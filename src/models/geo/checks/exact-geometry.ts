@@ -54,7 +54,8 @@ function check(history: History, toleranceMeters: number): Verdict {
     .filter(({ invocation }) => invocation.outcome === 'ok' && resultOf(invocation).index < recovery);
   const exercised = { shown: 0, expected: 0 };
   for (const { invocation, drivers, isStale } of history.view(readLookups)) {
-    const [metersTo, radius] = [metersFrom(invocation), radiusOf(invocation)];
+    const metersTo = metersFrom(invocation);
+    const radius = radiusOf(invocation);
     const flag = (kind: string, verb: Sentence, report: Report): void =>
       findings.add(
         kind,

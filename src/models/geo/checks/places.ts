@@ -51,7 +51,9 @@ function placeOf([latitude, longitude]: Point): Place {
 
 /** The chord length, which is within a metre of the great-circle distance up to 90 km. */
 function metersBetween(a: Place, b: Place): number {
-  const [x, y, z] = [a[0] - b[0], a[1] - b[1], a[2] - b[2]];
+  const x = a[0] - b[0];
+  const y = a[1] - b[1];
+  const z = a[2] - b[2];
   return Math.sqrt(x * x + y * y + z * z);
 }
 

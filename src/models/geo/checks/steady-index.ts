@@ -64,7 +64,8 @@ function check(history: History, toleranceMeters: number): Verdict {
         return sentence`${invocation} returned driver ${driver} twice.`;
       });
     if (lookup.isStale || lookup.isPartial) continue;
-    const [metersTo, radius] = [metersFrom(invocation), radiusOf(invocation)];
+    const metersTo = metersFrom(invocation);
+    const radius = radiusOf(invocation);
     const due = [...shown.get(index)!.values()].filter(({ report }) => metersTo(report) < radius - toleranceMeters);
     for (const known of due) compare(lookup, known, findings);
     compared += due.length;

@@ -21,7 +21,8 @@ export class Sampler {
 
   /** A fix replaces an unsent one, and never postpones its report. */
   record(fix: Fix): void {
-    const [dueAt, planned] = [this.#sentAt + this.intervalFor(fix), this.#unsent?.dueAt];
+    const dueAt = this.#sentAt + this.intervalFor(fix);
+    const planned = this.#unsent?.dueAt;
     this.#host.sometimes('geo: an app skips a position', planned !== undefined);
     this.#host.sometimes('geo: a trip brings a report forward', planned !== undefined && dueAt < planned);
     this.#unsent = { fix, dueAt: Math.min(dueAt, planned ?? Infinity) };

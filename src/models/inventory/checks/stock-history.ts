@@ -39,7 +39,8 @@ export interface StockHistory {
 export function readStockHistory(history: History): StockHistory {
   const attempts = groupBy(history.of('reserve'), ({ invoke }) => readFields(invoke, RESERVE).request);
   const endsOf = (f: string) => groupBy(history.of(f), ({ invoke }) => readFields(invoke, END).reservation);
-  const [confirms, cancels] = [endsOf('confirm'), endsOf('cancel')];
+  const confirms = endsOf('confirm');
+  const cancels = endsOf('cancel');
   const expiries = groupBy(history.observations('expired'), (report) => readFields(report, END).reservation);
   const bookings = new Map<string, Booking>();
   for (const reservation of new Set([attempts, confirms, cancels, expiries].flatMap((all) => [...all.keys()]))) {

@@ -69,7 +69,8 @@ const IN_SYNC = {
  * not stay so: with a short lag limit, a follower in another region drops out now and then without any fault.
  */
 function checkLeaders(history: History, findings: Findings): number {
-  const [healed, final] = [history.nemesis().find(({ f }) => f === 'heal')?.index, finalPhaseStart(history)];
+  const healed = history.nemesis().find(({ f }) => f === 'heal')?.index;
+  const final = finalPhaseStart(history);
   if (healed === undefined || final === undefined) return 0;
   const reports = history
     .observations('in-sync-replicas')

@@ -43,7 +43,8 @@ function check(history: History, { retryPercent, retryReserve }: RetryBudget): V
     const maxAttempts = plannedSetting(history, 'maxAttempts');
     const attempts = new Map<number, number>();
     // Of all periods that end here, the one whose retries exceed their share by the most.
-    let [calls, retries] = [0, 0];
+    let calls = 0;
+    let retries = 0;
     for (const { call, what, line } of events) {
       if (what !== 'sent' && what !== 'retried') continue;
       const count = (attempts.get(call) ?? 0) + 1;

@@ -32,12 +32,16 @@ export class Player extends Component<{
   *play(lineKbps: number): Task<{ segments: readonly Segment[]; stallMicros: number } | undefined> {
     const host = this.host;
     const segments: Segment[] = [];
-    let [throughputKbps, stallMicros, bufferedUntil] = [0, 0, 0];
+    let throughputKbps = 0;
+    let stallMicros = 0;
+    let bufferedUntil = 0;
     while (segments.length < SEGMENTS) {
       // Fetch the next segment once the buffer has room.
       const idleMicros = bufferedUntil - BUFFER_MICROS - host.now();
       if (idleMicros > 0) yield* host.sleep(idleMicros);
-      const [requestedAt, sources, previous] = [host.now(), this.sources.length, segments.at(-1)];
+      const requestedAt = host.now();
+      const sources = this.sources.length;
+      const previous = segments.at(-1);
       const segment = yield* this.fetch(this.chooseBitrate(throughputKbps));
       if (segment === undefined) return undefined;
 

@@ -48,7 +48,9 @@ function kind(first: Copy, other: Copy): string {
 }
 
 function describe(first: Copy, other: Copy): Sentence {
-  const [key, a, b] = [cite.key(first.key), sourceOf(first), sourceOf(other)];
+  const key = cite.key(first.key);
+  const a = sourceOf(first);
+  const b = sourceOf(other);
   const ownersIn = (copy: Copy): Sentence => cite.list(placementOf(copy)[0].map(cite.node));
   if (other.value === undefined)
     return sentence`${a} assigns key ${key} to ${ownersIn(first)}, but ${b} does not have it.`;

@@ -41,8 +41,19 @@ const NANOS_PER_MICRO = 1000;
 
 /** Faults that neither lose nor delay messages between running nodes. */
 const SPARING_THE_NETWORK = [
-  ...['crash', 'power-loss', 'pause', 'restart-loop', 'rolling-upgrade', 'membership-change', 'hot-key'],
-  ...['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'slow-disk', 'stalled-disk'],
+  'crash',
+  'power-loss',
+  'pause',
+  'restart-loop',
+  'rolling-upgrade',
+  'membership-change',
+  'hot-key',
+  'clock-offset',
+  'clock-drift',
+  'clock-jump',
+  'clock-rates',
+  'slow-disk',
+  'stalled-disk',
 ];
 /** A node accuses a member only if a helper answers, or if it has fewer than three. Four nodes always have one. */
 const MIN_WITNESSES = 4;
@@ -70,7 +81,8 @@ class Completeness extends Component<{ history: History; deadlines: Deadlines }>
     const servers = this.#cluster?.topology.servers.map(({ name }) => name) ?? [];
     let due = 0;
     for (const event of this.history.nemesis().filter(({ f }) => /^(start|stop)-/.test(f))) {
-      const [from, until] = [event.time, event.time + noticeMicros * NANOS_PER_MICRO];
+      const from = event.time;
+      const until = event.time + noticeMicros * NANOS_PER_MICRO;
       if (disturbed.some((fault) => fault.from < until && fault.until > from)) continue;
       const running = servers.filter((name) => this.#isThroughout(name, 1, from, until));
       const hasLeft = (name: string): boolean => this.#keeps(name, name, 'leave', from, until);
@@ -111,7 +123,8 @@ class Completeness extends Component<{ history: History; deadlines: Deadlines }>
   #checkOrders(): number {
     let due = 0;
     for (const order of this.history.nemesis().filter(({ f }) => f === 'start-membership-change')) {
-      const [from, until] = [order.time, order.time + this.deadlines.marginMicros * NANOS_PER_MICRO];
+      const from = order.time;
+      const until = order.time + this.deadlines.marginMicros * NANOS_PER_MICRO;
       const { targets } = fieldsOf(order, '{ targets }');
       for (const node of [targets]
         .flat()

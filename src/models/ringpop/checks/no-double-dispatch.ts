@@ -63,7 +63,8 @@ function collectRides(history: History): ReadonlyMap<string, readonly Ride[]> {
   const rides = [...history.view(readTrips)].flatMap(([trip, reports]) => {
     const first = reports.find(({ driver, status }) => driver !== null && status === 'under-way');
     if (first === undefined || first.driver === null) return [];
-    const [from, until] = [answeredAt(first.invocation), ends.get(trip) ?? Infinity];
+    const from = answeredAt(first.invocation);
+    const until = ends.get(trip) ?? Infinity;
     return from < until ? { driver: first.driver, trip, from, until, assignment: first.invocation } : [];
   });
   return groupBy(rides, ({ driver }) => driver);

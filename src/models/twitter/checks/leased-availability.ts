@@ -21,7 +21,8 @@ export function leasedAvailability(parameters: { readonly renewalMicros: number 
   const guarantee = totalAvailabilityExcept(promise, (history) => {
     const outages: { readonly from: number; until: number }[] = [];
     for (const fault of readFaultIntervals(history, HARMLESS)) {
-      const [last, until] = [outages.at(-1), fault.until + parameters.renewalMicros * 1000];
+      const last = outages.at(-1);
+      const until = fault.until + parameters.renewalMicros * 1000;
       if (last !== undefined && fault.from < last.until) last.until = until;
       else outages.push({ from: fault.from, until });
     }

@@ -42,7 +42,8 @@ export function caseContent(
   const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
   const title = `${what} in ${who}, seed ${result.seed} · capcheck`;
   const analysis = analysisOf(system?.claim.guarantees ?? [], view.history);
-  if (analysis !== undefined) return { title, body: <ExperimentsPage {...{ view, failure, analysis, isAlone }} /> };
+  if (analysis !== undefined)
+    return { title, body: <ExperimentsPage view={view} failure={failure} analysis={analysis} isAlone={isAlone} /> };
   return pageOf(
     title,
     view,

@@ -131,10 +131,8 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
   const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const operations = view.citations.cited.flatMap(({ first, invocation }): readonly Row[] => {
     if (invocation === undefined) return [];
-    const [where, text] = [
-      view.wording.client(first.process),
-      clipped(view.wording.operation(invocation, true), MAX_OPERATION_LENGTH),
-    ];
+    const where = view.wording.client(first.process);
+    const text = clipped(view.wording.operation(invocation, true), MAX_OPERATION_LENGTH);
     return [{ nanos: first.time, where, kind: 'message', text, operation: first.index }];
   });
   const rows = [...eventsOf(view), ...output, ...operations].map(withVersions(view)).sort((a, b) => a.nanos - b.nanos);

@@ -118,8 +118,10 @@ export class ArrowPainter {
   }
 
   #lineOf({ fromColumn, toColumn, fromNanos, toNanos, message, delivery }: Arrow): Line {
-    const [x, y] = [this.#xOf(fromColumn), this.#scale.at(fromNanos)];
-    const [endX, endY] = [this.#xOf(toColumn), this.#scale.at(toNanos)];
+    const x = this.#xOf(fromColumn);
+    const y = this.#scale.at(fromNanos);
+    const endX = this.#xOf(toColumn);
+    const endY = this.#scale.at(toNanos);
     const line = { x, y, endX, endY, isLost: delivery === 'lost', isLoop: fromColumn === toColumn };
     if (message.copies > 0) return line;
     return { ...line, endX: x + LOST_SHARE * (endX - x), endY: y + LOST_SHARE * (endY - y) };

@@ -186,7 +186,8 @@ function drawDensity(
     // Merges neighbouring columns of equal height into one rectangle, since a dense lane has hundreds of columns.
     const tall = heightOf(columns[i] ?? NONE);
     for (end = i + 1; end < columns.length && heightOf(columns[end] ?? NONE) === tall;) end++;
-    const [x, endX] = [columns[i]?.x ?? 0, (columns[end - 1]?.x ?? 0) + COLUMN];
+    const x = columns[i]?.x ?? 0;
+    const endX = (columns[end - 1]?.x ?? 0) + COLUMN;
     context.fillRect(x, bottom - tall, endX - x, tall);
   }
   context.fillStyle = palette.info;

@@ -279,7 +279,9 @@ function leasesOf({ operations }: History): readonly Uncontested[] {
   const leases = new Map<string, Uncontested>();
   for (const { process, f, value } of operations) {
     if (f !== 'lease' || !isFields(value)) continue;
-    const [node, group, ballot] = [String(process), String(value['group']), String(value['ballot'])];
+    const node = String(process);
+    const group = String(value['group']);
+    const ballot = String(value['ballot']);
     leases.set(JSON.stringify([node, group, ballot, value['from']]), {
       node,
       group,

@@ -115,7 +115,8 @@ function drawBeliefs({ context, palette }: Surface, model: SpaceTimeModel, { sca
   context.lineWidth = 2;
   for (const { column, nanos, earliestNanos, latestNanos } of model.beliefs) {
     if (nanos < window.fromNanos || nanos > window.toNanos) continue;
-    const [from, to] = [scale.at(nanos + earliestNanos), scale.at(nanos + latestNanos)];
+    const from = scale.at(nanos + earliestNanos);
+    const to = scale.at(nanos + latestNanos);
     if (to - from < 3) continue;
     const x = xOf(column) - 8;
     context.strokeStyle = palette[earliestNanos > 0 || latestNanos < 0 ? 'bad' : 'clock'];
@@ -153,7 +154,8 @@ function drawDiamond(
   { scale, xOf }: Grid,
   isChosen: boolean,
 ): void {
-  const [x, y] = [xOf(column), scale.at(nanos)];
+  const x = xOf(column);
+  const y = scale.at(nanos);
   const half = isChosen ? HALF : HALF - 1.5;
   context.beginPath();
   context.moveTo(x - half, y);

@@ -45,7 +45,8 @@ export class Surface {
   resize(height: number): void {
     const scale = devicePixelRatio;
     this.height = height;
-    const [width, tall] = [Math.round(this.width * scale), Math.round(height * scale)];
+    const width = Math.round(this.width * scale);
+    const tall = Math.round(height * scale);
     if (this.canvas.width !== width || this.canvas.height !== tall) {
       this.canvas.width = width;
       this.canvas.height = tall;

@@ -40,13 +40,15 @@ export class TimelinePicture {
 
   /** The nearest scroll position at which a lane is visible in a viewport of `height` pixels. */
   scrollTo(lane: number, scrolled: number, height: number): number {
-    const [highest, lowest] = [(lane + 1) * LANE + this.#top + AXIS - height, lane * LANE];
+    const highest = (lane + 1) * LANE + this.#top + AXIS - height;
+    const lowest = lane * LANE;
     return Math.min(Math.max(scrolled, highest), lowest);
   }
 
   draw(surface: Surface, scrolled: number): void {
     const { context, palette, width, height } = surface;
-    const [top, bottom] = [this.#top, height - AXIS];
+    const top = this.#top;
+    const bottom = height - AXIS;
     const gutter = width < 640 ? NARROW_GUTTER : WIDE_GUTTER;
     this.scale = new Scale(this.#state.window, gutter, width - gutter);
     context.save();

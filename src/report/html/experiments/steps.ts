@@ -64,7 +64,8 @@ export function stepsOf(finding: Finding): readonly Step[] {
   const relevant = new Set(calls.length <= MAX_UNFOLDED_CALLS ? calls : relevantCalls(finding));
   const steps: (Step & { readonly calls: TrialCall[] })[] = [];
   for (const call of calls) {
-    const [last, isRelevant] = [steps.at(-1), relevant.has(call)];
+    const last = steps.at(-1);
+    const isRelevant = relevant.has(call);
     if (!isRelevant && last?.isRelevant === false && last.actor === call.actor) last.calls.push(call);
     else steps.push({ actor: call.actor, calls: [call], isRelevant });
   }

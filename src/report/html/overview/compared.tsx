@@ -115,7 +115,8 @@ interface Comparison {
  * violations, since the seeds may differ.
  */
 export function compareRuns(here: readonly RunResult[], there: readonly RunResult[]): Comparison {
-  const [own, other] = [groupBy(here, settingOf), groupBy(there, settingOf)];
+  const own = groupBy(here, settingOf);
+  const other = groupBy(there, settingOf);
   const common = [...own.keys()].filter((setting) => other.has(setting));
   return {
     common: common.length,
@@ -130,7 +131,8 @@ function differencesOf(
   here: readonly RunResult[],
   there: readonly RunResult[],
 ): readonly Difference[] {
-  const [own, other] = [verdictsOf(here), verdictsOf(there)];
+  const own = verdictsOf(here);
+  const other = verdictsOf(there);
   return [...new Set([...own.keys(), ...other.keys()])]
     .map((guarantee) => ({ setting, guarantee, here: own.get(guarantee), there: other.get(guarantee) }))
     .filter((one) => one.here?.verdict !== one.there?.verdict);

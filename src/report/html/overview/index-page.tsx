@@ -59,7 +59,8 @@ function sectionsOf(view: ReportView): readonly Section[] {
     measured: { other, recall, boundary },
   } = view;
   const costs = comparableCosts(view);
-  const [variants, steps] = [expectedVariants(view, true), expectedOutsideFault(view, true)];
+  const variants = expectedVariants(view, true);
+  const steps = expectedOutsideFault(view, true);
   return [
     names.length > 0 && { id: 'systems', title: 'Verdicts', content: <SystemsTable view={view} /> },
     other !== undefined && {

@@ -181,7 +181,10 @@ function diamond(x: number, y: number, half: number): string {
 }
 
 function cross(x: number, y: number, half: number): string {
-  const [left, right, top, bottom] = [round(x - half), round(x + half), round(y - half), round(y + half)];
+  const left = round(x - half);
+  const right = round(x + half);
+  const top = round(y - half);
+  const bottom = round(y + half);
   return `M${left} ${top}L${right} ${bottom}M${left} ${bottom}L${right} ${top}`;
 }
 

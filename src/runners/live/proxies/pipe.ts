@@ -136,7 +136,8 @@ export class Pipe {
     const isCut = ({ cuts = [] }: Disturbance): boolean =>
       cuts.some(([a, b]) => (isReply ? a === to && b === from() : b === to && a === from()));
     while (queue.length > 0 && !this.#isClosed) {
-      const [active, batch] = [disturbances(), [...queue]];
+      const active = disturbances();
+      const batch = [...queue];
       const hits = (field: 'lostRepliesPerMillion' | 'brokenRepliesPerMillion'): boolean =>
         isReply && Math.random() * 1e6 < amountFor(to, active, field);
       const ends = active.some(({ delayMicros }) => delayMicros !== undefined) ? [to, from()] : [];

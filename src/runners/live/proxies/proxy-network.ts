@@ -32,7 +32,8 @@ import { WriteSources } from './write-sources.ts';
 const WATCH_MILLIS = 200;
 /** Listing the machine's sockets takes at most one part in this many of the time, unless something waits for it. */
 const SCAN_SHARE = 50;
-const [HTTP, HTTPS] = [80, 443];
+const HTTP = 80;
+const HTTPS = 443;
 
 interface Options {
   readonly test: ServiceTest;
@@ -90,7 +91,8 @@ export class ProxyNetwork implements Network {
     this.#secureContext = secureContextFor(test);
     this.#members = hosts.map((host) => {
       const { name, role } = host;
-      const [node, { address, bind }] = [test.nodes[role]!, layout.get(name)!];
+      const node = test.nodes[role]!;
+      const { address, bind } = layout.get(name)!;
       const files = new HostFiles(join(disks.root, name));
       const ports = new HostPorts(host, bind, files, node.live?.fixedPorts ?? []);
       const front = node.live?.front?.open(disks.dataOf(name));
@@ -219,7 +221,8 @@ export class ProxyNetwork implements Network {
 
   #writeTable(member: Member): void {
     const { name, address, files, guards } = member;
-    const [routes, realPorts] = [this.#routes.get(name)!, this.#realPortsOf(member)];
+    const routes = this.#routes.get(name)!;
+    const realPorts = this.#realPortsOf(member);
     files.writeTable({
       ...this.#names,
       address,

@@ -61,7 +61,8 @@ export function redirectConnections(routing: Routing): void {
 
   function destinationOf({ host, port: given, path }: Options): object {
     if (path) return STORE_SOCKET.test(path) && !resolve(path).startsWith(routing.folder) ? foreign(path) : {};
-    const [name, port] = [host ? host.toLowerCase() : 'localhost', Number(given)];
+    const name = host ? host.toLowerCase() : 'localhost';
+    const port = Number(given);
     const address = addresses.get(name);
     if (address !== undefined) return via(routing.remotePort(address, port)) ?? refused(`${name}:${port}`);
     // A helper process may listen on any port that the kernel has chosen.

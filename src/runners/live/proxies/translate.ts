@@ -146,7 +146,8 @@ function translateCommand(text: string, book: AddressBook): string {
 function translateSettings(settings: readonly Setting[], book: AddressBook, hasStandardPort: RegExp): void {
   const prefixOf = ({ key }: Setting, suffix: RegExp): string | undefined =>
     suffix.test(key) ? key.replace(suffix, '').replaceAll(/[_.-]/g, '').toLowerCase() : undefined;
-  const [HOST, PORT] = [/(^-h|host|hostname|server|addr|address)$/i, /(^-p|port)$/i];
+  const HOST = /(^-h|host|hostname|server|addr|address)$/i;
+  const PORT = /(^-p|port)$/i;
   const hosts = new Set(settings.filter(({ key }) => HOST.test(key)));
   for (const port of settings.filter(({ key, value }) => PORT.test(key) && /^\d{2,5}$/.test(value))) {
     const prefix = prefixOf(port, PORT)!;

@@ -37,7 +37,8 @@ export function readChanges(root: string, isWanted: (file: string) => boolean = 
     const written = readdirSync(own)
       .sort()
       .flatMap((name): readonly Change[] => {
-        const [path, copy] = [join(folder, name), join(own, name)];
+        const path = join(folder, name);
+        const copy = join(own, name);
         const status = lstatSync(copy);
         if (mounts.has(path)) return [];
         if (status.isDirectory())

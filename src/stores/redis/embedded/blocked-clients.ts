@@ -71,7 +71,10 @@ export class BlockedClients<Client> {
     const waiters = command.byKey(texts, db).map(([text, args]): Waiter<Client> => {
       const key = bytesOf(text);
       return {
-        ...{ client, name, args: args.map(bytesOf), id: idOf(db, key) },
+        client,
+        name,
+        args: args.map(bytesOf),
+        id: idOf(db, key),
         hasValue: () => db.getType(key) === command.type,
         canExpire: () => db.getExpiration(key).kind !== 'persistent',
         unsubscribe: db.subscribeKey(key, () => this.onChange(db, key)),

@@ -46,7 +46,12 @@ export function correctedExecutor(
     const correct = CORRECTIONS[name];
     if (correct === undefined) return proceed();
     const result = correct({
-      ...{ library, context, name, proceed, refuse, nowMillis: now() },
+      library,
+      context,
+      name,
+      proceed,
+      refuse,
+      nowMillis: now(),
       args: args.map((bytes) => bytes.toString('latin1')),
       run(other, ...texts) {
         const reply = execute(context, other, texts.map(bytesOf));
@@ -66,7 +71,10 @@ export function correctedExecutor(
     if (!hasValidArity(name, rawArgs)) throw new library.WrongNumberOfArgumentsError(name);
     return {
       definition: { ...definition, execute: (_, context) => executeCorrected(context, name, rawArgs) },
-      ...{ args: undefined, flags: definition.flags, rawCommand: bytesOf(name), rawArgs },
+      args: undefined,
+      flags: definition.flags,
+      rawCommand: bytesOf(name),
+      rawArgs,
       get keys() {
         try {
           return parse(name, rawArgs).keys;

@@ -43,7 +43,8 @@ function increment(
   current: string | undefined,
   store: (sum: Buffer) => void,
 ): ReturnType<Corrections[string]> {
-  const [left, right] = [parse(current ?? '0'), parse(call.args.at(-1)!)];
+  const left = parse(current ?? '0');
+  const right = parse(call.args.at(-1)!);
   if (left === undefined || right === undefined) return call.proceed();
   const sum = format(toLongDouble(left + right));
   store(bytesOf(sum));

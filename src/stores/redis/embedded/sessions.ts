@@ -56,9 +56,23 @@ function unsupported({ name, refuse }: Call): never {
 }
 
 export const SESSION_CORRECTIONS: Corrections = {
-  ...{ watch: expireFirst, exec: expireFirst, flushdb: flush, flushall: flush },
-  ...{ eval: script, evalsha: script, eval_ro: script, evalsha_ro: script, fcall: script, fcall_ro: script },
-  ...{ subscribe: subscription, psubscribe: subscription, ssubscribe: subscription },
-  ...{ client: withSubcommands, acl: withSubcommands, config },
-  ...{ monitor: unsupported, shutdown: unsupported, xsetid: unsupported },
+  watch: expireFirst,
+  exec: expireFirst,
+  flushdb: flush,
+  flushall: flush,
+  eval: script,
+  evalsha: script,
+  eval_ro: script,
+  evalsha_ro: script,
+  fcall: script,
+  fcall_ro: script,
+  subscribe: subscription,
+  psubscribe: subscription,
+  ssubscribe: subscription,
+  client: withSubcommands,
+  acl: withSubcommands,
+  config,
+  monitor: unsupported,
+  shutdown: unsupported,
+  xsetid: unsupported,
 };

@@ -7,8 +7,14 @@ import { clusterOf } from '../../../helpers/cluster.ts';
 import { PROVIDER } from '../../../../src/models/cadence/servers/config.ts';
 
 const CHARGE: TaskOffer = {
-  ...{ kind: 'activity', workflow: 'trip', run: 1, number: 1, attempt: 1 },
-  ...{ activity: 'charge', input: null, details: null },
+  kind: 'activity',
+  workflow: 'trip',
+  run: 1,
+  number: 1,
+  attempt: 1,
+  activity: 'charge',
+  input: null,
+  details: null,
 };
 
 test.each([

@@ -8,7 +8,11 @@ test('a hint for an older entry does not keep the newer one out of the copy for 
   const crash = { kind: 'crash', durationMicros: 1 } as const;
   const { history } = simulate({
     format: 'capcheck-plan/1',
-    ...{ system: 'evcache', variant: null, seed: 1, preset: 'none', outsideFaultModel: null },
+    system: 'evcache',
+    variant: null,
+    seed: 1,
+    preset: 'none',
+    outsideFaultModel: null,
     settings: { lifeMicros: 600_000_000, capacity: 1_000, missingAnswers: 0, waitsForQuorum: true },
     topology: {
       servers: ['east-1', 'east-2', 'west-1', 'west-2'].map((name) => ({ name, votes: true, ...placeOf(name) })),

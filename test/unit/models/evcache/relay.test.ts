@@ -8,7 +8,11 @@ test('a zone that never answers does not delay the relay of each key by a timeou
     ({ id, client, phase: 'chaos', thinkMicros, f: 'put', value: [key, id] }) as const;
   const { history } = simulate({
     format: 'capcheck-plan/1',
-    ...{ system: 'evcache', variant: null, seed: 1, preset: 'core-heal', outsideFaultModel: null },
+    system: 'evcache',
+    variant: null,
+    seed: 1,
+    preset: 'core-heal',
+    outsideFaultModel: null,
     settings: { lifeMicros: 600_000_000, capacity: 1_000, missingAnswers: 0, waitsForQuorum: true },
     topology: {
       servers: ['east-1', 'east-2', 'west-1', 'west-2'].map((name) => ({ name, votes: true, ...placeOf(name) })),

@@ -9,7 +9,11 @@ test('a buffer keeps a cell until a leader without followers has it on disk', ()
   for (let seed = 1; seed <= 5; seed++) {
     const { history } = simulate({
       format: 'capcheck-plan/1',
-      ...{ system: 'schemaless', variant: null, seed, preset: 'none', outsideFaultModel: null },
+      system: 'schemaless',
+      variant: null,
+      seed,
+      preset: 'none',
+      outsideFaultModel: null,
       settings: { shards: 8 },
       topology: {
         servers: [...storage, { name: 'worker-1', votes: false, ...place }],

@@ -144,7 +144,11 @@ test('a shard is given away only once its freeze survives a power loss', () => {
   const targets = ['cells-3a'];
   const { history } = simulate({
     format: 'capcheck-plan/1',
-    ...{ system: 'schemaless', variant: null, seed: 1907, preset: 'everything', outsideFaultModel: null },
+    system: 'schemaless',
+    variant: null,
+    seed: 1907,
+    preset: 'everything',
+    outsideFaultModel: null,
     settings: { shards: 4 },
     topology: {
       servers: [...leaders, { name: 'worker-1', votes: false, ...placeOf(0) }],

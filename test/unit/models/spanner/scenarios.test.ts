@@ -8,12 +8,20 @@ test('a transaction that meets a split and a crash takes effect as a whole or no
   const clients = ['c1', 'admin'].map((name) => ({ name, home: 'n1', ...placeOf(0) }));
   const { history } = simulate({
     format: 'capcheck-plan/1',
-    ...{ system: 'spanner', variant: null, seed: 3186, preset: 'everything', outsideFaultModel: null },
+    system: 'spanner',
+    variant: null,
+    seed: 3186,
+    preset: 'everything',
+    outsideFaultModel: null,
     settings: { skewedKeys: false },
     topology: { servers: [...servers, { name: 'time-2', votes: false, ...placeOf(1) }], clients },
     operations: [
       {
-        ...{ id: 0, client: 'c1', phase: 'chaos', thinkMicros: 64_000, f: 'txn' },
+        id: 0,
+        client: 'c1',
+        phase: 'chaos',
+        thinkMicros: 64_000,
+        f: 'txn',
         value: [
           ['append', 'b-list', 1],
           ['r', 'v-list', null],
@@ -22,7 +30,11 @@ test('a transaction that meets a split and a crash takes effect as a whole or no
       },
       { id: 204, client: 'admin', phase: 'chaos', thinkMicros: 681_000, f: 'split', value: { at: 'y' } },
       {
-        ...{ id: 211, client: 'c1', phase: 'final', thinkMicros: 10_000, f: 'txn' },
+        id: 211,
+        client: 'c1',
+        phase: 'final',
+        thinkMicros: 10_000,
+        f: 'txn',
         value: [
           ['r', 'b-list', null],
           ['r', 'z-list', null],

@@ -10,7 +10,14 @@ import { clusterWithTask } from '../../../helpers/cluster.ts';
 
 const SECOND = 1_000_000;
 const MESSAGE: ChatMessage = {
-  ...{ type: 'message', id: 'm1', from: 'bob', to: 'ann', conversation: 'c', text: 'hi', tag: 'hi', sequence: 1 },
+  type: 'message',
+  id: 'm1',
+  from: 'bob',
+  to: 'ann',
+  conversation: 'c',
+  text: 'hi',
+  tag: 'hi',
+  sequence: 1,
 };
 const ATTACHMENT = { server: 'n2', session: 'first', connection: 1 };
 

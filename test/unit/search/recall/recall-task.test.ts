@@ -21,8 +21,16 @@ const THREE_ANSWERS: Guarantee = {
 function detect(system: System): Promise<RecallOutcome> {
   return performRecallTask([system], {
     detect: {
-      ...{ system: system.name, variant: 'bug', preset: 'none', guarantee: THREE_ANSWERS.name },
-      ...{ firstSeed: 1, seeds: 1, operations: 10, sample: 0, shrinkBudget: 200, blackBox: false },
+      system: system.name,
+      variant: 'bug',
+      preset: 'none',
+      guarantee: THREE_ANSWERS.name,
+      firstSeed: 1,
+      seeds: 1,
+      operations: 10,
+      sample: 0,
+      shrinkBudget: 200,
+      blackBox: false,
     },
   });
 }

@@ -10,7 +10,12 @@ import { threadCpuMicros } from '../../../../src/search/recall/recall-task.ts';
 import { inFullRun } from '../../../helpers/scale.ts';
 
 const EFFORT: RecallOptions = {
-  ...{ ranges: 2, seeds: 30, operations: 60, cleanSeeds: 2, shrinkBudget: 300, workers: 1 },
+  ranges: 2,
+  seeds: 30,
+  operations: 60,
+  cleanSeeds: 2,
+  shrinkBudget: 300,
+  workers: 1,
 };
 
 function dynamoWith(...variants: readonly string[]): System {

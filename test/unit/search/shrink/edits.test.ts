@@ -75,7 +75,11 @@ describe('faults', () => {
 
   test('a removed server is neither a target nor part of a partition', () => {
     const cut: Fault = {
-      ...{ kind: 'partition', id: 1, atMicros: 0, durationMicros: 1, shape: 'halves' },
+      kind: 'partition',
+      id: 1,
+      atMicros: 0,
+      durationMicros: 1,
+      shape: 'halves',
       grudge: { n1: ['n2'], n2: ['n1'], n3: ['n1', 'n2'] },
     };
     expect(withoutServer(cut, 'n2')).toEqual({ ...cut, grudge: { n3: ['n1'] } });
@@ -85,8 +89,12 @@ describe('faults', () => {
 
   test('a fault with dynamic targets is replaced by its resolved form', () => {
     const trap: Fault = {
-      ...{ kind: 'mid-write-power-loss', id: 7, atMicros: 0, durationMicros: 9_000_000 },
-      ...{ targets: ['n1', 'n2'], outageMicros: 500 },
+      kind: 'mid-write-power-loss',
+      id: 7,
+      atMicros: 0,
+      durationMicros: 9_000_000,
+      targets: ['n1', 'n2'],
+      outageMicros: 500,
     };
     const observedFaults = [
       { fault: 7, kind: 'power-loss', atMicros: 123, durationMicros: 500, resolved: { targets: ['n2'] } },

@@ -148,7 +148,8 @@ export function createFs(process: ProcessContext): object {
     lchmod: undefined,
     lchmodSync: undefined,
   });
-  const [ReadStream, WriteStream] = [streamClass(realFs.ReadStream, fs), streamClass(realFs.WriteStream, fs)];
+  const ReadStream = streamClass(realFs.ReadStream, fs);
+  const WriteStream = streamClass(realFs.WriteStream, fs);
   return Object.assign(fs, {
     Dir,
     ReadStream,

@@ -92,7 +92,8 @@ export class NameCalls {
   }
 
   link(existing: string, path: string): void {
-    const [inode, location] = [this.find(existing, false), this.locate(path)];
+    const inode = this.find(existing, false);
+    const location = this.locate(path);
     checkFree(location, false);
     if (inode instanceof Directory) throw new Errno('EPERM');
     this.#volume.link(location, inode);
@@ -115,7 +116,8 @@ export class NameCalls {
   }
 
   rename(oldPath: string, newPath: string): void {
-    const [from, to] = [this.locate(oldPath), this.locate(newPath)];
+    const from = this.locate(oldPath);
+    const to = this.locate(newPath);
     if (isDots(from) || isDots(to)) throw new Errno('EBUSY');
     const inode = inodeAt({ ...from, endsWithSlash: from.endsWithSlash || to.endsWithSlash });
     if (isBelow(to, inode)) throw new Errno('EINVAL');

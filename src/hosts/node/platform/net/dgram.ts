@@ -156,8 +156,14 @@ class DatagramHandle extends Handle {
 }
 
 const MULTICAST_METHODS = [
-  ...['setBroadcast', 'setMulticastTTL', 'setMulticastLoopback', 'setMulticastInterface'],
-  ...['addMembership', 'dropMembership', 'addSourceSpecificMembership', 'dropSourceSpecificMembership'],
+  'setBroadcast',
+  'setMulticastTTL',
+  'setMulticastLoopback',
+  'setMulticastInterface',
+  'addMembership',
+  'dropMembership',
+  'addSourceSpecificMembership',
+  'dropSourceSpecificMembership',
 ];
 
 /** The module `dgram` of a process. */

@@ -105,7 +105,8 @@ export function attributeOperations({ process, names, descriptors }: FileSystem,
     ...family('l'),
     ...family('f'),
     access(given, mode) {
-      const [path, wanted] = [pathOf(given), integerOf('mode', mode ?? 0, 0, 7)];
+      const path = pathOf(given);
+      const wanted = integerOf('mode', mode ?? 0, 0, 7);
       return systemCall('access', [path], () => names.access(path, wanted));
     },
     *statfs(given, options) {

@@ -124,7 +124,8 @@ export function contentOperations(system: FileSystem, form: Form): Operations {
       return yield* system.read(fd, target, positionOf(start));
     },
     readv(given, views, position) {
-      const [fd, buffers] = [descriptorOf(given), buffersOf(views)];
+      const fd = descriptorOf(given);
+      const buffers = buffersOf(views);
       return systemCall('read', [], () => {
         const all = Buffer.concat(buffers);
         const count = system.descriptors.read(fd, all, positionOf(position));
@@ -137,7 +138,8 @@ export function contentOperations(system: FileSystem, form: Form): Operations {
       return yield* system.write(descriptorOf(fd), [bytes], positionOf(position));
     },
     *writev(given, views, position) {
-      const [fd, buffers] = [descriptorOf(given), buffersOf(views)];
+      const fd = descriptorOf(given);
+      const buffers = buffersOf(views);
       return buffers.length === 0 ? 0 : yield* system.write(fd, buffers, positionOf(position));
     },
   };

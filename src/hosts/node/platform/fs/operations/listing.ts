@@ -104,14 +104,16 @@ export class Dir {
 export function listingOperations(system: FileSystem): Operations {
   return {
     *readdir(given, settings) {
-      const [path, options] = [pathOf(given), optionsOf(settings)];
+      const path = pathOf(given);
+      const options = optionsOf(settings);
       const hasTypes = Boolean(options['withFileTypes']);
       const entries = yield* entriesOf(system, path, booleanOf(options, 'recursive'), !hasTypes);
       if (hasTypes) return entries.map((entry) => direntOf(entry, options));
       return entries.map(([parent, name]) => encoded(join(relative(path, parent), name), options));
     },
     *opendir(given, settings) {
-      const [path, options] = [pathOf(given), optionsOf(settings)];
+      const path = pathOf(given);
+      const options = optionsOf(settings);
       yield* systemCall('opendir', [path], () => system.names.directory(path));
       const entries = yield* entriesOf(system, path, Boolean(options['recursive']), false);
       // Only `readdir` sorts. A program must not rely on the order here.

@@ -22,7 +22,8 @@ export function* makeDirectories(system: FileSystem, path: string, mode: number)
   } catch (error) {
     if (!hasCode(error, 'ENOENT') || dirname(path) === path) throw error;
   }
-  const [first, last] = [yield* makeDirectories(system, dirname(path), mode), yield* create()];
+  const first = yield* makeDirectories(system, dirname(path), mode);
+  const last = yield* create();
   return first ?? last;
 }
 
@@ -39,7 +40,8 @@ function* removeTree(system: FileSystem, path: string): Steps {
 }
 
 function* remove(system: FileSystem, path: string, options: Options): Steps {
-  const [force, recursive] = [booleanOf(options, 'force'), booleanOf(options, 'recursive')];
+  const force = booleanOf(options, 'force');
+  const recursive = booleanOf(options, 'recursive');
   const maxRetries = integerOf('options.maxRetries', options['maxRetries'] ?? 0, 0);
   const retryDelay = integerOf('options.retryDelay', options['retryDelay'] ?? 100, 0);
   if ((yield* ignoring(force ? ['ENOENT'] : [], system.find(path, false))) instanceof Directory && !recursive) {
@@ -64,7 +66,8 @@ export function nameOperations(system: FileSystem, form: Form): Operations {
   const resolving =
     (name: 'readlink' | 'realpath', syscall: string = name) =>
     (given: unknown, encoding: unknown) => {
-      const [path, options] = [pathOf(given), optionsOf(encoding)];
+      const path = pathOf(given);
+      const options = optionsOf(encoding);
       return systemCall(syscall, [path], () => encoded(names[name](path), options));
     };
   return {
@@ -83,13 +86,15 @@ export function nameOperations(system: FileSystem, form: Form): Operations {
       return remove(system, pathOf(path), options as Options);
     },
     *rmdir(given, settings) {
-      const [path, options] = [pathOf(given), optionsOf(settings)];
+      const path = pathOf(given);
+      const options = optionsOf(settings);
       const isTree = booleanOf(options, 'recursive') && (yield* system.find(path, false)) instanceof Directory;
       yield* isTree ? remove(system, path, options) : system.rmdir(path);
     },
     *mkdir(given, settings) {
       const options = typeof settings === 'object' ? optionsOf(settings) : { mode: settings };
-      const [path, mode] = [pathOf(given), modeOf(options['mode'] ?? 0o777)];
+      const path = pathOf(given);
+      const mode = modeOf(options['mode'] ?? 0o777);
       if (!booleanOf(options, 'recursive')) return yield* systemCall('mkdir', [path], () => names.mkdir(path, mode));
       try {
         return yield* makeDirectories(system, path, mode);
@@ -100,7 +105,8 @@ export function nameOperations(system: FileSystem, form: Form): Operations {
       }
     },
     mkdtemp(given, encoding) {
-      const [prefix, options] = [pathOf(given, 'prefix'), optionsOf(encoding)];
+      const prefix = pathOf(given, 'prefix');
+      const options = optionsOf(encoding);
       return systemCall('mkdtemp', [`${prefix}XXXXXX`], () => {
         const path = prefix + (process.machine.randomBits() >>> 0).toString(36).padStart(6, '0').slice(-6);
         names.mkdir(path, 0o700);
