@@ -1,4 +1,4 @@
-import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
+import type { ShrinkDocument } from '../../src/actions/cases/shrink.ts';
 import type { GroupEntry, RunDocument } from '../../src/report/reporters/json.ts';
 import { runCapcheck } from '../support/run-capcheck.ts';
 import type { Subject } from './entries.ts';

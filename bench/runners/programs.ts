@@ -18,7 +18,7 @@ try {
   for (const count of [1, seeds]) {
     const args = ['dist/cli/main.js', ...test.split(' '), '--bin', program, '--seeds', `1..${count}`, '--out', folder];
     const { used, output } = measureScript(args, MAX_CPU_SECONDS);
-    if (used === undefined || !new RegExp(`set-full +holds +${count} holds`).test(output))
+    if (used === undefined || !new RegExp(`set-full +holds${count > 1 ? ` in ${count} runs` : ''}`).test(output))
       throw new Error(`the runs did not pass:\n${output}`);
     const speed = (count * VIRTUAL_SECONDS) / used.seconds;
     console.log(

@@ -1,4 +1,4 @@
-import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
+import type { ShrinkDocument } from '../../src/actions/cases/shrink.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { idOf, type KnownBug, readEntries } from '../real-software/entries.ts';
 import { install } from '../real-software/install.ts';

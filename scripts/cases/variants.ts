@@ -49,11 +49,12 @@ export async function hasSpareParts({ run, result }: CheckedRun, signature: Sign
   const { plan } = run;
   const anomaly = findAnomaly(result.claimResult, signature);
   if (anomaly === undefined) return false;
-  const best = { plan, ...evidenceOf(run, anomaly) };
+  const system = systemNamed(plan.system);
+  const best = { plan, ...evidenceOf(system, run, anomaly) };
   for (const smaller of [
     ...plan.faults.map((fault) => withoutFault(plan, fault)),
     ...plan.operations.map(({ id }) => withoutOperation(best, id)),
   ])
-    if ((await probe(systemNamed(plan.system), { plan: smaller, signature, isControlled: true })).evidence) return true;
+    if ((await probe(system, { plan: smaller, signature, isControlled: true })).evidence) return true;
   return false;
 }

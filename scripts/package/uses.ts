@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
+import type { ShrinkDocument } from '../../src/actions/cases/shrink.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { packageFile, publicEntries } from '../../src/support/package-files.ts';
 import { startRedis } from '../../test/helpers/campaign/redis-server.ts';

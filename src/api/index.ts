@@ -1,4 +1,5 @@
-// The entry `capcheck`: the stable API. docs/reference/api.md lists it. It loads no runner, no search and no system.
+// The entry `capcheck`: stable, except where a docstring says `@experimental`. docs/reference/api.md lists it.
+// It loads no runner, no search and no system.
 
 // Tests and their nodes
 export { runTest, type TestOptions, type TestResult } from '../actions/run/run-test.ts';

@@ -6,11 +6,12 @@ import { savingLogs } from '../search/cases/logs.ts';
 import type { CommandDefinition } from './command.ts';
 import { createLoader, type NamedCode } from './options/load-systems.ts';
 import { optionNames, type Typed } from './options/option.ts';
-import { type OptionName, OPTIONS, parseFlags } from './options/table.ts';
+import { EXPERIMENTAL_NAMES, type OptionName, OPTIONS, parseFlags } from './options/table.ts';
 import { PROGRAM_OPTIONS } from './options/test-options.ts';
 
 const MAELSTROM_NAMES: readonly OptionName[] = ['bin', ...optionNames(PROGRAM_OPTIONS)];
-const MAELSTROM_NOTE = 'With --bin PATH, it also takes the options of a program; see `capcheck maelstrom --help`.';
+const MAELSTROM_NOTE =
+  'With --bin PATH, it also takes the experimental options of a program; see `capcheck maelstrom --help`.';
 
 /** Adds the argument, the options and the help of a definition to a command. */
 export function describeCommand(command: Command, definition: CommandDefinition): Command {
@@ -26,7 +27,8 @@ export function describeCommand(command: Command, definition: CommandDefinition)
     const exception = smaller === undefined ? '' : `; ${String(smaller)} for simulated commands`;
     const suffix =
       byDefault === undefined ? '' : ` (default: ${byDefault === true ? 'on' : String(byDefault)}${exception})`;
-    const option = command.createOption(flags, help + suffix);
+    const prefix = EXPERIMENTAL_NAMES.includes(name) ? 'experimental: ' : '';
+    const option = command.createOption(flags, prefix + help + suffix);
     // Only the commands that take all flags of a test have enough for headings.
     if (group !== undefined && options.includes('live')) option.helpGroup(group);
     if (isRepeated) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);

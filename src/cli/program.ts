@@ -71,7 +71,12 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> =
   },
 };
 
+/** All other commands are experimental, as docs/reference/stability.md says. */
+const STABLE: readonly string[] = ['run', 'live', 'check', 'replay', 'shrink', 'report', 'list'];
+
 const HELP = `
+Commands with * are experimental: they may change in a minor version.
+
 Exit codes: 0 holds, 1 violated, 2 unknown or vacuous, 130 interrupted,
             254 bad usage or input, 255 internal error (including a nondeterministic run)
 
@@ -115,10 +120,18 @@ export async function buildProgram(
   const requested = all.filter(({ name }) => name === first);
   const needsOnlySummaries = ['--version', '-V', '--help', '-h'].includes(first ?? '');
   for (const { name, group, summary, load } of requested.length > 0 ? requested : all) {
-    const command = program.command(name).helpGroup(group).summary(summary);
+    const isStable = STABLE.includes(name);
+    const command = program
+      .command(name)
+      .helpGroup(group)
+      .summary(isStable ? summary : `${summary} *`);
     if (needsOnlySummaries) continue;
     const [definition, { describeCommand, invoke }] = await Promise.all([load(), import('./bind-command.ts')]);
     describeCommand(command, definition);
+    if (!isStable)
+      command.description(
+        `${definition.description}\n\nThis command is experimental: it may change in a minor version.`,
+      );
     command.action(async () => exit(await invoke(command, definition, terminal, { bundled, programArgs })));
   }
   return program.commandsGroup('Help:').helpCommand(true);

@@ -10,7 +10,11 @@ import type { PlannedOperation } from '../workloads/planned-operation.ts';
 /** Parameters of a model by name, such as quorum sizes and timeouts. Plain data. */
 export type Settings = Readonly<Record<string, number | boolean>>;
 
-/** Flags as they were typed, by their names in camel case. Plain data. */
+/**
+ * Flags as they were typed, by their names in camel case. Plain data.
+ *
+ * @experimental
+ */
 export type RecordedOptions = Readonly<Record<string, string | true | readonly string[]>>;
 
 /** The input of a run. With an exact runner, the same plan and code always give the same run. Plain data (JSON). */

@@ -21,7 +21,11 @@ export type Ending =
   /** The test does not work: a host, a hook or a client function fails, or a file could not be written. */
   | { readonly type: 'failed'; readonly message: string };
 
-/** The record of a run. Nothing in it has been checked. */
+/**
+ * The record of a run. Nothing in it has been checked.
+ *
+ * @experimental
+ */
 export interface Run extends Pick<ClaimResult, 'faultEffects' | 'clientErrors' | 'uncalledOverrides'> {
   readonly plan: Plan;
   readonly history: History;
@@ -65,10 +69,18 @@ export interface Run extends Pick<ClaimResult, 'faultEffects' | 'clientErrors' |
   readonly choices: readonly Deviation[];
 }
 
-/** The result of `Runner.run`: a history, and whatever else the runner knows. */
+/**
+ * The result of `Runner.run`: a history, and whatever else the runner knows.
+ *
+ * @experimental
+ */
 export type RunOutput = Pick<Run, 'history'> & Partial<Omit<Run, 'plan'>>;
 
-/** Options that observe a simulated run without influencing it. Plain data, except for `log`. */
+/**
+ * Options that observe a simulated run without influencing it. Plain data, except for `log`.
+ *
+ * @experimental
+ */
 export interface SimulateOptions {
   /** Records all messages for a replay. */
   readonly trace?: boolean;
@@ -84,7 +96,11 @@ export interface SimulateOptions {
   readonly breakpoint?: Breakpoint;
 }
 
-/** Options of any run. Those that `SimulateOptions` lacks are given only to runs that are saved. */
+/**
+ * Options of any run. Those that `SimulateOptions` lacks are given only to runs that are saved.
+ *
+ * @experimental
+ */
 export interface RunOptions extends SimulateOptions {
   /** Stops the run at once, without final operations. */
   readonly signal?: AbortSignal;

@@ -8,7 +8,11 @@ export interface FaultModel extends FaultLimits {
   readonly hasPermanentFaults?: boolean;
 }
 
-/** A fault outside the fault model, and the guarantee that it breaks. */
+/**
+ * A fault outside the fault model, and the guarantee that it breaks.
+ *
+ * @experimental
+ */
 export interface OutsideFault {
   readonly name: string;
   readonly description: string;

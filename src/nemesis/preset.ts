@@ -68,7 +68,11 @@ export type PresetName =
   | 'everything'
   | 'startup';
 
-/** A preset with defaults: every kind occurs in each run, about every 1.5 seconds, and targets one server. */
+/**
+ * A preset with defaults: every kind occurs in each run, about every 1.5 seconds, and targets one server.
+ *
+ * @experimental
+ */
 export type PresetDefinition = Pick<Preset, 'name' | 'kinds'> & Partial<Preset>;
 
 export function definePreset(preset: PresetDefinition): Preset {

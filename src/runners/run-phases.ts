@@ -36,11 +36,18 @@ const REAL_SETTLE_MICROS = 250_000;
 /** Services have done their work when they have had no effect for this long. */
 const IDLE_MICROS = 5_000_000;
 
-/**
- * Simulates the quiet phase of servers whose recovery takes an unknown time, at least until the planned final phase.
- * Returns an ending if they do not recover.
- */
-type Recovery = () => Ending | undefined;
+/** How a runner's quiet and final phases end. By default, they end as planned, or after the final operations. */
+interface PhaseOptions {
+  /**
+   * Simulates the quiet phase of servers whose recovery takes an unknown time, at least until the planned final phase.
+   * Returns an ending if they do not recover.
+   */
+  readonly recover?: (() => Ending | undefined) | undefined;
+  /** Whether a run without final operations ends once the servers have no more effects. */
+  readonly endsWhenIdle?: boolean;
+  /** Whether each successful final operation restarts the time limit. */
+  readonly renewsTimeLimit?: boolean;
+}
 
 /**
  * Simulates a plan: faults, heal, quiet phase, reports of all servers, final operations.
@@ -51,7 +58,7 @@ type Recovery = () => Ending | undefined;
 export function runPhases(
   plan: Plan,
   { system, ...options }: RunContext,
-  enclose: (simulation: Simulation, phases: (recover?: Recovery) => void) => void,
+  enclose: (simulation: Simulation, phases: (options?: PhaseOptions) => void) => void,
 ): RunOutput {
   const phases = withHealAt(system.phases, plan.durationMicros);
   const simulation = new Simulation(plan.seed, { ...options, phases });
@@ -79,7 +86,7 @@ export function runPhases(
   let misses: readonly Miss[] = [];
   let ending: Ending | undefined;
   try {
-    enclose(simulation, (recover) => {
+    enclose(simulation, ({ recover, endsWhenIdle = false, renewsTimeLimit = false } = {}) => {
       const { topology, settings, priorities } = plan;
       kernel.network.isOrdered = plan.links === 'ordered';
       kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
@@ -103,10 +110,10 @@ export function runPhases(
       recorder.observe('nemesis', 'final', null);
       simulation.report(plan.core);
       const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
-      if (plan.runner === 'service' && !hasFinalOperations) runWhileEffectsOccur(simulation, endMicros);
+      if (endsWhenIdle && !hasFinalOperations) runWhileEffectsOccur(simulation, endMicros);
       if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
-      else if ((hasFinalOperations || plan.runner === 'service') && phases.isEndFixed !== true)
-        runUntilDone(simulation, endMicros, SETTLE_MICROS, plan.runner === undefined);
+      else if ((hasFinalOperations || endsWhenIdle) && phases.isEndFixed !== true)
+        runUntilDone(simulation, endMicros, SETTLE_MICROS, renewsTimeLimit);
       else runUntil(endMicros);
       recordWaits(simulation);
       misses = nemesis.misses();

@@ -15,7 +15,7 @@ export function compileSchema<T>(schema: string | object, ...referred: readonly 
   return ajv.addSchema(referred.map(readSchema)).compile<T>(typeof schema === 'string' ? readSchema(schema) : schema);
 }
 
-export function isJson(text: string): boolean {
+function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

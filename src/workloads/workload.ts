@@ -26,7 +26,11 @@ export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   readonly calls?: Calls;
 }
 
-/** The argument of an operation of `workloads.atomic`. */
+/**
+ * The argument of an operation of `workloads.atomic`.
+ *
+ * @experimental
+ */
 export interface AtomicContext<Setup = Untyped> {
   /** A copy of the result of the test's `setup`. */
   readonly setup: Setup;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
+import type { ShrinkDocument } from '../../src/actions/cases/shrink.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

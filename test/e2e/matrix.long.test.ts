@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
-import type { ShrinkDocument } from '../../src/cli/commands/shrink.ts';
+import type { ShrinkDocument } from '../../src/actions/cases/shrink.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { readCaseFile } from '../../src/search/cases/case-file.ts';
 import { parseXml, type XmlElement } from '../helpers/parse-xml.ts';

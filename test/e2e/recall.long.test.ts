@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { RecallDocument } from '../../src/cli/recall/recall-document.ts';
-import { reproducesInNewProcess } from '../../src/cli/recall/replay-in-new-process.ts';
+import type { RecallDocument } from '../../src/actions/recall/recall-document.ts';
+import { reproducesInNewProcess } from '../../src/actions/recall/replay-in-new-process.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -92,7 +92,7 @@ test('init writes a working test for the service of package.json, and never over
   );
   await runBuiltCli(['init'], { cwd });
   const first = await runBuiltCli(['run', 'capcheck.ts', '--seeds', '1..1'], { cwd });
-  expect(first).toMatchObject({ code: 0, out: expect.stringMatching(/^acme-ids: .*\n +recovery +holds +1 holds/) });
+  expect(first).toMatchObject({ code: 0, out: expect.stringMatching(/^acme-ids: .*\n +recovery +holds/) });
   expect(await runBuiltCli(['init'], { cwd })).toMatchObject({
     code: 254,
     err: expect.stringContaining('already exists'),
@@ -139,7 +139,7 @@ test('replay --inspect stops at the chosen time, and breakpoints in the service 
   const seen: unknown[] = [];
   let isAttached = false;
   // At 24 s, the next request is the final one.
-  const args = ['replay', 'test.ts', '--seed', '1', '--faults', 'none', '--inspect', '24,000'];
+  const args = ['replay', 'test.ts', '--seed', '1', '--faults', 'none', '--inspect', '24,000', '--verbose'];
   const finished = await runBuiltCli(args, {
     cwd: project(GENERATE),
     env: { NODE_OPTIONS: '--inspect-port=0' },

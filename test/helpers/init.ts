@@ -1,6 +1,6 @@
-import { valuesOf } from '../../src/cli/init/fact.ts';
-import { blanksOf, type Choices, type FirstTest, planFirstTest } from '../../src/cli/init/first-test.ts';
-import { formatTest } from '../../src/cli/init/format-test.ts';
+import { valuesOf } from '../../src/actions/init/fact.ts';
+import { blanksOf, type Choices, type FirstTest, planFirstTest } from '../../src/actions/init/first-test.ts';
+import { formatTest } from '../../src/actions/init/format-test.ts';
 import { writeProject } from './project.ts';
 
 type Texts = Readonly<Record<string, string>>;

@@ -26,90 +26,10 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 type Records = readonly OperationRecord[];
 type Outcome = VerdictKind | 'refused';
 
-const FINAL_PHASE: OperationRecord = { process: 'nemesis', type: 'info', f: 'final' };
-const TOO_HIGH = calls('add 2', 'read final → 3');
-const STALE = calls("write ['x',1]", "write ['x',2]", "read ['x',null] → ['x',1]");
-const LOST_WRITE = calls("txn [['w','x',1]]", "txn [['r','x',null]]");
-
-/** Each letter is a step of that holder, a second after the previous one. */
-const stepsOf = (holders: string): Records =>
-  holders.split('').map((value, i) => ({ process: 'lib', type: 'info', f: 'effect:held', value, time: i * 1e9 }));
-
-/** Histories that violate each workload. */
-const VIOLATED: Readonly<Record<string, readonly Records[]>> = {
-  register: [calls('write 1', 'read')],
-  'cas-register': [calls('write 1', 'cas [2,3]', 'read → 3')],
-  'lin-kv': [
-    STALE,
-    // The key has the expected value, so its precondition cannot fail.
-    calls('write [1,3]', "cas [1,[3,4]] fails 'precondition-failed'", 'cas [1,[3,5]]', 'read [1,null] → [1,5]'),
-    calls('write [1,3]', "cas [1,[3,4]] fails 'precondition-failed'"),
-    calls('write [1,3]', 'cas [1,[3,4]] fails 20'),
-  ],
-  lock: [calls("acquire 'a'", "1: acquire 'b'")],
-  set: [calls('add 1', 'add 2', 'read final → [1]'), calls('add @a 1', 'add @b 2', 'read final @a → [2]')],
-  broadcast: [calls('broadcast 1', 'broadcast 2', 'read final → [1]')],
-  counter: [TOO_HIGH, calls('add 2', 'read → 0', 'read final → 2')],
-  'g-counter': [TOO_HIGH],
-  'pn-counter': [calls('add 2', 'add -1', 'read final → 2')],
-  convergence: [calls('write 1', "read final → 'a'", "1: read final → 'b'")],
-  echo: [calls("echo 'a' → 'b'")],
-  'unique-ids': [calls('generate → 1', 'generate → 1')],
-  queue: [calls('enqueue 1', 'enqueue 2', 'drain final → [1]')],
-  stream: [calls('publish 1', 'publish 2', '1: fetch → [2,1]')],
-  kafka: [
-    calls("send [['send','p',1]] → [['send','p',[0,1]]]", "send [['send','p',2]] → [['send','p',[0,2]]]"),
-    // The server lists a committed offset although no consumer has polled.
-    calls(
-      "send [['send','p',1]] → [['send','p',[0,1]]]",
-      "send [['send','p',2]] → [['send','p',[1,2]]]",
-      "assign ['p']",
-    ).map((entry) => (entry.f === 'assign' && entry.type === 'ok' ? { ...entry, committed: { p: 1 } } : entry)),
-  ],
-  payments: [
-    calls(
-      "charge {'idempotencyKey':'k','account':'a','amount':5} → {'id':1}",
-      "list-charges final {'account':'a'} → []",
-    ),
-  ],
-  limit: [calls("take {'key':'k','id':1}", "take {'key':'k','id':2}")],
-  semaphore: [stepsOf('ababababab')],
-  'list-append': [calls("txn [['append','x',1]]", "txn [['r','x',null]] → [['r','x',[]]]")],
-  'rw-register': [LOST_WRITE],
-  'key-value': [calls("txn [['w','x',1]]", "txn [['delete','x']]", "txn [['r','x',null]] → [['r','x',1]]")],
-  bank: [calls("read → {'a':5,'b':5}", "transfer {'from':'a','to':'b','amount':2}", "read → {'a':5,'b':7}")],
-  'long-fork': [
-    calls(
-      "txn [['w',0,1]]",
-      "txn [['w',1,1]]",
-      "txn [['r',0,null],['r',1,null]] → [['r',0,1],['r',1,null]]",
-      "txn [['r',0,null],['r',1,null]] → [['r',0,null],['r',1,1]]",
-    ),
-  ],
-  'causal-reverse': [calls('write 1', 'write 2', 'read → [2]')],
-  g2: [calls('insert [0,[1,null]]', 'insert [0,[null,2]]')],
-  'bounded-staleness': [STALE],
-  'session-guarantees': [STALE],
-  'read-your-writes': [STALE],
-  'monotonic-reads': [
-    calls("write ['x',1]", "write ['x',2]", "1: read ['x',null] → ['x',2]", "1: read ['x',null] → ['x',1]"),
-  ],
-  'monotonic-writes': [calls("write ['x',1]", "write ['y',2]", "1: read ['y',null] → ['y',2]", "1: read ['x',null]")],
-  'writes-follow-reads': [
-    calls(
-      ...["write ['x',1]", "1: read ['x',null] → ['x',1]", "1: write ['y',2]"],
-      ...["2: read ['y',null] → ['y',2]", "2: read ['x',null]"],
-    ),
-  ],
-  'health-check': [[FINAL_PHASE, ...calls(...Array<string>(12).fill("check fails 'down'"))]],
-};
-
-/** Histories that hold, where the common sample is missing, needs options, or has operations that no run performs. */
+/** Histories that hold, where the common sample needs options, or has operations that no run performs. */
 const HOLDS: Readonly<Record<string, Records>> = {
   convergence: calls('write 1', 'read final → 1', '1: read final → 1'),
-  semaphore: stepsOf('aaaabbbb'),
   queue: calls('enqueue 1', 'enqueue 2', 'dequeue → 1', 'drain final → [2]'),
-  'health-check': [...calls("check fails 'down'"), FINAL_PHASE, ...calls('check')],
 };
 
 /** The options that a workload requires, and the same as flags. */
@@ -119,8 +39,18 @@ const REQUIRED: Readonly<Record<string, readonly [WorkloadOptions, readonly stri
 
 /** As in docs/how-to/online.md. */
 const ONLINE: readonly string[] = [
-  ...['register', 'cas-register', 'lin-kv', 'lock', 'set', 'broadcast', 'counter', 'g-counter', 'pn-counter'],
-  ...['unique-ids', 'queue', 'payments'],
+  'register',
+  'cas-register',
+  'lin-kv',
+  'lock',
+  'set',
+  'broadcast',
+  'counter',
+  'g-counter',
+  'pn-counter',
+  'unique-ids',
+  'queue',
+  'payments',
 ];
 
 const BY_EXIT_CODE: Readonly<Record<number, Outcome>> = { 0: 'holds', 1: 'violated', 254: 'refused' };
@@ -156,7 +86,7 @@ describe.each(CATALOGUE.flatMap(({ name, aliases = [] }) => [name, ...aliases]))
   const [options, required] = REQUIRED[entry] ?? [{}, []];
   const flags = ['--workload', name, ...required];
   const holds = HOLDS[entry] ?? WORKLOAD_SAMPLES[entry]?.history ?? [];
-  const violated = VIOLATED[entry] ?? [[]];
+  const violated = WORKLOAD_SAMPLES[entry]?.violations ?? [[]];
   const cases: (readonly [Outcome, Records])[] = [
     ['holds', holds],
     ...violated.map((records) => ['violated', records] as const),
@@ -231,7 +161,8 @@ test('`fs` selects operations like --only', async () => {
 });
 
 test('a bound in time is refused for a history without times', () => {
-  expect(checkDirectly(workloadNamed('bounded-staleness', { maxStaleness: { micros: 1 } }), STALE)).toBe('refused');
+  const [stale] = WORKLOAD_SAMPLES['bounded-staleness']!.violations;
+  expect(checkDirectly(workloadNamed('bounded-staleness', { maxStaleness: { micros: 1 } }), stale)).toBe('refused');
 });
 
 test('--isolation infers the same kind of transaction from a file as in memory', async () => {

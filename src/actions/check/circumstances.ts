@@ -4,7 +4,7 @@ import { shownKind } from '../../checkers/core/invariants.ts';
 import type { Anomaly, Violated } from '../../checkers/core/verdict.ts';
 import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
 import { History } from '../../history/history.ts';
-import { type ReadOptions } from '../../history/input.ts';
+import type { ReadOptions } from '../../history/input.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { findOperations, type FoundOperations } from '../../history/read.ts';
 import { countOf, instantText, listText } from '../../history/text/plain-text.ts';

@@ -1,6 +1,6 @@
 import { isNemesis } from '../../history/fault-names.ts';
-import { HistoryError } from '../../history/history-error.ts';
 import { History } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { FoundOperations } from '../../history/read.ts';
 

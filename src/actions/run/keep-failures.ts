@@ -3,6 +3,12 @@ import { requestOf } from '../../definition/plan.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { formatWitness } from '../../history/text/part.ts';
+import { caseCommand } from '../../report/command-line.ts';
+import { neededFaults, witnessOf } from '../../report/html/case/case-view.ts';
+import { failureHeadline, violationSentence } from '../../report/html/case/headline.ts';
+import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
+import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { absorb, explains, type FailureGroup } from '../../search/campaign/failure-groups.ts';
@@ -24,12 +30,6 @@ import { findAnomaly } from '../../search/shrink/signature.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
-import { caseCommand } from '../../report/command-line.ts';
-import { neededFaults, witnessOf } from '../../report/html/case/case-view.ts';
-import { failureHeadline, violationSentence } from '../../report/html/case/headline.ts';
-import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
-import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
-import type { Terminal } from '../../report/terminal.ts';
 import { ShrinkBudget } from './shrink-budget.ts';
 
 /** The saved runs, one for each group. */

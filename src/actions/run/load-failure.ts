@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { isExact } from '../../definition/systems/look-up.ts';
+import type { FailureCase } from '../../report/html/report-view.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { isEdited } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
@@ -10,7 +11,6 @@ import { fileBeside, readSavedRun } from '../../search/cases/saved-run.ts';
 import { type Explanation, explanationBeside } from '../../search/explain/explanation.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
-import type { FailureCase } from '../../report/html/report-view.ts';
 
 /**
  * Collects all data for the page of a case: runs it again with a trace, or reads the run that was saved with it. Omits a

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { isExact } from '../../definition/systems/look-up.ts';
+import { narrateRuns } from '../../report/progress.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import type { Catalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
@@ -17,8 +19,6 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
-import { narrateRuns } from '../../report/progress.ts';
-import type { Terminal } from '../../report/terminal.ts';
 import type { Finished } from './finish.ts';
 import { type Limits, runWithProgress } from './run-with-progress.ts';
 
@@ -66,7 +66,7 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
-  if (isOneLongRun || systems.some(({ runner }) => runner?.name === 'service')) tuneV8ForFewRuns();
+  if (isOneLongRun || systems.some((system) => capabilitiesOf(system).reloadsCode)) tuneV8ForFewRuns();
   else tuneV8();
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);

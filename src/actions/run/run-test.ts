@@ -2,13 +2,13 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { RunDocument } from '../../report/reporters/json.ts';
+import { EXIT_USAGE } from '../../report/terminal.ts';
 import { MAX_SEEDS } from '../../search/plans/setting.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { runProcess } from '../../support/run-process.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import type { RunDocument } from '../../report/reporters/json.ts';
-import { EXIT_USAGE } from '../../report/terminal.ts';
 
 /** Options of `runTest`. They are the flags of `capcheck run`. */
 export interface TestOptions {

@@ -1,4 +1,6 @@
 import type { PlanRequest } from '../../definition/plan.ts';
+import { startProgress } from '../../report/progress.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
 import type { Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
@@ -9,8 +11,6 @@ import type { Engine } from '../../search/engine/engine.ts';
 import { requestOfOutcome, type RunOutcome } from '../../search/engine/run-batch.ts';
 import { settingKey, settingOf } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
-import { startProgress } from '../../report/progress.ts';
-import type { Terminal } from '../../report/terminal.ts';
 
 /** Failures end a search before its deadline, to leave time for shrinking and pages: that of this many runs each. */
 const RESERVED_RUNS = 20;

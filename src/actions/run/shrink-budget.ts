@@ -2,14 +2,14 @@ import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { lostChangesOf } from '../../history/lost-changes.ts';
 import { countOf } from '../../history/text/plain-text.ts';
+import { reportShrinking } from '../../report/shrink-progress.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { LOST_WRITE_RUNS } from '../../search/shrink/lost-writes.ts';
 import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
 import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrunk-run.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
-import { reportShrinking } from '../../report/shrink-progress.ts';
-import type { Terminal } from '../../report/terminal.ts';
 
 /** The numbers of runs for all failures of a system. Unlike a time, they give the same cases on every machine. */
 const MAX_RUNS = { model: 150, slow: 25, other: 50 };

@@ -1,13 +1,13 @@
 // Reads the files of earlier commands, from which a report is generated again.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { isViolated, type Measured, type OtherRuns } from '../../report/html/report-view.ts';
 import { readResults, RESULTS_FILE, type StoredResults } from '../../search/campaign/stored-results.ts';
 import { validateFile } from '../../search/cases/case-file.ts';
 import { CASE_FILE, fileBeside } from '../../search/cases/saved-run.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../support/schemas.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { RUNS_FOLDER } from '../folders.ts';
-import { isViolated, type Measured, type OtherRuns } from '../../report/html/report-view.ts';
 
 export const CAMPAIGN_FILE = 'campaign.jsonl';
 const CASES_FOLDER = 'cases';

@@ -1,6 +1,8 @@
 // The process in which `runTest` runs a test. It reads a `TestJob` from standard input.
 import { json } from 'node:stream/consumers';
 import { faultListName } from '../../nemesis/fault-separator.ts';
+import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
+import { EXIT_USAGE, processTerminal, type Terminal } from '../../report/terminal.ts';
 import { loadCatalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { chooseSettings, systemsOf } from '../../search/campaign/choose-settings.ts';
@@ -13,8 +15,6 @@ import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { DEFAULT_DIRECTORY } from '../folders.ts';
 import { guardExitCode } from '../guard-exit-code.ts';
-import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
-import { EXIT_USAGE, processTerminal, type Terminal } from '../../report/terminal.ts';
 import { findModules, isSourceFile } from './find-modules.ts';
 import { finish } from './finish.ts';
 import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from './perform-runs.ts';

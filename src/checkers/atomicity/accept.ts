@@ -5,6 +5,8 @@ import { type Experiment, operationsOf } from './experiment.ts';
 /**
  * The kind of a difference from a serial order. The last four concern replies: an `error`, a `refusal` or a `success` that
  * the order does not have, and a `failure-with-effect` of a request whose changes remain.
+ *
+ * @experimental
  */
 export type Damage =
   'wrong-value' | 'missing-row' | 'extra-row' | 'error' | 'refusal' | 'success' | 'failure-with-effect';
@@ -19,7 +21,11 @@ const DAMAGES: readonly Damage[] = [
   'failure-with-effect',
 ];
 
-/** A difference that does not fail the test. It applies where all of its fields match. */
+/**
+ * A difference that does not fail the test. It applies where all of its fields match.
+ *
+ * @experimental
+ */
 export interface AcceptedDifference<Name extends string = string> {
   /** Two names, in any order, for the races of a pair. One name for its interruptions, and its races with background work. */
   readonly operations?: readonly [Name] | readonly [Name, Name];
@@ -32,7 +38,11 @@ export interface AcceptedDifference<Name extends string = string> {
   readonly reason: string;
 }
 
-/** The accepted differences of a test. */
+/**
+ * The accepted differences of a test.
+ *
+ * @experimental
+ */
 export interface Accepted {
   readonly accept: readonly AcceptedDifference[];
   /** The absolute path of its baseline, and the entries of that file if it exists. */

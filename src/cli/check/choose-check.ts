@@ -1,3 +1,4 @@
+import type { Check } from '../../actions/check/check-types.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Exercised } from '../../checkers/core/verdict.ts';
 import { linearizable, LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
@@ -5,7 +6,6 @@ import { rejectionsOf } from '../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { specNames } from '../../checkers/linearizability/specs/catalog.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import type { Check } from '../../actions/check/check-types.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';

@@ -1,8 +1,8 @@
 import { fstatSync } from 'node:fs';
-import { followFile } from '../../history/follow-file.ts';
-import { STANDARD_INPUT } from '../../history/source.ts';
 import { LiveInput } from '../../actions/check/live-input.ts';
 import type { ProgressStatus } from '../../actions/check/still-working.ts';
+import { followFile } from '../../history/follow-file.ts';
+import { STANDARD_INPUT } from '../../history/source.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { parseCount, parseDuration } from '../options/arguments.ts';
 import type { CheckOptions } from './check-options.ts';

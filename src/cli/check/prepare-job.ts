@@ -1,10 +1,10 @@
+import type { Job } from '../../actions/check/check-files.ts';
+import type { LiveInput } from '../../actions/check/live-input.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
-import type { Job } from '../../actions/check/check-files.ts';
-import type { LiveInput } from '../../actions/check/live-input.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
 import type { CheckOptions } from './check-options.ts';

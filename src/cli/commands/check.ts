@@ -1,8 +1,8 @@
 import { existsSync, statSync } from 'node:fs';
-import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
-import { STANDARD_INPUT } from '../../history/source.ts';
 import { checkFiles, type Job } from '../../actions/check/check-files.ts';
 import { withProgressLines } from '../../actions/check/still-working.ts';
+import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
+import { STANDARD_INPUT } from '../../history/source.ts';
 import type { CheckOptions } from '../check/check-options.ts';
 import { isCustomSpec } from '../check/choose-check.ts';
 import { openLiveInput } from '../check/open-input.ts';

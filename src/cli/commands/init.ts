@@ -1,10 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
+import { adviseOn } from '../../actions/init/advice.ts';
+import { planFirstTest } from '../../actions/init/first-test.ts';
+import { formatTest } from '../../actions/init/format-test.ts';
 import { whyNoHosts } from '../../hosts/linux/availability.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition } from '../command.ts';
-import { adviseOn } from '../init/advice.ts';
-import { planFirstTest } from '../init/first-test.ts';
-import { formatTest } from '../init/format-test.ts';
 
 const FILE = 'capcheck.ts';
 

@@ -1,3 +1,4 @@
+import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { termsText } from '../../history/text/guarantee-terms.ts';
@@ -9,7 +10,6 @@ import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { ROTATIONS } from '../../nemesis/schedules/rotation.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
-import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { SIMULATED_STORES } from '../../stores/catalogue.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { parseName } from '../../support/unknown-name-error.ts';

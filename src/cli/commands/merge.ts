@@ -1,8 +1,4 @@
-import { existsSync } from 'node:fs';
-import { finish } from '../../actions/run/finish.ts';
-import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
-import { mergeResults } from '../../search/campaign/results-file.ts';
-import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { mergeCampaign } from '../../actions/run/merge-campaign.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import type { CommandDefinition, CommandInput } from '../command.ts';
 import { optionNames } from '../options/option.ts';
@@ -24,19 +20,5 @@ async function merge({ args, flags, load, terminal }: CommandInput): Promise<num
   const reporters = chooseReporters(flags);
   const catalog = await load();
   if (flags.out === undefined) throw new UsageError('missing output directory, such as --out merged.');
-  const path = resultsPath(flags.out);
-  if (existsSync(path)) throw new UsageError(`${path} already has results; use a different --out.`);
-  const [first, ...others] = [...new Set(args.map(findResults))].map((part) => readResultsFile(catalog, part));
-  if (first === undefined) throw new UsageError('no results to merge were given.');
-  prepareDirectory(flags.out);
-  mergeResults([first, ...others], path);
-  for (const part of [first, ...others]) part.close();
-  const file = readResultsFile(catalog, path);
-  const ended = file.count === file.numbers.total ? 'complete' : 'incomplete';
-  try {
-    const finished = { systems: catalog.systems, results: file, directory: flags.out, shrink: flags.shrink !== false };
-    return (await finish({ ...finished, ended }, reporters, terminal)).code;
-  } finally {
-    file.close();
-  }
+  return mergeCampaign(catalog, args, { out: flags.out, shrink: flags.shrink !== false, reporters }, terminal);
 }

@@ -1,7 +1,7 @@
 // The commands that are `run` with other defaults.
+import { isSourceFile } from '../../actions/run/find-modules.ts';
 import { loadTests } from '../../definition/tests/load-test.ts';
 import type { Test } from '../../definition/tests/test.ts';
-import { isSourceFile } from '../../actions/run/find-modules.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { STORE_NAMES, storeFile } from '../../stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';

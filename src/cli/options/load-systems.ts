@@ -1,12 +1,12 @@
 // Translates the flags that name, change or define a test into the modules of a catalog.
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { findModules, isSourceFile, type WantedCode } from '../../actions/run/find-modules.ts';
 import { maelstromNode } from '../../definition/nodes/maelstrom-node.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
 import type { TestOverrides } from '../../definition/tests/test.ts';
 import type { TestDefinition } from '../../definition/tests/test-definition.ts';
 import { variantName } from '../../definition/tests/test-names.ts';
-import { findModules, isSourceFile, type WantedCode } from '../../actions/run/find-modules.ts';
 import type { Catalog, Module } from '../../runners/catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES } from '../../stores/catalogue.ts';
 import { parseName } from '../../support/unknown-name-error.ts';

@@ -7,6 +7,7 @@ import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { changedVariables } from '../../support/variables.ts';
 import type { CommandInput } from '../command.ts';
+import { type OptionName, refuseFlags, type TypedFlags } from './table.ts';
 
 /**
  * Reads a case file, and loads its system with the options that it records.
@@ -37,4 +38,10 @@ export async function openCase(
   if (recorded.isUnreplayable !== true) return { path, catalog, system, recorded };
   terminal.err(`capcheck: ${fileBeside(path, 'history.jsonl')} is a real history, but cannot be replayed exactly.\n`);
   return { path, catalog, system: { ...system, runner: { ...runnerOf(system), replay: 'repeat' } }, recorded };
+}
+
+/** @throws UsageError for the flags of `shrink` and `explain`, which have no effect on a case of an atomicity test */
+export function refuseSearchFlags(given: TypedFlags): void {
+  const others = (Object.keys(given) as OptionName[]).filter((name) => name !== 'module');
+  refuseFlags(given, others, 'does not apply to an atomicity test, whose cases need no search');
 }

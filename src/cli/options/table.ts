@@ -71,6 +71,25 @@ export const TEST_NAMES: readonly OptionName[] = [
   ...optionNames(PROGRAM_OPTIONS),
 ];
 
+/** The flags of stable commands that may change in a minor version, as docs/reference/stability.md says. */
+export const EXPERIMENTAL_NAMES: readonly OptionName[] = [
+  'scenario',
+  'outsideFaultModel',
+  'exhaustive',
+  'maxFaults',
+  'select',
+  'updateBaseline',
+  'resumable',
+  'resume',
+  'shard',
+  'canary',
+  'queue',
+  'inspect',
+  'trace',
+  'goOverlay',
+  'bin',
+];
+
 /** @throws UsageError or UnknownNameError for an invalid value */
 export function parseFlags(typed: TypedFlags): Flags {
   const entries = Object.entries(typed) as [OptionName, Typed][];

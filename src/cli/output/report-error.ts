@@ -1,16 +1,10 @@
 import { type Command, CommanderError } from 'commander';
-import { IsolationError } from '../../checkers/isolation/level.ts';
-import { HistoryError } from '../../history/history-error.ts';
+import { isAboutInput } from '../../actions/input-errors.ts';
 import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
-import { ResultsFileError } from '../../search/campaign/results-lock.ts';
-import { CaseError } from '../../search/cases/case-file.ts';
-import { EngineError, redactPasswords } from '../../search/engine/bullmq/redis.ts';
-import { ScenarioError } from '../../search/plans/scenario-file.ts';
-import { ModuleError } from '../../support/module-error.ts';
+import { redactPasswords } from '../../search/engine/bullmq/redis.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { UsageError } from '../../support/usage-error.ts';
-import { causeOfFailure, WriteError } from '../../support/write-atomically.ts';
 
 /**
  * Prints an error to standard error and returns the exit code. A separate, lazily loaded module, because it imports
@@ -22,17 +16,6 @@ export function reportError(error: unknown, program: Command, argv: readonly str
   terminal.err(`capcheck: ${redactPasswords(message + placeInUserCode(reported), argv)}\n`);
   const isBadInput = isAboutInput(reported) || placeInUserCode(reported) !== '';
   return isBadInput ? EXIT_USAGE : EXIT_INTERNAL;
-}
-
-/** Whether an error was caused by the user's input rather than by a bug. */
-export function isAboutInput(error: unknown): boolean {
-  const files = [HistoryError, CaseError, ModuleError, ScenarioError, ResultsFileError, WriteError];
-  const kinds = [UsageError, UnknownNameError, IsolationError, EngineError, ...files];
-  return kinds.some((kind) => error instanceof kind) || isFileSystemError(error);
-}
-
-function isFileSystemError(error: unknown): boolean {
-  return error instanceof Error && 'syscall' in error && ('path' in error || causeOfFailure(error) !== undefined);
 }
 
 /** Rewords a parser error to match this program's messages. */

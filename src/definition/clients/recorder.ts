@@ -5,11 +5,19 @@ import type { Operation, Process } from '../../history/operation.generated.ts';
 import { within } from '../../support/within.ts';
 import { outcomeOf } from './client-errors.ts';
 
-/** The outcome of an operation. `info`: unknown. */
+/**
+ * The outcome of an operation. `info`: unknown.
+ *
+ * @experimental
+ */
 export type Recorded<T> =
   { readonly type: 'ok'; readonly value: T } | { readonly type: 'fail' | 'info'; readonly error: unknown };
 
-/** An operation to record. */
+/**
+ * An operation to record.
+ *
+ * @experimental
+ */
 export interface RecordedCall<T> {
   /** The function: `read`, `write`, `add`, `txn` … */
   readonly f: string;
@@ -29,6 +37,8 @@ export interface RecordedCall<T> {
 /**
  * Records the operations of clients of a real system, with Jepsen's fields. Call `client()` for each sequential
  * connection, `record()` for each operation, and `history()` at the end.
+ *
+ * @experimental
  */
 export class Recorder {
   readonly #operations: Operation[] = [];
@@ -64,7 +74,11 @@ export class Recorder {
   }
 }
 
-/** A logical thread. After an unknown outcome it continues with a new process number, as histories require. */
+/**
+ * A logical thread. After an unknown outcome it continues with a new process number, as histories require.
+ *
+ * @experimental
+ */
 export class RecordedClient {
   readonly #recorder: Recorder;
   #process: number;
@@ -105,6 +119,7 @@ function copyOf(value: unknown): unknown {
 /**
  * Creates a recorder for a test, with any client library.
  *
+ * @experimental
  * @example
  * ```ts
  * import { assertHolds, checkLinearizability, http, recorder } from 'capcheck';

@@ -20,6 +20,7 @@ const PORT = 7411;
  * @param module relative to the test file: CommonJS, ESM or TypeScript
  * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
  *
+ * @experimental
  * @example
  * ```ts
  * import { defineTest, library, redis, workloads } from 'capcheck';

@@ -50,7 +50,11 @@ export interface StartContext extends HostContext {
   readonly mode?: string | undefined;
 }
 
-/** The argument of a fault's functions. `host` is its target. */
+/**
+ * The argument of a fault's functions. `host` is its target.
+ *
+ * @experimental
+ */
 export interface FaultContext extends HostContext {
   /** Depends only on the seed and the fault, so a replay makes the same choices. */
   readonly random: Random;
@@ -62,7 +66,11 @@ export interface FaultContext extends HostContext {
   readonly restart: (host: LiveHost, mode?: string) => Promise<void>;
 }
 
-/** The argument of `defineFault`. */
+/**
+ * The argument of `defineFault`.
+ *
+ * @experimental
+ */
 export interface FaultOptions<Started = unknown> {
   /** A noun such as `cache-flush`, for `--faults`, scenarios and reports. */
   readonly name: string;
@@ -81,7 +89,11 @@ export interface FaultOptions<Started = unknown> {
   readonly stop?: (context: FaultContext, started: Started | undefined) => unknown;
 }
 
-/** The result of `defineFault`. */
+/**
+ * The result of `defineFault`.
+ *
+ * @experimental
+ */
 export interface DefinedFault extends FaultOptions {
   readonly format: 'capcheck-fault/1';
 }

@@ -1,6 +1,7 @@
 import { checkOptions } from '../../support/unknown-name-error.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
 
+/** @experimental */
 export interface MaelstromNodeOptions {
   /** Number of nodes that run the program. Default: 1, or the number of `ids`. */
   readonly count?: number;
@@ -16,6 +17,7 @@ export interface MaelstromNodeOptions {
  *   command on the `PATH`
  * @throws TypeError for an invalid argument; UnknownNameError for an unknown option
  *
+ * @experimental
  * @example
  * ```ts
  * import { defineTest, maelstromNode } from 'capcheck';

@@ -11,7 +11,11 @@ export interface NodeDefinition {
   readonly [OPAQUE]: true;
 }
 
-/** A node that may have the type of the exports of a `library()`. Every `NodeDefinition` is one. */
+/**
+ * A node that may have the type of the exports of a `library()`. Every `NodeDefinition` is one.
+ *
+ * @experimental
+ */
 export interface LibraryNode<Exports> extends NodeDefinition {
   readonly [EXPORTS]?: Exports;
 }

@@ -6,6 +6,7 @@ import { node } from './node.ts';
 import { defineNode, implementationOf, type NodeDefinition } from './node-definition.ts';
 import type { Snapshot } from './snapshot.ts';
 
+/** @experimental */
 export interface PaymentProviderOptions {
   /** The host names under which it answers, besides that of its role. Default: `api.stripe.com`. */
   readonly aliases?: readonly string[];
@@ -18,6 +19,7 @@ export interface PaymentProviderOptions {
  *
  * @throws UnknownNameError for an unknown option
  *
+ * @experimental
  * @example
  * ```ts
  * import { node, paymentProvider } from 'capcheck';

@@ -1,4 +1,8 @@
-/** The properties of a runner to which the search, the commands and the pages adapt. */
+/**
+ * The properties of a runner to which the search, the commands and the pages adapt.
+ *
+ * @experimental
+ */
 export interface Capabilities {
   /** A run takes seconds, so commands make fewer by default, and skip optional ones. */
   readonly isSlow: boolean;
@@ -18,6 +22,10 @@ export interface Capabilities {
   readonly hasReliableClientLinks: boolean;
   /** The numbers of the servers must have no gaps, so shrinking removes only the last one. */
   readonly needsConsecutiveServers: boolean;
+  /** Requests race within their latency, so shrinking keeps the start time of each operation, not its think time. */
+  readonly keepsStartTimes: boolean;
+  /** Each run loads the code under test again, so V8 should spend little time on optimizing it. */
+  readonly reloadsCode: boolean;
   /** `tryOut` runs the first plan of a command, and `run` returns that result in the same thread. */
   readonly triesFirstPlan: boolean;
   /** One run performs all experiments of an atomicity test, and repeats its own findings. Each of them gets a case. */
@@ -35,6 +43,8 @@ export const NO_CAPABILITIES: Capabilities = {
   mayBlock: false,
   hasReliableClientLinks: false,
   needsConsecutiveServers: false,
+  keepsStartTimes: false,
+  reloadsCode: false,
   triesFirstPlan: false,
   runsExperiments: false,
 };

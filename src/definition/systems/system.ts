@@ -189,7 +189,11 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   build(simulation: Simulation, plan: SystemPlan): void;
 }
 
-/** Executes plans. Planning, seeds, cases, shrinking, pages and reporters work with any runner. */
+/**
+ * Executes plans. Planning, seeds, cases, shrinking, pages and reporters work with any runner.
+ *
+ * @experimental
+ */
 export interface Runner {
   /** Recorded in plans. */
   readonly name?: string;
@@ -222,7 +226,11 @@ export interface Runner {
   tryOut?(plan: Plan, context: RunContext, drawFirst?: () => Plan): void;
 }
 
-/** The second argument of `Runner.run`. A runner may ignore any part of it. */
+/**
+ * The second argument of `Runner.run`. A runner may ignore any part of it.
+ *
+ * @experimental
+ */
 export interface RunContext extends RunOptions {
   readonly system: System;
   /** For `tryOut`: the time of `Date.now()` after which it should start no further run. */

@@ -13,6 +13,7 @@ const NAME = /^(?!custom-)[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
  *
  * @throws UnknownNameError for an unknown option; TypeError for an invalid one
  *
+ * @experimental
  * @example
  * ```ts
  * import { defineFault, http } from 'capcheck';

@@ -164,7 +164,11 @@ export interface GuaranteeFactories<Role extends string, Calls, Setup> {
   readonly linearizableModel: <State extends object>(definition: ModelDefinition<State, Calls, Setup>) => Guarantee;
 }
 
-/** An operation of a program that is one request. */
+/**
+ * An operation of a program that is one request.
+ *
+ * @experimental
+ */
 export interface OperationMessages {
   /** The body of the request, from the value of the invocation. */
   request(value: unknown): { readonly type: string; readonly [field: string]: unknown };
@@ -172,7 +176,11 @@ export interface OperationMessages {
   result?(reply: Readonly<Record<string, unknown>>, value: unknown): unknown;
 }
 
-/** The flags of `maelstrom test` that a test of programs can set, in camel case and with Maelstrom's units. */
+/**
+ * The flags of `maelstrom test` that a test of programs can set, in camel case and with Maelstrom's units.
+ *
+ * @experimental
+ */
 export interface MaelstromSettings {
   /** Operations per second, of all clients together. Default: 5. */
   readonly rate?: number;

@@ -53,7 +53,11 @@ type BuiltInFault = FaultsIn<
   | typeof shutdown
 >;
 
-/** A fault in a plan. Plain data. */
+/**
+ * A fault in a plan. Plain data.
+ *
+ * @experimental
+ */
 export type Fault = BuiltInFault | CustomFault;
 export type FaultKind = Fault['kind'];
 export type FaultOf<Kind extends FaultKind> = Extract<Fault, { readonly kind: Kind }>;

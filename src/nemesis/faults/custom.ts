@@ -16,7 +16,11 @@ export interface CustomFault extends Interval {
   readonly amounts: Readonly<Record<string, number>>;
 }
 
-/** A kind of fault that a system adds. The nemesis chooses its times and targets as for built-in faults. */
+/**
+ * A kind of fault that a system adds. The nemesis chooses its times and targets as for built-in faults.
+ *
+ * @experimental
+ */
 export interface CustomFaultDefinition {
   /** `custom-` and a noun, such as `custom-cache-flush`. Reports call the fault by that noun. */
   readonly kind: CustomKind;

@@ -1,9 +1,8 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
-import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
 import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
 import { type GuaranteeTerms, termsText } from '../../history/text/guarantee-terms.ts';
-import { clipped, countedWords, countOf, countText, printable } from '../../history/text/plain-text.ts';
+import { clipped, countedWords, countText, printable } from '../../history/text/plain-text.ts';
 import type { SystemFacts } from './report-view.ts';
 import { STYLESHEET } from './stylesheet.ts';
 
@@ -88,23 +87,6 @@ export function CapMark({ system }: { readonly system: SystemFacts | undefined }
     <>
       <span class="cap">{system.claim.cap}</span>
       {system.original !== undefined && <span class="basis"> {system.original.choice}</span>}
-    </>
-  );
-}
-
-const KINDS: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
-
-/** Number of runs with the overall verdict, and the verdicts of the others. */
-export function RunCounts({ score }: { readonly score: GuaranteeScore }): VNode {
-  const { runs, verdict } = score;
-  const total = KINDS.reduce((sum, kind) => sum + runs[kind], 0);
-  const agreeing = runs[verdict];
-  if (agreeing === 0 && runs.holds > 0) return <>although it held in {countOf(runs.holds, 'run')}</>;
-  const rest = KINDS.filter((kind) => kind !== verdict && runs[kind] > 0);
-  return (
-    <>
-      {agreeing === total ? `in ${countOf(total, 'run')}` : `in ${countText(agreeing)} of ${countOf(total, 'run')}`}
-      {rest.map((kind) => `, ${countText(runs[kind])} ${kind}`).join('')}
     </>
   );
 }

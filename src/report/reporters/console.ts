@@ -27,14 +27,18 @@ export function reportOnConsole(
 ): string {
   const { systems, failures, canary, report } = summary;
   const scorecards = systems.map((system) =>
-    formatScore(headingOf(system), system.score, known.find(({ name }) => name === system.system)?.claim),
+    formatScore(
+      headingOf(system, summary),
+      system.score,
+      known.find(({ name }) => name === system.system),
+    ),
   );
-  const overview = systems.flatMap((system) => [
-    ...summarize(system, summary),
-    ...(isVerbose ? [] : notesOf(system.score)),
-  ]);
+  // The notes of a single system follow the cause of its failure. Those of several stay under their names.
+  const notes = systems.map(({ score }) => (isVerbose ? [] : notesOf(score)));
+  const isSingle = systems.length === 1;
+  const overview = systems.flatMap((system, i) => [...summarize(system, summary), ...(isSingle ? [] : notes[i]!)]);
   const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
-  const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary);
+  const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary, isSingle ? notes[0]! : []);
   const lines = [
     ...listCauses(failures),
     ...(failures.length === 0 ? [...scorecards, ...explainVacuous(systems)] : [...overview, '', ...details]),
@@ -87,8 +91,10 @@ function scopeOf({ seeds: { first, last }, outsideFaultModel, presets }: SystemS
   return `${first === last ? `seed ${first}` : `seeds ${first}..${last}`}, ${faults}`;
 }
 
-function headingOf(system: SystemScore): string {
-  return `${nameOf(system)}: ${count(system.score.runs, 'run')}, ${scopeOf(system)}`;
+function headingOf(system: SystemScore, { incomplete }: CampaignSummary): string {
+  const { verdict, runs } = system.score;
+  const result = verdict === 'holds' && incomplete !== null ? 'incomplete' : paintVerdict(verdict);
+  return `${nameOf(system)}: ${result} (${count(runs, 'run')}, ${scopeOf(system)})`;
 }
 
 const MAX_PRESETS = 3;
@@ -115,7 +121,7 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
 }
 
 /** For each system, its most frequent kind of failure among those that have a page of their own; or all its causes. */
-function describeExamples({ systems, failures, report }: CampaignSummary): readonly string[] {
+function describeExamples({ systems, failures, report }: CampaignSummary, notes: readonly string[]): readonly string[] {
   const hasPage = ({ headline, shrunk }: KeptGroup): number =>
     Number(headline !== undefined) + Number(shrunk !== undefined) + Number(shrunk?.end === 'minimal');
   const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
@@ -135,6 +141,7 @@ function describeExamples({ systems, failures, report }: CampaignSummary): reado
         : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),
       '',
     ]),
+    ...notes,
     `Add --verbose for ${others === 0 ? '' : `${count(others, 'more kind')} of failure and `}all verdicts.`,
   ];
 }

@@ -43,7 +43,7 @@ export const MODEL_RUNNER: Runner = {
         simulation.swapsCode = context.system.upgrade?.by === 'hot-swap';
         context.system.build(simulation, plan);
         checkClients(plan, simulation);
-        phases();
+        phases({ renewsTimeLimit: true });
       };
       const overrides = context.system.overridesOf?.(plan.variant) ?? [];
       withOverrides(overrides, (uncalled) => {

@@ -21,8 +21,7 @@ import { runPhases } from '../run-phases.ts';
 import { SimulatedProbes } from '../simulated-probes.ts';
 import { CallWatch } from './call-watch.ts';
 import type { Cluster } from './cluster.ts';
-import type { Deployment } from './deployment.ts';
-import { EMPTY_STATE } from './deployment.ts';
+import { type Deployment, EMPTY_STATE } from './deployment.ts';
 import { describeTraffic } from './describe-traffic.ts';
 import { finalQueries } from './final-queries.ts';
 import { migrate } from './preparation/migrate.ts';
@@ -162,7 +161,7 @@ export class PreparedTest {
         };
         addClients(simulation, plan, makeClient, inputs);
         watch = calls && new CallWatch(simulation, calls, system.phases.finalMicros);
-        phases(operator && (() => operator.recover(plan.core === undefined)));
+        phases({ recover: operator && (() => operator.recover(plan.core === undefined)), endsWhenIdle: true });
         cluster.ignoreEffects();
         if (plan.core === undefined) probes.start();
         probes.finish();

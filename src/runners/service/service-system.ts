@@ -8,10 +8,10 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
 import { atomicSystem } from '../experiments/atomic-system.ts';
 import { finalShareOf } from '../final-share.ts';
+import { Preflight } from './preflight.ts';
 import { RunThread } from './run-thread.ts';
 import { describeFaults, maxDamagedDisks, supportsFault } from './service-faults.ts';
 import { fitOperations, fitTiming, servicePhases } from './timing.ts';
-import { Preflight } from './preflight.ts';
 
 /** The largest number fills the usual pools of ten connections on two hosts. */
 const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
@@ -37,6 +37,8 @@ export function serviceSystem(test: ServiceTest): System {
     capabilities: {
       usesKernelNetwork: true,
       simulatesFiles: true,
+      keepsStartTimes: true,
+      reloadsCode: true,
       canInspect:
         !hasCommands || Object.values(test.nodes).some((node) => !isSupervised(node) && node.isStore !== true),
       isSlow: hasCommands,

@@ -56,7 +56,7 @@ export async function explainPlan(
       passingFutures.push({ plan: candidate, change: { kind: 'other-future', ...reseed } });
     return evidence !== undefined;
   };
-  const best: Best = { plan, ...evidenceOf(run, anomaly) };
+  const best: Best = { plan, ...evidenceOf(system, run, anomaly) };
   const faults = await necessaryFaults(best, shows);
   const operations = await necessaryOperations(best, run.invokedAt, shows);
   const conditions = await necessaryConditions(system, best, shows);

@@ -9,8 +9,9 @@ import { isCustomKind, nameOfKind } from '../../nemesis/faults/custom.ts';
 import { StepError } from '../../nemesis/follow-script.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { SCOPES } from '../../nemesis/targets.ts';
-import { compileSchema, isJson } from '../../support/schemas.ts';
+import { compileSchema } from '../../support/schemas.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { lineOfSyntaxError, lineOfValue } from './json-lines.ts';
 
 let compiled: ValidateFunction<Scenario> | undefined;
 
@@ -18,11 +19,11 @@ let compiled: ValidateFunction<Scenario> | undefined;
 export class ScenarioFile {
   readonly scenario: Scenario;
   readonly #path: string;
-  readonly #lines: ReadonlyMap<string, number>;
+  readonly #text: string;
 
-  private constructor(path: string, lines: ReadonlyMap<string, number>, scenario: Scenario) {
+  private constructor(path: string, text: string, scenario: Scenario) {
     this.#path = path;
-    this.#lines = lines;
+    this.#text = text;
     this.scenario = scenario;
   }
 
@@ -34,13 +35,12 @@ export class ScenarioFile {
   static read(systems: readonly System[], source: string): ScenarioFile {
     const [path, text] = source.startsWith('{') ? ['--scenario', source] : [source, readFileSync(source, 'utf8')];
     const content = parse(path, text);
-    const lines = linesOfJson(text);
     compiled ??= compileSchema<Scenario>('scenario');
     if (!compiled(content)) {
       const { pointer, problem } = explain(content, compiled.errors ?? []);
-      throw new ScenarioError(path, lineOf(lines, pointer), fieldOf(pointer), problem);
+      throw new ScenarioError(path, lineOfValue(text, pointer), fieldOf(pointer), problem);
     }
-    const file = new ScenarioFile(path, lines, content);
+    const file = new ScenarioFile(path, text, content);
     file.#checkNames(systems);
     return file;
   }
@@ -78,12 +78,12 @@ export class ScenarioFile {
 
   /** An error about the field at a JSON pointer, with its line. */
   errorAt(pointer: string, problem: string): ScenarioError {
-    return new ScenarioError(this.#path, lineOf(this.#lines, pointer), fieldOf(pointer), problem);
+    return new ScenarioError(this.#path, lineOfValue(this.#text, pointer), fieldOf(pointer), problem);
   }
 }
 
 function parse(path: string, text: string): unknown {
-  const line = brokenJsonLine(text);
+  const line = lineOfSyntaxError(text);
   if (line === undefined) return JSON.parse(text);
   throw new ScenarioError(path, line, undefined, `invalid JSON: ${show((text.split('\n')[line - 1] ?? '').trim())}.`);
 }
@@ -136,14 +136,6 @@ function fieldOf(pointer: string): string {
   return pointer.split('/').slice(1).join('.');
 }
 
-/** The line of a value or, if unknown, of the nearest enclosing one. */
-function lineOf(lines: ReadonlyMap<string, number>, pointer: string): number | undefined {
-  for (let at = pointer; ; at = at.slice(0, at.lastIndexOf('/'))) {
-    const line = lines.get(at);
-    if (line !== undefined || at === '') return line;
-  }
-}
-
 /**
  * A scenario file that cannot be read or used. The message has the file, the line, the field, the value found and the
  * allowed values.
@@ -158,65 +150,5 @@ export class ScenarioError extends Error {
       ...(field === undefined || field === '' ? [] : [`field "${field}"`]),
     ];
     super(`${where.join(', ')}: ${problem}`);
-  }
-}
-
-const TOKEN = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+|\n/g;
-
-interface Frame {
-  readonly pointer: string;
-  /** The current index in an array; undefined for an object. */
-  index: number | undefined;
-  /** The name of the current property; undefined while a name is expected. */
-  key: string | undefined;
-}
-
-/**
- * The line, from 1, of each value in a JSON text, by its JSON pointer, such as `/steps/0/at`. The pointer of the whole
- * text is empty.
- */
-export function linesOfJson(text: string): ReadonlyMap<string, number> {
-  const lines = new Map<string, number>();
-  const frames: Frame[] = [];
-  let line = 1;
-  for (const [token] of text.matchAll(TOKEN)) {
-    const frame = frames.at(-1);
-    if (token === '\n') line++;
-    else if (token === '}' || token === ']') frames.pop();
-    else if (token === ',' && frame?.index !== undefined) frame.index++;
-    else if (token === ',' && frame !== undefined) frame.key = undefined;
-    else if (token !== ':') {
-      const isName = frame !== undefined && frame.index === undefined && frame.key === undefined;
-      if (isName) frame.key = JSON.parse(token) as string;
-      const pointer = frame === undefined ? '' : `${frame.pointer}/${frame.index ?? frame.key}`;
-      lines.set(pointer, line);
-      if (token === '{') frames.push({ pointer, index: undefined, key: undefined });
-      if (token === '[') frames.push({ pointer, index: 0, key: undefined });
-    }
-  }
-  return lines;
-}
-
-/**
- * The first line, from 1, with a syntax error; undefined for valid JSON. Parses growing prefixes of the text, since the
- * error messages of `JSON.parse` differ between versions: the first prefix with an error before its end has the line.
- */
-export function brokenJsonLine(text: string): number | undefined {
-  const lines = text.split('\n');
-  // With the line feed, since no JSON token continues in the next line.
-  const found = lines.findIndex((_, i) => isBrokenBeforeEnd(`${lines.slice(0, i + 1).join('\n')}\n`));
-  if (found >= 0) return found + 1;
-  return isJson(text) ? undefined : lines.length;
-}
-
-function isBrokenBeforeEnd(prefix: string): boolean {
-  try {
-    JSON.parse(prefix);
-    return false;
-  } catch (error) {
-    const { message } = error as SyntaxError;
-    const position = /position (\d+)/.exec(message)?.[1];
-    if (position !== undefined) return Number(position) < prefix.length;
-    return !message.includes('end of JSON');
   }
 }

@@ -50,7 +50,10 @@ export const dropClients: Pass = {
  * Removes operations from a plan. The others begin at the same time as before, since their client waits instead of
  * running the removed ones. An operation that was not invoked gets the waiting times of those removed before it.
  */
-export function keepOperations({ plan, timing }: Best, isKept: (operation: PlannedOperation) => boolean): Plan {
+export function keepOperations(
+  { plan, timing, keepsStartTimes }: Best,
+  isKept: (operation: PlannedOperation) => boolean,
+): Plan {
   const kept = [...groupBy(plan.operations, ({ client, phase }) => `${client} ${phase}`).values()].flatMap(
     (sequence) => {
       let previous: PlannedOperation | undefined;
@@ -67,7 +70,7 @@ export function keepOperations({ plan, timing }: Best, isKept: (operation: Plann
         previous = operation;
         droppedMicros = 0;
         // A race between requests is lost if one of them moves with the latency of its client's previous request.
-        if (isTimed && plan.runner === 'service') return [{ ...operation, thinkMicros: 0, earliestMicros: start }];
+        if (isTimed && keepsStartTimes === true) return [{ ...operation, thinkMicros: 0, earliestMicros: start }];
         return [isTimed ? afterDelay(operation, thinkMicros) : { ...operation, thinkMicros }];
       });
     },

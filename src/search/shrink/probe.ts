@@ -7,6 +7,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
 import { type LostChanges, lostChangesOf } from '../../history/lost-changes.ts';
 import { indexWrites, scalarsOf } from '../../history/mentions.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { claimFor } from '../plans/check-run.ts';
@@ -48,7 +49,7 @@ export async function examine(system: System, run: Run, { plan, signature, isCon
     if (!(error instanceof InvalidTestError)) throw error;
   }
   return anomaly !== undefined && (!isControlled || (await passesWithoutBug(system, plan, signature)))
-    ? { evidence: evidenceOf(run, anomaly) }
+    ? { evidence: evidenceOf(system, run, anomaly) }
     : NOTHING;
 }
 
@@ -84,6 +85,8 @@ export interface ObservedFault {
 /** Data of a failing run that edits of its plan need. */
 export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
   readonly timing: Timing;
+  /** The runner's capability of this name. */
+  readonly keepsStartTimes?: boolean;
   /** Indices of the first witness's operations in the history. */
   readonly witness: readonly number[];
   /** Indices of the earlier operations from which those seem to have their inputs. */
@@ -95,10 +98,11 @@ export interface Evidence extends Pick<Run, 'isSimulated' | 'digest'> {
 }
 
 /** Extracts this data from a run. */
-export function evidenceOf(run: Run, { operations }: Anomaly): Evidence {
+export function evidenceOf(system: System, run: Run, { operations }: Anomaly): Evidence {
   return {
     isSimulated: run.isSimulated,
     timing: timingOf(run),
+    keepsStartTimes: capabilitiesOf(system).keepsStartTimes,
     digest: run.digest,
     witness: operations,
     prerequisites: run.plan.durationMicros === undefined ? [] : prerequisitesOf(run, operations),

@@ -60,7 +60,7 @@ export function repeatingProber(system: System, { attempts, onAttempt, ...saving
         const checked = await runAndSave(system, plan, { ...saving, monitored: [guarantee] });
         const violation = violationsOf(checked.result).find((found) => found.guarantee === guarantee);
         onAttempt(checked, attempt, violation !== undefined);
-        if (violation !== undefined) return { evidence: evidenceOf(checked.run, violation.anomaly) };
+        if (violation !== undefined) return { evidence: evidenceOf(system, checked.run, violation.anomaly) };
       }
       return { evidence: undefined };
     },

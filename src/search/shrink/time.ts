@@ -72,7 +72,7 @@ export const healEarlier: Pass = {
 export const roundTimes: Pass = {
   name: 'exact times',
   begin: tryEach((best) =>
-    ROUND_MICROS.map((unit) => roundPlan(best.plan, (micros) => Math.ceil(micros / unit) * unit)).filter(
+    ROUND_MICROS.map((unit) => roundPlan(best, (micros) => Math.ceil(micros / unit) * unit)).filter(
       (plan) => JSON.stringify(plan) !== JSON.stringify(best.plan),
     ),
   ),
@@ -133,13 +133,13 @@ function movedPriorities({ stepMicros, changes }: PriorityPlan, move: Move): Pri
   return { stepMicros, changes: changes.map((change) => ({ ...change, atMicros: move(change.atMicros) })) };
 }
 
-function roundPlan(plan: Plan, round: Move): Plan {
+function roundPlan({ plan, keepsStartTimes }: Best, round: Move): Plan {
   return {
     ...plan,
     operations: plan.operations.map((operation) => ({
       ...operation,
       thinkMicros: round(operation.thinkMicros),
-      ...(plan.runner === 'service' &&
+      ...(keepsStartTimes === true &&
         operation.earliestMicros !== undefined && { earliestMicros: round(operation.earliestMicros) }),
     })),
     faults: plan.faults.map((fault) => ({

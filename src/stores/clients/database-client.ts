@@ -6,7 +6,11 @@ import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { waitUntil } from '../requests.ts';
 
-/** A test of a database without its nodes. Spread it into `defineTest`; options after it replace its own. */
+/**
+ * A test of a database without its nodes. Spread it into `defineTest`; options after it replace its own.
+ *
+ * @experimental
+ */
 export interface DatabaseClient<Calls> {
   readonly workload: Workload<Calls>;
   readonly guarantees: readonly Guarantee[];
@@ -15,7 +19,11 @@ export interface DatabaseClient<Calls> {
   client(context: ClientContext<Untyped>): Promise<ClientFunctions<Calls>>;
 }
 
-/** Where a client connects. An unknown option throws `UnknownNameError`. */
+/**
+ * Where a client connects. An unknown option throws `UnknownNameError`.
+ *
+ * @experimental
+ */
 export interface ConnectionOptions {
   /** Default: the usual port of the protocol. */
   readonly port?: number;

@@ -18,10 +18,12 @@ const EARLY_PERCENT = 75;
 /** Transactions of one burst would otherwise all have the same snapshot. */
 const MAX_START_MILLIS = 50;
 
+/** @experimental */
 export type ListClient = DatabaseClient<
   TransactionCalls<readonly ['append', key: number, element: number], readonly number[]>
 >;
 
+/** @experimental */
 export interface ListOptions {
   /** The level that the database promises, and that is checked. Default: `serializable`. */
   readonly isolation?: IsolationLevel;
@@ -31,7 +33,11 @@ export interface ListOptions {
 export type Step =
   readonly ['append', key: number, element: number] | readonly ['r', key: number, list: readonly number[] | null];
 
-/** A connection with interactive transactions. */
+/**
+ * A connection with interactive transactions.
+ *
+ * @experimental
+ */
 export interface ListSession {
   begin(): Promise<unknown> | void;
   /** An empty list for a key without a value. */
@@ -51,6 +57,7 @@ export function listChecks({ isolation = 'serializable' }: ListOptions): Pick<Li
  * Checks the isolation of any database with interactive transactions, and that it loses no commit. Transactions read and
  * append to lists, and sometimes stall between two statements. An error before the commit counts as a rollback.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest, type ListSession } from 'capcheck';

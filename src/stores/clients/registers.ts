@@ -4,9 +4,14 @@ import type { ClientContext } from '../../definition/tests/test-definition.ts';
 import { casRegister, type CasRegisterCalls, PRECONDITION_FAILED } from '../../workloads/catalogue/registers.ts';
 import type { DatabaseClient } from './database-client.ts';
 
+/** @experimental */
 export type RegisterClient = DatabaseClient<CasRegisterCalls<true>>;
 
-/** A connection to a store of keys and values. It must not retry a write. */
+/**
+ * A connection to a store of keys and values. It must not retry a write.
+ *
+ * @experimental
+ */
 export interface RegisterSession {
   /** Null for a key without a value. */
   read(key: string): Promise<number | null>;
@@ -20,6 +25,7 @@ export interface RegisterSession {
 /**
  * Checks that the keys `x`, `y` and `z` of any store are linearizable, and lose no write. Every second client only reads.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest, http } from 'capcheck';

@@ -4,6 +4,7 @@ import { type ConnectionOptions, creatingTables, hostChoice } from './database-c
 import { type ListClient, type ListOptions, lists } from './lists.ts';
 import { type RegisterClient, registers } from './registers.ts';
 
+/** @experimental */
 export interface SqlOptions extends ConnectionOptions {
   /** Default: `postgres`, or for MySQL `root`. */
   readonly user?: string;
@@ -14,6 +15,7 @@ export interface SqlOptions extends ConnectionOptions {
   readonly onConnect?: readonly string[];
 }
 
+/** @experimental */
 export interface SqlListOptions extends SqlOptions, ListOptions {
   /** The level that transactions request, in the words of SQL. Default: `serializable`. Any other requires `isolation`. */
   readonly level?: 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';

@@ -2,6 +2,7 @@ import { type ConnectionOptions, hostChoice } from '../clients/database-client.t
 import { type RegisterClient, registers } from '../clients/registers.ts';
 import { post } from './gateway.ts';
 
+/** @experimental */
 export interface EtcdClientOptions extends ConnectionOptions {
   /** Whether a member serves reads from its local state. Default: false. */
   readonly serializable?: boolean;
@@ -12,6 +13,7 @@ const encode = (value: string | number): string => btoa(String(value));
 /**
  * Checks that keys are linearizable, over the JSON gateway of etcd's API.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, defineTest, etcd } from 'capcheck';

@@ -6,6 +6,7 @@ import { CLIENT_PORT, findLeader, PEER_PORT, peerUrlOf, post } from './gateway.t
 /**
  * An etcd cluster on port 2379. It has three hosts by default. `settings` are flags of `etcd`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { etcd } from 'capcheck';

@@ -27,6 +27,7 @@ function refuseSimulation(): never {
  * A Galera cluster, for live runs with network namespaces. Each of its hosts, three by default, is like a
  * `mariadb()` on port 3306 and accepts writes.
  *
+ * @experimental
  * @example
  * ```ts
  * import { galera } from 'capcheck';

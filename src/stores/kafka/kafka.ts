@@ -53,6 +53,7 @@ function buildFiles({ host, hosts }: HostContext, { settings }: StoreOptions): R
  * Kafka brokers in KRaft mode on port 9092. There are three by default, and at least three.
  * `settings` go to server.properties.
  *
+ * @experimental
  * @example
  * ```ts
  * import { kafkaCluster } from 'capcheck';

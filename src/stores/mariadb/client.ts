@@ -42,6 +42,7 @@ const DIALECT: Dialect = {
 /**
  * Checks the isolation of transactions over MySQL's protocol, in the table `lists`. Requires the package `mysql2`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest } from 'capcheck';
@@ -59,6 +60,7 @@ export function mysqlLists(role: string, options: SqlListOptions = {}): ListClie
 /**
  * Checks that the rows of the table `registers` are linearizable, over MySQL's protocol. Requires the package `mysql2`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, defineTest, galera } from 'capcheck';

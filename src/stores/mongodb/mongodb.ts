@@ -22,6 +22,7 @@ async function initiate({ hosts }: RoleContext): Promise<void> {
  * The MongoDB replica set `rs` on port 27017. It has three hosts by default. `settings` are server
  * parameters, as for `--setParameter`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { mongodb, node } from 'capcheck';

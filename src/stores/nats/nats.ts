@@ -21,6 +21,7 @@ function formatConfig({ host: { name, bind, address }, hosts }: HostContext, { s
  * A NATS cluster with JetStream on port 4222. It has three hosts by default, and at least two.
  * `settings` go to the block `jetstream` of the configuration.
  *
+ * @experimental
  * @example
  * ```ts
  * import { nats } from 'capcheck';

@@ -36,6 +36,7 @@ const DIALECT: Dialect = {
 /**
  * Checks the isolation of transactions over PostgreSQL's protocol, in the table `lists`. Requires the package `pg`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest } from 'capcheck';
@@ -53,6 +54,7 @@ export function postgresLists(role: string, options: SqlListOptions = {}): ListC
 /**
  * Checks that the rows of the table `registers` are linearizable, over PostgreSQL's protocol. Requires the package `pg`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest } from 'capcheck';

@@ -54,6 +54,7 @@ async function formCluster({ hosts }: RoleContext): Promise<void> {
  * A Redis Cluster on port 6379. Live runs require network namespaces. The first three of its six hosts are masters,
  * with one replica each. `settings` go to redis.conf.
  *
+ * @experimental
  * @example
  * ```ts
  * import { redisCluster } from 'capcheck';

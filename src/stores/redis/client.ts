@@ -9,6 +9,7 @@ const CAS = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end redis.ca
 /**
  * Checks that keys are linearizable, with `GET`, `SET` and `EVAL`. Requires the package `ioredis`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest } from 'capcheck';
@@ -35,6 +36,7 @@ export function redisRegisters(role: string, options: ConnectionOptions = {}): R
 /**
  * Checks the isolation of `MULTI`, with `RPUSH` and `LRANGE`. Requires the package `ioredis`.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, command, defineTest } from 'capcheck';

@@ -120,6 +120,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
 /**
  * The replica of the `redis({ replica })` node that names it. It serves no clients under its own name.
  *
+ * @experimental
  * @example
  * ```ts
  * import { redis, redisReplica } from 'capcheck';

@@ -2,6 +2,7 @@ import { type ConnectionOptions, creatingTables, hostChoice } from '../clients/d
 import { type RegisterClient, registers } from '../clients/registers.ts';
 import { ZooKeeperSession } from './session.ts';
 
+/** @experimental */
 export interface ZookeeperClientOptions extends ConnectionOptions {
   /** Whether a client writes before each read, which brings its server up to date. Default: true. */
   readonly writesBeforeRead?: boolean;
@@ -13,6 +14,7 @@ const BARRIER = '/barrier';
 /**
  * Checks that the nodes `/x`, `/y` and `/z` are linearizable, over ZooKeeper's protocol.
  *
+ * @experimental
  * @example
  * ```ts
  * import { clients, defineTest, zookeeper } from 'capcheck';

@@ -41,6 +41,7 @@ async function isLeader(host: string): Promise<boolean> {
 /**
  * A ZooKeeper ensemble on port 2181. It has three hosts by default. `settings` go to zoo.cfg.
  *
+ * @experimental
  * @example
  * ```ts
  * import { zookeeper } from 'capcheck';

@@ -4,7 +4,11 @@ import type { Untyped } from '../../support/json-data.ts';
 import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import type { AtomicContext, AtomicOperation, Workload } from '../workload.ts';
 
-/** Options of `workloads.atomic`. */
+/**
+ * Options of `workloads.atomic`.
+ *
+ * @experimental
+ */
 export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   /** Differences that do not fail the test, like those of its baseline. The result points out each that has matched nothing. */
   readonly accept?: readonly AcceptedDifference<Name>[];
@@ -22,6 +26,7 @@ export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
  * @param operations each sends one request, the same one each time, and returns its reply or throws
  * @throws UnknownNameError for an unknown option or operation; TypeError for an invalid value
  *
+ * @experimental
  * @example
  * ```ts
  * import { defineTest, http, node, postgres, workloads } from 'capcheck';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { composeRecall } from '../../../src/cli/recall/recall-document.ts';
+import { composeRecall } from '../../../src/actions/recall/recall-document.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
 import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
 import { type Page, renderReport } from '../../../src/report/html/write-report.ts';

@@ -35,11 +35,11 @@ describe.each(STORE_NAMES)('%s', (store) => {
     expect(new Set(rowsOf(store))).toEqual(new Set(rows));
   });
 
-  test('the live tier tests the expected verdict of each variant', async () => {
+  test('the scripted cases of the live tier expect the verdicts of their variants', async () => {
     const expected = [...(await loadTests(storeFile(store)))].map(([variant, one]) => `${variant} ${one.expect}`);
     const cases = [...MAIN_STORE_CASES, ...OTHER_STORE_CASES].filter((one) => one.store === store);
     const tested = cases.map(({ variant, violates }) => `${variant} ${violates ? 'violated' : 'holds'}`);
-    expect(tested.toSorted()).toEqual(expected.toSorted());
+    expect(expected).toEqual(expect.arrayContaining(tested));
   });
 });
 

@@ -1,3 +1,4 @@
+import { countOf, countText } from '../../../history/text/plain-text.ts';
 import {
   type Anomaly,
   combinedVerdict,
@@ -247,4 +248,14 @@ function addCosts(a: AvailabilityCost, b: AvailabilityCost): AvailabilityCost {
     minorityReadsAnswered: a.minorityReadsAnswered + b.minorityReadsAnswered,
     serveAgainMicros: returns.length === 0 ? undefined : Math.max(...returns),
   };
+}
+
+/** The words that follow the verdict on a guarantee, as in `in 8 of 10 runs, vacuous in 2`. */
+export function describeRuns({ runs, verdict }: GuaranteeScore): string {
+  if (runs[verdict] === 0 && runs.holds > 0) return `although it held in ${countOf(runs.holds, 'run')}`;
+  const kinds = (['violated', 'unknown', 'holds', 'vacuous'] as const).filter((kind) => runs[kind] > 0);
+  const total = kinds.reduce((sum, kind) => sum + runs[kind], 0);
+  const share = runs[verdict] === total ? '' : `${countText(runs[verdict])} of `;
+  const others = kinds.filter((kind) => kind !== verdict).map((kind) => `${kind} in ${countText(runs[kind])}`);
+  return [`in ${share}${countOf(total, 'run')}`, ...others].join(', ');
 }

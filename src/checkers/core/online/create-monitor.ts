@@ -13,6 +13,7 @@ import { type Monitor, OperationMonitor } from './monitor.ts';
  * @param checked the options of `checkLinearizability`, or a guarantee that has an `online` check
  * @throws TypeError for a guarantee that needs the whole history
  *
+ * @experimental
  * @example
  * ```ts
  * import { assertHolds, createMonitor, type OperationRecord } from 'capcheck';

@@ -3,7 +3,11 @@ import type { Operation } from '../../../history/operation.generated.ts';
 import type { Verdict, Violated } from '../verdict.ts';
 import type { IncrementalCheck } from './incremental-check.ts';
 
-/** Checks a history while it is recorded. After the first violation, every method returns that violation. */
+/**
+ * Checks a history while it is recorded. After the first violation, every method returns that violation.
+ *
+ * @experimental
+ */
 export interface Monitor<Entry = Operation> {
   /**
    * Takes the next entry of the history, and returns a violation that no later entry can undo. To keep its cost low, it

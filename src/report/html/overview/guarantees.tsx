@@ -2,11 +2,11 @@ import type { VNode } from 'preact';
 import { describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
 import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
 import { PROPERTIES } from '../../../checkers/core/claims/properties.ts';
-import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import { partialScore, type Score, scoreRuns, describeRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { countOf, words } from '../../../history/text/plain-text.ts';
 import { replayCommandOf } from '../../reporters/text/reproduce.ts';
-import { ExercisedList, RunCounts, ScrollTable, Terms, VerdictMark } from '../document.tsx';
+import { ExercisedList, ScrollTable, Terms, VerdictMark } from '../document.tsx';
 import { describeClientView } from '../faults.ts';
 import type { ReportView } from '../report-view.ts';
 
@@ -77,9 +77,7 @@ function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
         ) : (
           <>
             <VerdictMark verdict={score.verdict} />
-            <div class="strength">
-              <RunCounts score={score} />
-            </div>
+            <div class="strength">{describeRuns(score)}</div>
           </>
         )}
       </td>

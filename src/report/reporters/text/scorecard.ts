@@ -5,9 +5,8 @@ import {
   minorityText,
   rateText,
 } from '../../../checkers/core/claims/claim-result.ts';
-import type { GuaranteeScore, Score } from '../../../checkers/core/claims/scorecard.ts';
-import type { VerdictKind } from '../../../checkers/core/verdict.ts';
-import type { Claim } from '../../../definition/systems/claim.ts';
+import { type Score, describeRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { System } from '../../../definition/systems/system.ts';
 import { listText } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { describeClientView } from '../../html/faults.ts';
@@ -17,13 +16,13 @@ import { count, describeExercised, describeMicros, paintVerdict } from './words.
 /**
  * The scorecard of a system: a line for each guarantee, the observed trade-offs, and the availability.
  *
- * @param claim explains the numbers
+ * @param system its claim explains the numbers
  */
-export function formatScore(heading: string, score: Score, claim?: Claim): string {
+export function formatScore(heading: string, score: Score, system?: System): string {
+  const claim = system?.claim;
   const rows = score.guarantees.map((guarantee) => [
     guarantee.name,
-    paintVerdict(guarantee.verdict),
-    describeRuns(guarantee),
+    paintVerdict(guarantee.verdict) + (score.runs > 1 ? ` ${describeRuns(guarantee)}` : ''),
     describeExercised(guarantee.exercised),
   ]);
   const tradeoffs = score.tradeoffs
@@ -34,13 +33,14 @@ export function formatScore(heading: string, score: Score, claim?: Claim): strin
     });
   // Without its scope, a CP system that answers or an AP system that refuses seems to contradict its choice.
   const hasScope = claim?.scope !== undefined && score.availabilityCost.minorityOperations > 0;
-  const availability = `  availability: ${describeCost(score.availabilityCost)}`;
+  // Experiments interrupt requests on purpose, which says nothing about availability.
+  const hasClients = system?.runner?.capabilities?.runsExperiments !== true;
   return [
     heading,
     ...formatTable(rows, '  '),
     ...tradeoffs,
     ...statisticsOf(score),
-    availability,
+    ...(hasClients ? [`  availability: ${describeCost(score.availabilityCost)}`] : []),
     ...(hasScope ? [`  scope of its choice: ${claim.scope}`] : []),
     ...notesOf(score),
     '',
@@ -74,14 +74,6 @@ export function notesOf(score: Score): readonly string[] {
 
 export function noteLines(notes: readonly string[] = []): readonly string[] {
   return notes.map((note) => `  note: ${note}`);
-}
-
-function describeRuns({ runs }: GuaranteeScore): string {
-  const kinds: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
-  return kinds
-    .filter((kind) => runs[kind] > 0)
-    .map((kind) => `${runs[kind]} ${kind}`)
-    .join(', ');
 }
 
 function describeCost(availabilityCost: AvailabilityCost): string {

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { ShrinkDocument } from '../../../../src/cli/commands/shrink.ts';
+import type { ShrinkDocument } from '../../../../src/actions/cases/shrink.ts';
 import type { Plan } from '../../../../src/definition/plan.ts';
 import { readCaseFile } from '../../../../src/search/cases/case-file.ts';
 import { runAndSave } from '../../../../src/search/cases/saved-run.ts';

@@ -97,7 +97,7 @@ test('the table of guarantees counts the correct systems within their fault mode
   const cells = textOf(between(page('system-spanner.html'), 'id="guarantees"', '</table>'));
   // Four runs of the correct spanner, of which seed 99 violates its registers; variants and runs outside the fault
   // model don't count.
-  expect(cells).toContain('✕ violated in 1 of 4 runs, 3 holds 388 operations');
+  expect(cells).toContain('✕ violated in 1 of 4 runs, holds in 3 388 operations');
   expect(cells).toContain('✓ holds in 4 runs 480 acknowledged');
   expect(cells).toContain('○ vacuous in 4 runs nothing liveness');
 });

@@ -5,12 +5,12 @@ import { failedSummary, sampleGroup, sampleSummary } from '../../../helpers/camp
 
 test('a passing campaign prints only its scorecard', () => {
   expect(reportOnConsole(sampleSummary())).toMatchInlineSnapshot(`
-    "spanner (CP): 2 runs, seeds 1..2, everything
-      external-consistency    holds    2 holds    168 transactions, 122 real time orders
-      linearizable-registers  holds    2 holds    194 operations, 62 concurrent reads
-      no-lost-commit          holds    2 holds    240 acknowledged, 4 fail overs
-      minority-refuses        vacuous  2 vacuous
-      liveness                holds    2 holds    80 final operations
+    "spanner (CP): holds (2 runs, seeds 1..2, everything)
+      external-consistency    holds in 2 runs    168 transactions, 122 real time orders
+      linearizable-registers  holds in 2 runs    194 operations, 62 concurrent reads
+      no-lost-commit          holds in 2 runs    240 acknowledged, 4 fail overs
+      minority-refuses        vacuous in 2 runs
+      liveness                holds in 2 runs    80 final operations
       availability: 362 of 400 operations answered, 28 refused, 10 unknown; 0 of 30 writes and 0 of 10 reads answered in a minority partition; cut-off clients were served again within 420 ms
 
     A run is vacuous for a guarantee that it did not test, for example because it had no partition.
@@ -47,12 +47,12 @@ test('verbose output has the summary, the scorecard and each kind of failure; a 
     "spanner (CP): 3 of 4 runs failed (seeds 7..10, everything)
       external-consistency violated in 3 runs
 
-    spanner (CP): 4 runs, seeds 7..10, everything
-      external-consistency    violated  3 violated, 1 holds  336 transactions, 61 real time orders
-      linearizable-registers  holds     1 holds              97 operations, 31 concurrent reads
-      no-lost-commit          holds     1 holds              120 acknowledged, 2 fail overs
-      minority-refuses        vacuous   1 vacuous
-      liveness                holds     1 holds              40 final operations
+    spanner (CP): violated (4 runs, seeds 7..10, everything)
+      external-consistency    violated in 3 of 4 runs, holds in 1  336 transactions, 61 real time orders
+      linearizable-registers  holds in 1 run                       97 operations, 31 concurrent reads
+      no-lost-commit          holds in 1 run                       120 acknowledged, 2 fail overs
+      minority-refuses        vacuous in 1 run
+      liveness                holds in 1 run                       40 final operations
       availability: 724 of 800 operations answered, 56 refused, 20 unknown; 0 of 60 writes and 0 of 20 reads answered in a minority partition; cut-off clients were served again within 420 ms
 
     spanner under everything, seed 7:

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { composeRecall } from '../../../../src/cli/recall/recall-document.ts';
-import { formatRecall, formatRecallPage } from '../../../../src/cli/recall/recall-text.ts';
+import { composeRecall } from '../../../../src/actions/recall/recall-document.ts';
+import { formatRecall, formatRecallPage } from '../../../../src/actions/recall/recall-text.ts';
 import type { System } from '../../../../src/definition/systems/system.ts';
 import { DYNAMO } from '../../../../src/models/dynamo/system.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';

@@ -178,7 +178,7 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
 
     const anomaly = findAnomaly(result.claimResult, signature);
     if (anomaly === undefined) throw new Error('the case fails in another way');
-    const best = { plan, ...evidenceOf(run, anomaly) };
+    const best = { plan, ...evidenceOf(system!, run, anomaly) };
     const times = textOf(story);
     const asked = [...run.invokedAt].map(([id, line]) => [
       id,

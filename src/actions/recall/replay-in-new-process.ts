@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Signature } from '../../search/shrink/signature.ts';
 import { runProcess } from '../../support/run-process.ts';
-import type { ReplayDocument } from '../commands/replay.ts';
+import type { ReplayDocument } from '../cases/replay.ts';
 
 /**
  * Replays a case with `command`, the entry file of the CLI, in a new process. Returns true if the run is equal and

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { commandsOf } from '../../../../src/cli/init/sources/shell.ts';
+import { commandsOf } from '../../../../src/actions/init/sources/shell.ts';
 
 const ENV = { MODE: 'web', EMPTY: '' };
 const ARGS = ['serve', 'a b'];

@@ -1,25 +1,21 @@
-import { keepingViolation } from '../../actions/keep-violation.ts';
 import { analysisOf } from '../../checkers/atomicity/atomicity.ts';
 import { printable } from '../../history/text/plain-text.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { findingAsMarkdown } from '../../report/html/experiments/markdown.ts';
 import { writeCasePage } from '../../report/html/write-report.ts';
-import { loadFailureCase } from '../../actions/run/load-failure.ts';
-import { exitCodeOf } from '../../report/terminal.ts';
+import { type Terminal, exitCodeOf } from '../../report/terminal.ts';
 import { causeFile } from '../../search/cases/cause-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { UsageError } from '../../support/usage-error.ts';
-import type { CommandInput } from '../command.ts';
-import { type OptionName, refuseFlags } from '../options/table.ts';
+import { keepingViolation } from '../keep-violation.ts';
+import { loadFailureCase } from '../run/load-failure.ts';
 
 /**
  * Stands in for `shrink` and `explain` in an atomicity test. A cause has a minimal case already, so this prints it as
  * a bug report in Markdown. Returns the exit code.
  */
-export async function showExperiments({ given, terminal }: CommandInput, opened: OpenedCase): Promise<number> {
+export async function showExperiments(opened: OpenedCase, terminal: Terminal): Promise<number> {
   const { system, path } = opened;
-  const others = (Object.keys(given) as OptionName[]).filter((name) => name !== 'module');
-  refuseFlags(given, others, 'does not apply to an atomicity test, whose cases need no search');
   const failure = await loadFailureCase(opened);
   const { run, result } = failure;
   const analysis = analysisOf(system.claim.guarantees, run.history);

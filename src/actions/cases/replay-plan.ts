@@ -5,6 +5,9 @@ import type { SimulateOptions } from '../../definition/run.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { countOf } from '../../history/text/plain-text.ts';
+import { isViolated } from '../../report/html/report-view.ts';
+import { narrateRuns } from '../../report/progress.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
 import { CaseError, hasRecording } from '../../search/cases/case-file.ts';
 import { compareWith, confirmFailure, needsConfirmation } from '../../search/cases/confirm-failure.ts';
 import { compareHistories, explainMismatch } from '../../search/cases/explain-mismatch.ts';
@@ -17,10 +20,7 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
 import { UsageError } from '../../support/usage-error.ts';
 import { ATTEMPTS_FOLDER } from '../folders.ts';
-import { isViolated } from '../../report/html/report-view.ts';
-import { narrateRuns } from '../../report/progress.ts';
-import { EXIT_INTERNAL, EXIT_INTERRUPTED, type Terminal } from '../../report/terminal.ts';
-import { keepCase } from './keep-failures.ts';
+import { keepCase } from '../run/keep-failures.ts';
 
 /** A plan to run again. */
 export interface Subject {

@@ -1,6 +1,6 @@
 // A declared command runs in a container, where its programs are on the path. The test runs it in the checkout.
 import { posix } from 'node:path';
-import { isSourceFile } from '../../actions/run/find-modules.ts';
+import { isSourceFile } from '../run/find-modules.ts';
 import { PYTHON_MANIFESTS, readManifests } from './application.ts';
 import type { Words } from './fact.ts';
 import { type Folder, withDot } from './folder.ts';

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { adviseOn } from '../../../../src/cli/init/advice.ts';
+import { adviseOn } from '../../../../src/actions/init/advice.ts';
 import { init, nodeProject, virtualEnvironment } from '../../../helpers/init.ts';
 
 const CONTAINERS = {

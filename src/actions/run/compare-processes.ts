@@ -1,0 +1,87 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import type { PlanRequest } from '../../definition/plan.ts';
+import { describeNondeterminism, describePair } from '../../report/reporters/text/determinism-text.ts';
+import { replayCommand } from '../../report/reporters/text/reproduce.ts';
+import { EXIT_INTERNAL, type Terminal } from '../../report/terminal.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { systemsOf } from '../../search/campaign/choose-settings.ts';
+import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
+import { groupBy } from '../../support/group-by.ts';
+
+/** Common names of installed Node versions with long-term support. */
+const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
+
+interface CompareOptions {
+  /** The Node of the second process. Default: this one, and then each other one on the PATH. */
+  readonly nodeBinary?: string;
+  readonly json?: boolean;
+}
+
+/** Runs each plan in two processes, and prints where they differ. Returns the exit code. */
+export async function compareProcesses(
+  catalog: Catalog,
+  requests: readonly PlanRequest[],
+  options: CompareOptions,
+  terminal: Terminal,
+): Promise<number> {
+  const mayDiverge = systemsOf(catalog, requests).some((system) => capabilitiesOf(system).mayDiverge);
+  const others = options.nodeBinary === undefined && !mayDiverge ? findOtherNodes(process.env['PATH'] ?? '') : [];
+  const found: Nondeterminism[] = [];
+  const pairs: Pair[] = [];
+  const onPair = (pair: Pair): void => {
+    pairs.push(pair);
+    terminal.err(`${pairs.length} of ${requests.length}: ${describePair(pair)}\n`);
+    terminal.err(`  reproduce: ${replayCommand(catalog, pair.request)}\n`);
+  };
+  for (const other of [options.nodeBinary ?? process.execPath, ...others]) {
+    const nodes = [process.execPath, other] as const;
+    const differing = await proveDeterminism(requests, {
+      modules: catalog.modules,
+      nodes,
+      nodeFlags: process.execArgv,
+      ...(mayDiverge && { mayDiverge, onPair }),
+    });
+    found.push(...differing);
+    if (options.json !== true)
+      print(catalog, requests, differing, others.includes(other) ? other : undefined, terminal);
+  }
+  const tried = options.nodeBinary === undefined ? others : [options.nodeBinary];
+  if (options.json === true)
+    terminal.out(
+      `${JSON.stringify({ runs: requests.length, otherNodes: tried, found, ...(mayDiverge && { pairs }) }, undefined, 2)}\n`,
+    );
+  else if (tried.length === 0 && !mayDiverge)
+    terminal.out(`no other Node found on the PATH (${OTHER_NODES.join(', ')}): tested with ${process.version} only\n`);
+  return found.length === 0 ? 0 : EXIT_INTERNAL;
+}
+
+/** Paths of other installed Node versions. */
+function findOtherNodes(path: string): readonly string[] {
+  const folders = path.split(delimiter).filter((folder) => folder !== '');
+  return OTHER_NODES.flatMap((name) => {
+    const places = folders.map((folder) => join(folder, name));
+    return places.find((place) => existsSync(place)) ?? [];
+  });
+}
+
+function print(
+  catalog: Catalog,
+  requests: readonly PlanRequest[],
+  found: readonly Nondeterminism[],
+  otherNode: string | undefined,
+  terminal: Terminal,
+): void {
+  const where = otherNode === undefined ? '' : `, the second running ${otherNode}`;
+  for (const [system, runs] of groupBy(requests, (request) => request.system)) {
+    const differing = found.filter(({ request }) => request.system === system).length;
+    terminal.out(
+      `${system}: ${runs.length - differing} of ${runs.length} plans ran identically in two processes${where}\n`,
+    );
+  }
+  for (const problem of found) {
+    terminal.out(`${describeNondeterminism(problem)}\n`);
+    terminal.out(`  reproduce: ${replayCommand(catalog, problem.request)}\n`);
+  }
+}

@@ -1,0 +1,39 @@
+import { existsSync } from 'node:fs';
+import type { Terminal } from '../../report/terminal.ts';
+import type { Catalog } from '../../runners/catalog.ts';
+import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
+import { mergeResults } from '../../search/campaign/results-file.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { finish } from './finish.ts';
+
+interface MergeOptions {
+  /** The directory of the merged results. */
+  readonly out: string;
+  readonly shrink: boolean;
+  readonly reporters: Parameters<typeof finish>[1];
+}
+
+/** Merges the results files of a campaign's shards, and reports the whole. Returns the exit code. */
+export async function mergeCampaign(
+  catalog: Catalog,
+  parts: readonly string[],
+  { out, shrink, reporters }: MergeOptions,
+  terminal: Terminal,
+): Promise<number> {
+  const path = resultsPath(out);
+  if (existsSync(path)) throw new UsageError(`${path} already has results; use a different --out.`);
+  const [first, ...others] = [...new Set(parts.map(findResults))].map((part) => readResultsFile(catalog, part));
+  if (first === undefined) throw new UsageError('no results to merge were given.');
+  prepareDirectory(out);
+  mergeResults([first, ...others], path);
+  for (const part of [first, ...others]) part.close();
+  const file = readResultsFile(catalog, path);
+  const ended = file.count === file.numbers.total ? 'complete' : 'incomplete';
+  try {
+    const finished = { systems: catalog.systems, results: file, directory: out, shrink };
+    return (await finish({ ...finished, ended }, reporters, terminal)).code;
+  } finally {
+    file.close();
+  }
+}

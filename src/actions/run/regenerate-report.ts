@@ -1,0 +1,88 @@
+import { basename } from 'node:path';
+import type { System } from '../../definition/systems/system.ts';
+import type { FailureCase } from '../../report/html/report-view.ts';
+import { writeReport } from '../../report/html/write-report.ts';
+import { type Terminal, EXIT_USAGE } from '../../report/terminal.ts';
+import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { RESULTS_FILE } from '../../search/campaign/stored-results.ts';
+import { hasRecording } from '../../search/cases/case-file.ts';
+import type { OpenedCase } from '../../search/cases/recorded-case.ts';
+import { CASE_FILE } from '../../search/cases/saved-run.ts';
+import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { UsageError } from '../../support/usage-error.ts';
+import { isAboutInput } from '../input-errors.ts';
+import { loadFailureCase } from './load-failure.ts';
+import { caseFilesIn, readMeasured, readOther, storedResults, type Tolerance } from './stored-files.ts';
+
+interface RegenerateOptions {
+  readonly systems: readonly System[];
+  /** Reads a case, and loads its system with the options that it records. */
+  readonly openCase: (path: string) => Promise<OpenedCase>;
+  /** The directory of the report. Default: that of the results. */
+  readonly out?: string;
+  /** The directory of other results, which the report compares with these. */
+  readonly compare?: string;
+}
+
+/** Writes the report of stored results and cases. Damaged files are named and left out. Returns the exit code. */
+export async function regenerateReport(
+  directory: string,
+  options: RegenerateOptions,
+  terminal: Terminal,
+): Promise<number> {
+  const damaged: string[] = [];
+  const unlessDamaged: Tolerance = async (path, read) => {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof Error) || !isAboutInput(error)) throw error;
+      damaged.push(path);
+      terminal.err(`capcheck: ${error.message.includes(path) ? '' : `${path}: `}${error.message}\n`);
+      return undefined;
+    }
+  };
+  const stored = storedResults(directory);
+  const systems = new Map(options.systems.map((system) => [system.name, system]));
+  const failures: FailureCase[] = [];
+  for (const path of caseFilesIn(directory, stored))
+    await unlessDamaged(path, async () => {
+      const opened = await options.openCase(path);
+      // With --save, a run of supervised processes is saved twice.
+      if (
+        capabilitiesOf(opened.system).mayDiverge &&
+        basename(path) === CASE_FILE &&
+        failures.some(({ result }) => result.digest === opened.recorded.digest)
+      )
+        return;
+      const failure = await loadFailureCase(
+        opened,
+        (await unlessDamaged(explanationPath(path), () => explanationBeside(path))) ?? {},
+      );
+      const { system, recorded } = opened;
+      if (hasRecording(recorded) && failure.result.digest !== recorded.digest)
+        terminal.err(
+          `capcheck: ${path} no longer reproduces its recording; it was recorded by code version ${recorded.codeVersion}.\n`,
+        );
+      systems.set(system.name, system);
+      failures.push(failure);
+    });
+  const results = stored?.results ?? failures.map(({ result }) => result);
+  if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;
+  if (failures.length + results.length === 0)
+    throw new UsageError(
+      `${directory} has neither ${RESULTS_FILE} nor case files; expected the output of \`capcheck run --out\`.`,
+    );
+  const { out = directory, compare } = options;
+  const measured = {
+    ...(await readMeasured(directory, unlessDamaged)),
+    incomplete: stored?.incomplete,
+    ...(compare === undefined ? {} : { other: readOther(compare) }),
+  };
+  prepareDirectory(out);
+  const { index } = await writeReport(out, [...systems.values()], results, failures, measured);
+  terminal.out(`report: ${index}\n`);
+  if (damaged.length === 0) return 0;
+  terminal.err(`capcheck: the report omits ${damaged.join(', ')}.\n`);
+  return EXIT_USAGE;
+}
