@@ -2,7 +2,6 @@
 import { type Difference, rowOf } from './differences.ts';
 import { repliesOf, type Reply, type Trial, type TrialCall } from './trial.ts';
 
-const NOT_FOUND: ReadonlySet<number | undefined> = new Set([404, 410]);
 const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412, 423, 429]);
 
 /** Such a request may be missing from the order, like an aborted transaction. A refusal without a status is `Refused`. */
@@ -11,22 +10,12 @@ export function isConflict({ outcome, status }: Reply): boolean {
 }
 
 /**
- * Whether both requests of a race delete one object, so that both may succeed. A request that deletes a row and returns
- * data, such as one that redeems a voucher, is no deletion.
- *
- * @param refusal the reply to the second request in a serial order
+ * Whether both requests of a race are deletions, so that both may succeed. Only the method can say so: a POST that deletes
+ * a row may be using up a one-time code.
  */
-export function areDeletions(trial: Trial, refusal: Reply | undefined): boolean {
+export function areDeletions(trial: Trial): boolean {
   const replies = repliesOf(trial);
-  const deletesRow = NOT_FOUND.has(refusal?.status) && trial.changes.some(({ after }) => after === null);
-  const isDeletion = ({ operation, methods, body }: Reply): boolean =>
-    methods.includes('DELETE') || (deletesRow && operation === replies[0]!.operation && hasNoData(body));
-  return replies.length === 2 && replies.every(isDeletion);
-}
-
-export function hasNoData(body: unknown): boolean {
-  if (typeof body === 'object' && body !== null) return Object.values(body).every(hasNoData);
-  return body === null || body === '' || body === true;
+  return replies.length === 2 && replies.every(({ methods }) => methods.includes('DELETE'));
 }
 
 /** The tables in which a run of a GET request has created keys that expire. Since GET asks for no change, they are caches. */

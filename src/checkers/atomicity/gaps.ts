@@ -2,7 +2,6 @@
 import { covers } from './accept.ts';
 import type { Analysis } from './analysis.ts';
 import { placesOf } from './differences.ts';
-import { hasNoData } from './exceptions.ts';
 import { nameExperiment, operationsOf, type SerialOrder } from './experiment.ts';
 import { isRandom } from './findings.ts';
 import { type Cell, isTime } from './masks.ts';
@@ -138,4 +137,9 @@ function placesIn(order: SerialOrder, rows: readonly MaskedRow[]): readonly Plac
 
 function describeVariation(places: string): string {
   return `does not repeat: equal runs differ in ${places}. ${HIDDEN_STATE}; if a value is random or measured, add it to "accept"`;
+}
+
+function hasNoData(body: unknown): boolean {
+  if (typeof body === 'object' && body !== null) return Object.values(body).every(hasNoData);
+  return body === null || body === '' || body === true;
 }

@@ -28,7 +28,7 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
       continue;
     }
     const damage = damageOf(reply, twin);
-    if (damage === undefined || (damage === 'success' && kind === 'race' && areDeletions(trial, twin))) continue;
+    if (damage === undefined || (damage === 'success' && kind === 'race' && areDeletions(trial))) continue;
     paired.differences.push({ table: actual.change.table, damage, actual, expected });
   }
   return paired;

@@ -206,7 +206,7 @@ test.for([
 
 test.for([
   ['a deletion', null, { methods: ['DELETE'], body: { id: 1 } }, 'holds'],
-  ['a deletion by POST', null, { body: {} }, 'holds'],
+  ['a POST that deletes a row and returns nothing', null, { body: {} }, 'violated'],
   ['the use of a one-time code', null, { body: { ok: true }, status: 403 }, 'violated'],
   ['the redemption of a voucher', null, { body: { amount: 5 } }, 'violated'],
   ['an update', { id: 1, isUsed: true }, { body: {} }, 'violated'],
