@@ -109,7 +109,7 @@ async function generateFaultTable(): Promise<string> {
   const table = ['| kind | effect | at its end |', '| --- | --- | --- |', ...rows].join('\n');
   return formatted(
     path,
-    page.replace(/(?<=^## Faults\n\n)(\|.*\n)+/m, () => `${table}\n`),
+    page.replace(/^\| kind +\| effect .*\n(\|.*\n)+/m, () => `${table}\n`),
   );
 }
 
