@@ -8,6 +8,7 @@ import { nameOfKind } from './faults/custom.ts';
 import { PARTITION_SHAPES, type PartitionShape } from './partition-shapes.ts';
 import { ALL_SHAPES, type Preset, type PresetName, PRESETS } from './preset.ts';
 import { requireEffect, SCHEDULE_NAMES } from './schedules/catalogue.ts';
+import type { ScheduleName } from './schedules/schedule-name.ts';
 
 /** How a system's faults are drawn when they are named by kind. `shapes` and `cuts` are those of `partition`. */
 export type FaultStyle = Pick<Preset, 'scopes' | 'shapes' | 'cuts' | 'rotation' | 'gapMicros' | 'durationMicros'>;
@@ -23,8 +24,8 @@ export const DEFAULT_PRESET = 'default';
 
 type FaultAlias = 'kill' | 'clock' | 'network';
 
-/** An item of a test's `faults`: a kind, a partition shape, an alias or a preset. */
-export type FaultName = FaultKind | PartitionShape | FaultAlias | PresetName;
+/** An item of a test's `faults`: a kind, a partition shape, an alias, a preset or a schedule. */
+export type FaultName = FaultKind | PartitionShape | FaultAlias | PresetName | ScheduleName;
 
 /** Names that stand for others. They are the names of Maelstrom's and Jepsen's `--nemesis`. */
 const FAULT_ALIASES: Readonly<Record<string, readonly string[]>> = {

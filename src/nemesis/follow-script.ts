@@ -81,6 +81,8 @@ function drawStep(
   if (support !== true) throw inStep('fault', `cannot inject ${kind}: ${support}.`);
   if (shape !== undefined && kind !== 'partition')
     throw inStep('shape', `only partitions have a shape; ${kind} does not.`);
+  if (shape !== undefined && step.target !== undefined)
+    throw inStep('target', 'a shape chooses its own servers; give either "shape" or "target".');
   const scope: Scope = typeof target === 'string' ? target : 'all';
   const named = typeof target === 'string' ? undefined : serversAt(target, field, inStep);
   if (kind === 'partition' && hasClients(target, field)) {

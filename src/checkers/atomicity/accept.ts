@@ -56,7 +56,7 @@ export function entriesOf({ accept, baseline }: Accepted): readonly AcceptedDiff
 /** Whether an entry concerns an experiment. One that names operations does not excuse serial runs that differ. */
 export function appliesTo({ operations }: AcceptedDifference, experiment: Experiment): boolean {
   if (operations === undefined) return true;
-  return experiment.kind !== 'serial' && operations.toSorted().join() === operationsOf(experiment).join();
+  return experiment.kind !== 'serial' && [...operations].sort().join() === operationsOf(experiment).join();
 }
 
 export function covers(

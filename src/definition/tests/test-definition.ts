@@ -88,7 +88,7 @@ export interface TestDefinition<
    */
   setup?(context: SetupContext<NoInfer<Role>>): Setup | Promise<Setup>;
   /**
-   * Creates the functions that perform the workload's operations. Called once in each client process. A function's
+   * Creates the functions that perform the workload's operations. Called once for each client. A function's
    * result must be JSON data; a write may return nothing. If it throws `Refused`, the operation definitely had no
    * effect. After any other error, or the timeout, its outcome is unknown. Required, except for programs and a `library()`.
    */
@@ -124,7 +124,7 @@ export interface TestDefinition<
   readonly faultLimits?: TestFaultLimits;
   /** The roles that faults may hit, except those of the network and of a store's sessions. Default: all but stores and fakes. */
   readonly targets?: readonly NoInfer<Role>[];
-  /** Number of client processes. Each performs one operation at a time. Default: 2 to 30, by the seed; 4 in live runs; for programs, two for each node. */
+  /** Number of clients. Each performs one operation at a time. Default: 2 to 30, by the seed; 4 in live runs; for programs, two for each node. */
   readonly clients?: number;
   /** Number of operations in a simulated run, without the final ones. Default: 120; for programs, see `rate`. */
   readonly operations?: number;
@@ -143,7 +143,7 @@ export interface TestDefinition<
   readonly fileSystem?: FileSystemName;
   /** Time after which a client gives up on an operation. Default: 2,000. Programs have Maelstrom's timeouts. */
   readonly timeoutMillis?: number;
-  /** Timeout for each host to become ready, and for the hooks of its start. Default: 120,000. */
+  /** Timeout for each host to become ready, and for the hooks of its start. Default: 120,000; 60,000 for a simulated `node()`. */
   readonly startTimeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
   readonly recoveryMillis?: number;

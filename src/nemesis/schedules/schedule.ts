@@ -4,6 +4,7 @@ import type { Random } from '../../workloads/random.ts';
 import type { FaultField } from '../draw-fault.ts';
 import type { Fault } from '../faults/catalogue.ts';
 import type { Preset } from '../preset.ts';
+import type { ScheduleName } from './schedule-name.ts';
 
 /** The time that schedules give a cluster to start before its first fault. */
 export const STARTUP_MICROS = 200_000;
@@ -20,7 +21,7 @@ export interface Timeline {
 export type Draw<Result> = (random: Random, preset: Preset, field: FaultField) => Result;
 
 export interface SchedulePart {
-  readonly name: string;
+  readonly name: ScheduleName;
   readonly description: string;
   /** Set if it changes a run even if the preset has no faults. */
   readonly worksWithoutFaults?: true;

@@ -20,6 +20,7 @@ export function withTimeLimit(run: () => void, factor: number): void {
     if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     throw new RangeError(
       `timeout: the run took more than ${timeout / 1000} s. Look for a loop that never waits, or raise CAPCHECK_MAX_STEP_SECONDS`,
+      { cause: error },
     );
   }
 }

@@ -58,7 +58,7 @@ function exportKey(format: webcrypto.KeyFormat, key: Key): unknown {
   if (!key.extractable || !(isDer || (format === 'raw' && key.type === 'public')))
     return real.subtle.exportKey(format as 'raw', key);
   const object = real.KeyObject.from(key);
-  if (format !== 'raw') return copyOf(object.export({ type: format as 'spki', format: 'der' }));
+  if (format !== 'raw') return copyOf(object.export({ type: format, format: 'der' }));
   const { x, y } = object.export({ format: 'jwk' });
   if (x === undefined) throw new DOMException('Unable to export the key in raw format', 'InvalidAccessError');
   const point = y === undefined ? [x] : [Buffer.of(4).toString('base64url'), x, y];

@@ -151,6 +151,11 @@ describe('a scenario that cannot be used is rejected with file, line and field',
       '"shape": "zone"',
       'line 9, field "steps.0.shape": only partitions have a shape; pause does not.',
     ],
+    [
+      '"fault": "pause"',
+      '"fault": "partition", "shape": "bridge"',
+      'line 9, field "steps.0.target": a shape chooses its own servers; give either "shape" or "target".',
+    ],
     ['"steps"', '"stesp": 1, "steps"', 'line 8, field "stesp": unknown field "stesp". Did you mean "steps"?'],
     ['writeQuorum', 'writeQorum', 'line 7, field "workload.settings": unknown dynamo setting "writeQorum".'],
     [

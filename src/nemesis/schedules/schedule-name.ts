@@ -1,0 +1,21 @@
+/** The generators and modifiers that `--faults` and the `faults` of a test can name. */
+export type ScheduleName =
+  | 'independent'
+  | 'once-each'
+  | 'write-storm'
+  | 'message-storm'
+  | 'failover-storm'
+  | 'in-turn'
+  | 'episodes'
+  | 'third-of-kinds'
+  | 'half-of-kinds'
+  | 'single-kind'
+  | 'deployments'
+  | 'lost-call-sweep'
+  | 'stalled-call-sweep'
+  | 'cold-start'
+  | 'swarm'
+  | 'same-targets'
+  | 'one-region'
+  | 'idle'
+  | 'permanent';
