@@ -110,6 +110,12 @@ describe.for([
       expect(await run(context, 'procedure', server.urls.plain)).toMatch(VIOLATED);
     });
 
+    test('when the result says whether single statements were raced', async (context) => {
+      const output = await run(context, 'given', server.urls.plain, correct);
+      expect(output).toMatch(HOLDS);
+      expect(/single\s+statements/.test(output)).toBe(name === 'MySQL');
+    });
+
     test('when all kinds of changes are restored', async (context) => {
       // With its binary log, MySQL lets only a superuser create the triggers of this schema.
       const env = { SERVER: server.urls[name === 'MySQL' ? 'admin' : 'plain'] };

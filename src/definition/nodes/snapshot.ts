@@ -33,6 +33,8 @@ export interface Snapshot {
   readonly hasOneSession?: boolean;
   /** Makes each statement wait after it has changed rows and before it commits. */
   stallWrites?(): Promise<Stall>;
+  /** The races that cannot be forced in this store, as a phrase for the note "not tested". */
+  readonly untested?: string;
   /** Adds to the tables of a call those behind views, and those that foreign keys read or cascade to. */
   footprintOf?(call: Call): Footprint;
   /** The tables that have been created since, which are neither compared nor restored. */

@@ -33,7 +33,7 @@ export async function limitsOf(
       (name) => `${name} could not be raced, since the calls of a request could not be told from those of a job`,
     ),
   ];
-  const untested = [...describeNodes(service, profiles)];
+  const untested = [...describeNodes(service, profiles), ...service.untestedInStores()];
   const usesSqlServer = profiles.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
   for (const host of environment.sqliteHosts())
     if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);

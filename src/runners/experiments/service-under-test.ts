@@ -134,6 +134,11 @@ export class ServiceUnderTest {
     return this.#snapshots.get(host)?.stallWrites?.();
   }
 
+  /** See `Snapshot.untested`. */
+  untestedInStores(): readonly string[] {
+    return [...this.#snapshots.values()].flatMap(({ untested }) => untested ?? []);
+  }
+
   async newTables(): Promise<readonly string[]> {
     return (
       await Promise.all([...this.#snapshots.values()].map(async (snapshot) => (await snapshot.newTables?.()) ?? []))

@@ -34,6 +34,9 @@ export async function saveTables(host: string): Promise<Snapshot> {
   let drawn: Sequences['drawn'] = [];
   return {
     footprintOf: footprintsIn(catalogue),
+    ...(!hasTriggers && {
+      untested: `races between single statements in ${host}, which overlap only by chance since triggers could not be created (see docs/how-to/running-database.md)`,
+    }),
     takeDrawn: () => drawn,
     async restore() {
       const changed = [...(await findChanges())];
