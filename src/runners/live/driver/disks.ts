@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, rmSync, statfsSync, statSync } from 'node:fs';
+import { lchown, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { canBecomeNobody, NOBODY } from '../../../support/machine.ts';
@@ -27,6 +28,16 @@ function parentFolder(): string {
   const isOpen = (path: string): boolean =>
     (statSync(path).mode & 0o001) !== 0 && (path === '/' || isOpen(dirname(path)));
   return Buffer.byteLength(folder) <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder)) ? folder : '/tmp';
+}
+
+/** Like `chown -R`, which may not be on the PATH. It follows no symbolic links. */
+async function giveToNobody(folder: string): Promise<void> {
+  await lchown(folder, NOBODY, NOBODY);
+  const changes = (await readdir(folder, { withFileTypes: true })).map((entry) => {
+    const path = join(folder, entry.name);
+    return entry.isDirectory() ? giveToNobody(path) : lchown(path, NOBODY, NOBODY);
+  });
+  await Promise.all(changes);
 }
 
 /** A disk for each host. It has the host's data folder, and its changes to the folder of the test file. */
@@ -81,7 +92,7 @@ export class Disks {
   /** Gives the disks to the user `nobody`, for servers that refuse to run as root. */
   async handOver(): Promise<void> {
     const folders = [...this.#mebibytes.keys()].map((host) => this.dataOf(host));
-    if (canBecomeNobody()) await execute(['chown', '-R', `${NOBODY}:${NOBODY}`, ...folders]);
+    if (canBecomeNobody()) await Promise.all(folders.map(giveToNobody));
   }
 
   /** Syncs all data, so that no later power loss drops it. */

@@ -33,10 +33,11 @@ export function openWebProxy(
     );
     request.pipe(forwarded.on('error', () => abort(socket)));
   });
-  proxy.on('connect', ({ url, socket }) => {
+  proxy.on('connect', ({ url, socket }, _socket, firstBytes) => {
     const server = dial(`http://${url}`);
     if (server === undefined) return abort(socket);
     socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    if (firstBytes.length > 0) server.write(firstBytes);
     pipeline(socket, server, socket, () => undefined);
   });
   const url = `http://${LOOPBACK}:${listenAnywhere(proxy)}`;
