@@ -45,11 +45,14 @@ export function cachedByFiles<T>(
   }
 
   const startMillis = Date.now() - TICK_MILLIS;
-  const paths = new Map<string, boolean>();
+  const paths = new Map<string, Input>();
   const result = compute((path, isListed) => {
-    if (!SIMULATED.test(path) && paths.get(path) !== true) paths.set(path, isListed);
+    const wasListed = paths.get(path)?.[1];
+    const isNewUse = wasListed === undefined || (isListed && !wasListed);
+    // The fingerprint is taken at once, since a file that is removed later leaves no time of change.
+    if (isNewUse && !SIMULATED.test(path)) paths.set(path, [path, isListed, fingerprintOf(path, isListed)]);
   });
-  const inputs = [...paths].map(([path, isListed]): Input => [path, isListed, fingerprintOf(path, isListed)]);
+  const inputs = [...paths.values()];
   // The program may have read either version of a file that has changed meanwhile.
   if (inputs.some((input) => hasChangedSince(startMillis, input))) return result;
   attempt(() => entry.write(deflateSync(serialize({ inputs, result }), { level: constants.Z_BEST_SPEED })));

@@ -61,3 +61,12 @@ test('a result is not kept if a file has changed since its computation began', (
   vi.setSystemTime(statSync(join(folder, 'read')).ctimeMs - 1);
   expect([compute(), compute()]).toEqual([1, 2]);
 });
+
+test('a result is not reused if a file was removed after the computation had read it', () => {
+  cachedByFiles(['name'], ['key'], (onPath) => {
+    onPath(join(folder, 'read'), false);
+    rmSync(join(folder, 'read'));
+    return ++computations;
+  });
+  expect(compute()).toBe(2);
+});
