@@ -10,7 +10,10 @@ const MAX_WORDS = 100;
 const MAX_NAMED_KEYS = 3;
 const SHOWN_DIGITS = 8;
 const WITH_SUBCOMMANDS =
-  /^(?:acl|client|cluster|command|config|function|memory|object|pubsub|script|sentinel|xgroup|xinfo)$/;
+  /^(?:acl|bless|client|cluster|command|config|function|himport|memory|object|pubsub|script|sentinel|xgroup|xinfo)$/;
+/** These commands find keys by a glob, which can match several key patterns: `seat:*` matches `seat:ann` and `seat:1:row`. */
+const WITH_GLOBS = /^(?:keys|scan|sort|sort_ro)$/;
+const ANY_KEY = '*';
 /** The kinds that do not follow from the flags of a command. */
 const KINDS = new Map(
   Object.entries<CallKind>({
@@ -25,11 +28,11 @@ const KINDS = new Map(
     eval_ro: 'read',
     evalsha_ro: 'read',
     fcall_ro: 'read',
+    bless: 'write',
+    himport: 'write',
     xgroup: 'write',
     xinfo: 'read',
     object: 'read',
-    wait: 'other',
-    waitaof: 'other',
   }),
 );
 
@@ -55,7 +58,7 @@ export function redisRequest(words: readonly Buffer[]): Request {
       command.startsWith('evalsha') ? words.toSpliced(1, 1, Buffer.from(detail)) : words,
     ),
     kind: effect !== 'other' && mayBlock(command, args) ? 'wait' : effect,
-    reads: keys,
+    reads: WITH_GLOBS.test(command) ? [...new Set([...keys, ANY_KEY])] : keys,
     writes: effect === 'write' ? keys : [],
     ...(queue && { queue }),
     ...(command === 'watch' && { locks: true }),

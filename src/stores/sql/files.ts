@@ -11,9 +11,10 @@ export interface SqlFile {
   readonly isDump: boolean;
 }
 
-/** The part that undoes a migration, in the files of dbmate, goose, sql-migrate and node-pg-migrate. */
+/** The comments that begin the two parts of a migration in dbmate, goose, sql-migrate and node-pg-migrate. */
+const UP_PART = /^-- *(?:migrate:up|\+(?:goose|migrate) up|up migration)\b/im;
 const DOWN_PART = /^-- *(?:migrate:down|\+(?:goose|migrate) down|down migration)\b/im;
-const DOWN_FILE = /(^|[./\\])down\.sql$|(^|[/\\])U\d[\d._]*__/;
+const DOWN_FILE = /(^|[./\\])down\.sql(\.gz)?$|(^|[/\\])U\d[\d._]*__/;
 /** Rails and dbmate remove the header of pg_dump, but not its settings. */
 const DUMP = /^(-- (PostgreSQL database( cluster)?|MariaDB|MySQL) dump|SET check_function_bodies = false;)/m;
 /** The custom and the tar format of pg_dump. */
@@ -55,10 +56,19 @@ function readSqlFile(path: string): SqlFile {
   const bytes = path.endsWith('.gz') ? decompress(path) : readFileSync(path);
   const header = bytes.toString('latin1', 0, HEADER_BYTES);
   if (ARCHIVE.test(header)) refuseArchive(path);
-  if (DUMP.test(header) && !/^-- *(migrate:up|\+(goose|migrate) up|up migration)\b/im.test(header))
-    return { path, content: bytes, isDump: true };
+  if (DUMP.test(header) && !UP_PART.test(header)) return { path, content: bytes, isDump: true };
   if (header.includes('\0')) throw errorIn(path, undefined, 'this is not SQL text; unpack it, or convert it to UTF-8');
-  return { path, content: bytes.subarray(0, DOWN_PART.exec(bytes.toString('latin1'))?.index), isDump: false };
+  return { path, content: Buffer.from(withoutDownParts(bytes.toString('latin1')), 'latin1'), isDump: false };
+}
+
+/** A down part before an up part becomes empty lines, so that errors keep their line numbers. */
+function withoutDownParts(sql: string): string {
+  const start = sql.search(DOWN_PART);
+  if (start < 0) return sql;
+  const length = sql.slice(start).search(UP_PART);
+  if (length < 0) return sql.slice(0, start);
+  const end = start + length;
+  return sql.slice(0, start) + sql.slice(start, end).replaceAll(/.+/g, '') + withoutDownParts(sql.slice(end));
 }
 
 function decompress(path: string): Buffer {

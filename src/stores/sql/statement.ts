@@ -92,8 +92,9 @@ export function touchesData({ kind }: Pick<Request, 'kind'>): boolean {
   return kind === 'read' || kind === 'write';
 }
 
-function describeStatement(tokens: readonly Token[], dialect: Dialect): Statement {
-  const name = nameOf(withShortColumnLists(tokens));
+function describeStatement(whole: readonly Token[], dialect: Dialect): Statement {
+  const name = nameOf(withShortColumnLists(whole));
+  const tokens = dialect === 'mysql' ? withoutPrefix(whole) : whole;
   const verb = tokens[0]!.key;
   const control = controlKindOf(tokens, dialect) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
   if (control !== undefined) return { name, kind: control, reads: [], writes: [] };
@@ -109,8 +110,9 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
   if (verb === 'FETCH') return { name, kind: 'read', reads, writes, functions };
   const runsCode = !functions.every(isBuiltIn);
   const isWrite = !isQuery || runsCode || writes.length > 0 || functions.includes('pg_notify');
-  const isSilent = SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
-  const hasSteps = runsCode || mentions.length > 1 || verb === 'WITH' || verb === 'MERGE';
+  const keepsResult = code.some((_, i) => keepsResultAt(code, i));
+  const isSilent = keepsResult || SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
+  const hasSteps = keepsResult || runsCode || mentions.length > 1 || verb === 'WITH' || verb === 'MERGE';
   return {
     name,
     kind: isWrite ? 'write' : reads.length > 0 || locks ? 'read' : 'other',
@@ -123,6 +125,24 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
     inserts: writes.some((table) => !reads.includes(table)) || code.some((_, i) => insertsAt(code, i)),
     isCompound: isWrite ? hasSteps || reads.some((table) => !writes.includes(table)) : isSilent && reads.length > 0,
   };
+}
+
+/** MariaDB executes the statement after `SET STATEMENT … FOR`, with which drivers set a timeout, and after `ANALYZE`. */
+function withoutPrefix(tokens: readonly Token[]): readonly Token[] {
+  const [first, second] = tokens;
+  let start = -1;
+  if (first!.key === 'ANALYZE') start = tokens.findIndex((_, i) => isVerbAt(tokens, i));
+  else if (first!.key === 'SET' && second?.key === 'STATEMENT')
+    start = tokens.findIndex((_, i) => tokens[i - 1]?.key === 'FOR');
+  return start < 0 ? tokens : tokens.slice(start);
+}
+
+/** Whether MySQL keeps a result in the session for a later query: `@x := …`, `LAST_INSERT_ID(…)` or `SQL_CALC_FOUND_ROWS`. */
+function keepsResultAt(tokens: readonly Token[], i: number): boolean {
+  const { key } = tokens[i]!;
+  if (key === '@') return tokens[i + 2]?.key === ':';
+  if (key === 'LAST_INSERT_ID') return tokens[i + 1]?.key === '(' && tokens[i + 2]?.key !== ')';
+  return key === 'SQL_CALC_FOUND_ROWS';
 }
 
 function insertsAt(tokens: readonly Token[], i: number): boolean {

@@ -3,8 +3,10 @@ import { closingOf, type Dialect, keywords, type Token } from './tokens.ts';
 /** How a clause uses its tables. A `change` also depends on their rows. */
 type Use = 'read' | 'insert' | 'change';
 
-/** The state within one pair of parentheses. */
+/** The state within one pair of brackets, or within CASE … END. */
 interface Scope {
+  /** Outside of a CASE, MySQL allows END as the name of a column. */
+  readonly isCase?: boolean;
   /** Set within a list of tables. */
   use?: Use | undefined;
   expectsTable?: boolean;
@@ -50,9 +52,9 @@ export function tablesOf(tokens: readonly Token[], dialect: Dialect): Tables {
     if (body !== undefined)
       scope.common!.set(identifierOf(token, dialect), tokens[i - 1]!.key === 'RECURSIVE' ? i : closingOf(tokens, body));
     if (key === '(' || key === '[' || key === 'CASE') {
-      scopes.push(scope.expectsTable ? { use: scope.use, expectsTable: true } : {});
+      scopes.push(scope.expectsTable ? { use: scope.use, expectsTable: true } : { isCase: key === 'CASE' });
       scope.expectsTable = false;
-    } else if (key === ')' || key === ']' || (key === 'END' && !scope.use))
+    } else if (key === ')' || key === ']' || (key === 'END' && scope.isCase))
       scopes.length = Math.max(1, scopes.length - 1);
     else if (scope.expectsTable && !QUERY_STARTS.has(key)) {
       if (key === '.' || next === '.' || MODIFIERS[dialect].has(key)) continue;

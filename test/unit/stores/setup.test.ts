@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { expect, it, vi } from 'vitest';
 import { usesServer } from '../../../src/stores/simulated/choose-engine.ts';
 import { requireFrom } from '../../../src/stores/simulated/embedded-package.ts';
@@ -40,6 +41,18 @@ it.each(['-- migrate:down', '-- +goose Down', '-- +migrate Down', '-- Down Migra
     ]);
   },
 );
+
+it('keeps an up part that follows the down part, on its own lines', () => {
+  const folder = writeProject({ '1.sql': '-- Down Migration\nDROP TABLE t;\n-- Up Migration\nCREATE TABLE t ();' });
+  const [file] = readSqlFiles('postgres', ['1.sql'], folder);
+  expect(String(file!.content)).toBe('\n\n-- Up Migration\nCREATE TABLE t ();');
+});
+
+it('leaves out a compressed down migration', () => {
+  const folder = writeProject({ '1.up.sql': 'CREATE TABLE t ();' });
+  writeFileSync(join(folder, '1.down.sql.gz'), gzipSync('DROP TABLE t;'));
+  expect(readSqlFiles('postgres', ['.'], folder).map(({ path }) => basename(path))).toEqual(['1.up.sql']);
+});
 
 it('rejects a missing schema, and an unknown engine', async () => {
   await expect(prepare(postgres({ schema: 'missing.sql' }))).rejects.toThrow(/does not exist: .*missing\.sql/);

@@ -47,6 +47,13 @@ const FACTS = {
     select x into @x from a | read | a |
     load data local infile 'f' into table a | write | | a
     /*!40101 delete from a */ | write | a | a
+    set statement max_statement_time = 5 for update a set x = 1 | write | a | a
+    set statement max_statement_time = 5 for replace a values (1) | write | a | a
+    set statement max_statement_time = 5 for select x from a for update | read | a |
+    set statement max_statement_time = 5 for commit | commit | |
+    analyze format = json delete from a | write | a | a
+    analyze table a | other | |
+    select * from (select start, end from a where x = 1) s, b | read | a,b |
     set sql_mode = concat(@@sql_mode, 'x') | other | |`,
 };
 
@@ -135,6 +142,10 @@ test.each<[Dialect, string, string]>([
   ['mysql', 'insert a set x = 1 on duplicate key update a.`y` = values(y), z = 1', 'inserts y z'],
   ['mysql', "update a set x = replace(x, 'a', 'b') order by y, z", 'x'],
   ['mysql', 'select x into @x from a', 'isCompound'],
+  ['mysql', 'update a set x = (@x := x + 1)', 'isCompound x'],
+  ['mysql', 'update a set x = last_insert_id(x + 1)', 'isCompound x'],
+  ['mysql', 'update a set x = last_insert_id()', 'x'],
+  ['mysql', 'select sql_calc_found_rows x from a limit 1', 'isCompound'],
   ['mysql', 'set @x = (select x from a)', 'isCompound'],
 ])('%s: %s has the flags and columns "%s"', (dialect, sql, expected) => {
   const request = sqlRequest(sql, dialect);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { httpProtocol } from '../../../../src/definition/calls/http-protocol.ts';
+import { shareData } from '../../../../src/runners/experiments/conflicts.ts';
 import { postgresProtocol } from '../../../../src/stores/postgres/protocol.ts';
 import { patternOf } from '../../../../src/stores/redis/key-pattern.ts';
 import { redisProtocol } from '../../../../src/stores/redis/protocol.ts';
@@ -101,6 +102,20 @@ describe('Redis', () => {
       ['XREAD e', 'read', 0],
       ['PING', 'other', 0],
     ]);
+  });
+
+  test.each(['KEYS seat:*', 'SCAN 0 MATCH seat:*', 'SORT_RO names GET seat:*'])(
+    '%s depends on a write to any key that may match',
+    (command) => {
+      const { calls } = expectSameInPieces(redisProtocol, dialogue(`${command}\nSET seat:ann 1\n`));
+      const [read, write] = calls.map((call) => ({ ...call, occurrence: 1, runsCode: false, reply: undefined }));
+      expect(shareData([read!], [write!])).toBe(true);
+    },
+  );
+
+  test.each(['XGROUP CREATE a g 0', 'HIMPORT SET a fields 1', 'BLESS SET a NO-EVICT'])('%s is a write', (command) => {
+    const { calls } = expectSameInPieces(redisProtocol, dialogue(`${command}\n`));
+    expect(calls).toMatchObject([{ kind: 'write', writes: ['a'] }]);
   });
 
   test.each(['*', '>'])('messages of pub/sub with the type %s are no replies', (type) => {
