@@ -1,6 +1,6 @@
-/** Of the text of a reply. */
+/** The longest text of a reply, in characters. */
 export const MAX_LINE_LENGTH = 240;
-/** Of the text of a call. */
+/** The longest text of a call, in characters. */
 export const MAX_CALL_LENGTH = 600;
 export const MAX_VALUE_LENGTH = 60;
 const MAX_CHARACTER_BYTES = 4;

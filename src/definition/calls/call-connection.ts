@@ -15,7 +15,7 @@ export interface Transport {
   reset(): void;
 }
 
-/** The services of the layer to one of its connections. */
+/** What a connection needs from its `CallLayer`. */
 interface Owner {
   /** The folder of the test file. */
   readonly directory: string;
@@ -39,7 +39,7 @@ export class CallConnection {
   readonly #splitter: Splitter;
   readonly #transactions: Transactions;
   readonly #unanswered: Forwarded[] = [];
-  /** Parts that arrive together leave together. */
+  /** Output is collected, so that parts which arrived together are sent in one write. */
   readonly #output = { toServer: [] as Buffer[], toClient: [] as Buffer[] };
   /** For each write of the client with unread bytes, its source and the offset of its end. */
   readonly #sources: { readonly source: string | undefined; readonly end: number }[] = [];
@@ -47,7 +47,7 @@ export class CallConnection {
   /** The number of parts in the output to the client that precede the reply to the first unanswered call. */
   #earlierParts = 0;
   #held: Request | undefined = undefined;
-  /** The request in place of whose reply the connection is reset. */
+  /** The request whose reply is to be lost. The connection is reset when that reply arrives. */
   #doomed: Request | undefined = undefined;
   /** The request whose reply must wait, with all that follow it. */
   #delayed: { readonly request: Request; readonly parts: Buffer[] } | undefined = undefined;
@@ -65,12 +65,12 @@ export class CallConnection {
     this.#transactions = new Transactions(owner.nextTransaction);
   }
 
-  /** @param source the file and line that wrote them */
+  /** @param source the file and line that wrote the bytes */
   fromClient(bytes: Buffer, source?: string): void {
     this.fromClientWrites([[bytes, source]]);
   }
 
-  /** For writes that have arrived together. They also leave together, as an Execute must with its Sync. */
+  /** Takes several writes at once and forwards them together, which keeps PostgreSQL's Execute with its Sync. */
   fromClientWrites(writes: readonly Readonly<Parameters<CallConnection['fromClient']>>[]): void {
     if (this.#isClosed) return;
     for (const [bytes, source] of writes) {
@@ -103,7 +103,10 @@ export class CallConnection {
     this.#advance();
   }
 
-  /** Does all that is possible now. Callbacks may call back, so each step reads the state anew. */
+  /**
+   * Reads and forwards until nothing can move. A callback may change the connection, so each step checks its state
+   * again.
+   */
   #advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
@@ -202,7 +205,7 @@ export class CallConnection {
     if (delayed && (delayed.parts.length > 0 || (!isInterim && this.#unanswered[0]?.request === delayed.request)))
       delayed.parts.push(bytes);
     else if (isInterim || !this.#isLosingReply) this.#output.toClient.push(bytes);
-    // The server's word is out of date if further requests are on their way.
+    // The transaction status in a reply is out of date if the client has already sent further requests.
     if (isInTransaction !== undefined && !this.#held && this.#unanswered.every(({ request }) => request.reply))
       this.#transactions.setOpen(isInTransaction);
     return true;

@@ -12,7 +12,7 @@ export class CallLayer implements CallSource {
   #findsSources = false;
   readonly #directory: string;
   readonly #nodes: Test['nodes'];
-  /** By host. */
+  /** The role of each host. */
   readonly #roles: ReadonlyMap<string, string>;
   readonly #opaqueHosts = new Set<string>();
   #onCall: ((held: HeldCall) => void) | undefined = undefined;

@@ -36,7 +36,7 @@ class HttpConversation implements Conversation {
     const head = readHead(input, REQUEST_STARTS, REQUEST_LINE);
     if (head === undefined) return undefined;
     const size = bodyLengthOf(head) ?? 0;
-    // The text should show the body, but the sender of a stream or of an expectation may wait for the server.
+    // Wait for the start of the body in order to show it, unless the client may wait for the server before it sends any.
     const shown = size === 'chunked' || /^expect:/im.test(head) ? 0 : Math.min(size, MAX_CALL_LENGTH);
     if (input.length < head.length + shown) return undefined;
     this.#requestBody = new HttpBody(size);
@@ -95,7 +95,10 @@ class HttpConversation implements Conversation {
   }
 }
 
-/** Returns undefined if the head is incomplete. Throws as early as possible, since another protocol may send no more. */
+/**
+ * Returns undefined if the head is incomplete. Throws at the first bytes that are not HTTP, since their sender may
+ * be waiting for an answer.
+ */
 function readHead(input: Buffer, starts: readonly string[], firstLine: RegExp): string | undefined {
   const text = input.toString('latin1', 0, MAX_HEAD_BYTES);
   const isPossible = text.includes('\n')

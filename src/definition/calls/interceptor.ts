@@ -10,17 +10,20 @@ export interface HeldCall {
   forward(onEnd: (reply: CallReply | undefined, unsent?: UnsentReply) => void): void;
   /** Like `forward`, but the connection is reset in place of the reply. */
   loseReply(onEnd: (reply: CallReply | undefined) => void): void;
-  /** To be called before `forward`. Holds its reply, and all later ones of its connection, until the result is called. */
+  /**
+   * To be called before `forward`. Holds the reply, and all later ones of the connection, until the returned function
+   * is called.
+   */
   holdReply(): () => void;
   /** Resets the connection at both ends, so that the call never arrives. */
   lose(): void;
 }
 
-/** A reply, or its last part, that leaves when `onEnd` returns. One that waits behind a held reply has none. */
+/** A reply, or its last part, that is sent when `onEnd` returns. `onEnd` gets none while the connection holds a reply. */
 export interface UnsentReply {
-  /** Resets the connection in its place. */
+  /** Resets the connection instead of sending the reply. */
   lose(): void;
-  /** Holds it, and all later ones of its connection, until the result is called. */
+  /** Holds the reply, and all later ones of its connection, until the returned function is called. */
   stall(): () => void;
 }
 

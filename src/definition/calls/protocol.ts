@@ -16,7 +16,7 @@ export interface Conversation {
 
 export interface Part {
   readonly length: number;
-  /** A line for pages. That of a request is its own text. */
+  /** The line that reports show for this part. For a request, they show `request.text`. */
   readonly text?: string | undefined;
 }
 

@@ -30,7 +30,10 @@ class Input {
   }
 }
 
-/** Splits the bytes of a connection into the parts of a protocol. From the first unknown bytes on, any bytes are a part. */
+/**
+ * Splits the bytes of a connection into the parts of a protocol. After bytes that it cannot decode, it passes
+ * everything on as it arrives.
+ */
 export class Splitter {
   readonly client: Input = new Input();
   readonly server: Input = new Input();
@@ -61,7 +64,7 @@ export class Splitter {
         const part = this.#conversation[read](input.bytes);
         return part && [part, input.take(part.length)];
       } catch {
-        // A malformed message also ends here, by a read beyond its end.
+        // The bytes belong to another protocol, or a malformed message has caused a read beyond its end.
         this.isOpaque = true;
       }
     return [{ length: input.length }, input.take()];

@@ -7,7 +7,7 @@ const LOGIN_MILLIS = 30_000;
 
 /** A database that one run has to itself, on a server that others use too. */
 export interface Gateway {
-  /** For messages. */
+  /** The name of the database, for error messages. */
   readonly database: string;
   /** Relays one connection to the database, whatever its user, password and database name are. */
   serve(client: Link): Promise<void>;
@@ -97,7 +97,7 @@ export class Link {
     }
   }
 
-  /** The messages of one event leave together. */
+  /** Messages that are written in the same tick are sent together. */
   write(bytes: Buffer): void {
     this.socket.cork();
     this.socket.write(bytes);

@@ -38,7 +38,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
       let isUploading = false;
       await server.relay(client, async () => {
         const { raw, payload } = await client.read(readPacket);
-        // Each command has the sequence number 0, to which those of a long file also return.
+        // A command has the sequence number 0, but so has a packet of a long upload when the numbers wrap around.
         const isCommand = raw[3] === 0 && !isUploading;
         isUploading = raw[3] === LAST_SEQUENCE && payload.length > 0;
         if (!isCommand) return raw;

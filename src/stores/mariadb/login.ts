@@ -16,7 +16,7 @@ const REQUIRED = CAPABILITY.database | CAPABILITY.protocol41 | CAPABILITY.secure
 const word = (text: string): Buffer => Buffer.from(`${text}\0`);
 const xor = (bytes: Buffer, key: Buffer): Buffer => Buffer.from(bytes.map((byte, i) => byte ^ key[i % key.length]!));
 
-/** @throws Error if the packet is one */
+/** @throws Error if the server sends an error */
 export async function readAnswer(server: Link): Promise<Packet & { readonly raw: Buffer }> {
   const packet = await server.read(readPacket);
   if (packet.payload[0] === HEADER.error) throw new Error(packet.payload.toString('utf8', 3).replace(/^#.{5}/, ''));

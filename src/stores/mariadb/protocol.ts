@@ -16,15 +16,15 @@ import {
 import { hasBit, showBinary } from './values.ts';
 import { CAPABILITY, COMMAND, HEADER, type Packet, readPacket, UNREADABLE } from './wire.ts';
 
-/** Such as a change of the database, a ping and the resets. */
+/** The commands that are answered with one packet, such as a change of the database, a ping and the resets. */
 const SIMPLE_COMMANDS = new Set([2, 7, 8, 9, 12, 13, 14, 26, 27, 31]);
-/** Among the further capabilities of MariaDB. */
+/** A bit of MariaDB's extended capabilities: the server may omit the columns of a prepared statement's result. */
 const CACHES_METADATA = 1 << 4;
 /** The id with which a pipeline executes the statement that it has just prepared. */
 const LAST_STATEMENT = 0xff_ff_ff_ff;
 /** The code of an error packet that only reports progress. */
 const PROGRESS = 0xff_ff;
-/** Among the flags of a bulk command. */
+/** The flag of a bulk command that says that the types of its parameters follow. */
 const SENDS_TYPES = 128;
 /** In a bulk command, a byte before each parameter says whether one of these replaces its value. */
 const INDICATORS = [undefined, 'NULL', 'DEFAULT', 'IGNORE'];
@@ -38,7 +38,7 @@ interface Pending {
   readonly response: Response;
   readonly reply: SqlReply;
   readonly request?: Request;
-  /** The line for pages, if it is no call. */
+  /** The line that reports show for the response, if the command is not a call. */
   readonly text?: 'connected' | 'prepared' | 'OK';
 }
 
@@ -179,7 +179,7 @@ class MysqlConversation implements Conversation {
     return { length, text, isInTransaction: false };
   }
 
-  /** Returns a line for pages. */
+  /** Ends the first pending command, and returns the line that reports show for its response. */
   #answer(): string | undefined {
     const first = this.#pending.shift();
     if (first?.request === undefined) return first?.text;

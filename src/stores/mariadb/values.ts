@@ -3,12 +3,12 @@ import type { Column } from '../sql/reply.ts';
 import type { Packet } from './wire.ts';
 
 const TYPE = { decimal: 246, float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, datetime: 12 } as const;
-/** Of TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
+/** The sizes of the types TINY, SHORT, LONG, LONGLONG, INT24 and YEAR. */
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
 const UNSIGNED_PARAMETER = 0x80_00;
 const UNSIGNED_COLUMN = 0x20;
 
-/** The type in the definition of a column, in the form of that of a parameter. */
+/** Reads the definition of a column. Its type gets the same bit for UNSIGNED as the type of a parameter. */
 export function columnOf(packet: Packet): Column {
   // The catalog, the schema, the table's alias and name, and the column's alias and name.
   const [, , , , alias, name] = Array.from({ length: 6 }, () => packet.bytes(packet.count()).toString());

@@ -43,7 +43,7 @@ export const UNREADABLE: number = CAPABILITY.compress | CAPABILITY.tls | CAPABIL
 /** A message, and a position in its payload. */
 export class Packet {
   readonly payload: Buffer;
-  /** With its headers. */
+  /** The number of bytes on the wire, including the headers. */
   readonly length: number;
   #offset = 0;
 
@@ -52,7 +52,7 @@ export class Packet {
     this.length = length;
   }
 
-  /** A row begins with the same byte only if it is huge. */
+  /** A row can begin with the same byte as EOF, but only if it has at least 16 MiB. */
   get isEof(): boolean {
     return this.payload[0] === HEADER.eof && this.payload.length < MAX_PAYLOAD_BYTES;
   }
@@ -68,7 +68,7 @@ export class Packet {
     return word.toString();
   }
 
-  /** By default, all that remain. */
+  /** Reads some bytes; by default, the rest of the payload. */
   bytes(count: number = this.payload.length - this.#offset): Buffer {
     return this.payload.subarray(this.#offset, (this.#offset += count));
   }

@@ -11,7 +11,7 @@ const AUTHENTICATION = { ok: 0, clear: 3, md5: 5, sasl: 10, saslContinue: 11, sa
 const md5 = (...parts: readonly (string | Buffer)[]): string =>
   parts.reduce((hash, part) => hash.update(part), createHash('md5')).digest('hex');
 const hmac = (key: Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
-/** It is slow by design, and many services connect for each request. */
+/** Cached, since PBKDF2 is slow by design, and many services connect for each request. */
 const saltedPassword = memoized((inputs: string) => {
   const [password, salt, rounds] = JSON.parse(inputs) as [string, string, string];
   return pbkdf2Sync(password.normalize('NFKC'), Buffer.from(salt, 'base64'), Number(rounds), 32, 'sha256');
@@ -24,7 +24,7 @@ export function readMessage(link: Link, typeLength?: number): Promise<Message & 
   });
 }
 
-/** @throws DatabaseError if the message is one */
+/** @throws DatabaseError if the server sends an error */
 export async function readAnswer(server: Link): Promise<Message> {
   const message = await readMessage(server);
   if (message.type === 'E') rowsOf(message.raw);

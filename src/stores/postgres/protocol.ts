@@ -39,7 +39,7 @@ interface Pending {
   readonly type: 'describe' | 'execute' | 'sync';
   readonly statement?: Statement;
   readonly resultFormats?: readonly number[];
-  /** Of the current result of a Query, which has no statement. */
+  /** The columns of the current result of a simple Query, which has no prepared statement to keep them. */
   columns?: readonly Column[];
   call?: { readonly request: Request; readonly reply: SqlReply } | undefined;
 }
@@ -51,7 +51,7 @@ class PostgresConversation implements Conversation {
   readonly #pending: Pending[] = [];
   /** After an error in the extended protocol, the server ignores all messages until a Sync. */
   #isSkipping = false;
-  /** While it receives the data of a COPY, it ignores each Sync. */
+  /** While the server receives the data of a COPY, it ignores each Sync. */
   #isCopying = false;
   /** Whether the last Execute has touched data, and no Sync has committed it yet. */
   #isInBatch = false;
@@ -181,7 +181,7 @@ class PostgresConversation implements Conversation {
     return { length, isInTransaction: message.body.toString() !== 'I' };
   }
 
-  /** Returns a line for pages. */
+  /** Returns the line that reports show for the message. */
   #readAnswer(message: Message): string | undefined {
     const first = this.#pending[0];
     const reader = readerOf(message);
@@ -251,7 +251,10 @@ class PostgresConversation implements Conversation {
     return line;
   }
 
-  /** A call that a Sync follows ends with that, since the Sync may commit it, which can fail. */
+  /**
+   * Ends the first pending message. If a Sync follows, the call lasts until its answer, since the implicit commit can
+   * fail.
+   */
   #shift(): void {
     const first = this.#pending.shift()!;
     if (this.#isSyncAt(0)) this.#pending[0]!.call = first.call;
@@ -267,7 +270,7 @@ function answer(pending: Pending | undefined): void {
   if (pending?.call !== undefined) pending.call.request.reply = pending.call.reply.summary();
 }
 
-/** Of a RowDescription or NoData. */
+/** The columns in a RowDescription or NoData message. */
 function columnsOf(message: Message): Column[] {
   const reader = readerOf(message);
   // Each name is followed by the table, the column number, the type, its size, its modifier and the format.

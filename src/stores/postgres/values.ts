@@ -16,7 +16,7 @@ const UNQUOTED: Readonly<Record<number, (bytes: Buffer) => unknown>> = {
   1700: showNumeric,
 };
 
-/** Those of date, timestamp, timestamptz, uuid and jsonb. */
+/** The binary formats of date, timestamp, timestamptz, uuid and jsonb. */
 const QUOTED: Readonly<Record<number, (bytes: Buffer) => string>> = {
   1082: (bytes) => showTime(bytes.readInt32BE() * DAY_MILLIS).slice(0, 10),
   1114: (bytes) => showTime(Number(bytes.readBigInt64BE() / 1000n)),

@@ -8,14 +8,14 @@ import { parseValue } from './resp.ts';
 /** Each character stands for one byte. */
 type Words = readonly string[];
 
-/** Beside the commands with the flag `admin`. RESET would select the database 0. */
+/** These commands are refused, like those with the flag `admin`. RESET would select the database 0. */
 const SERVER_WIDE = [
   /^(swapdb|move|migrate|reset) /,
   /^(config|acl|function|module|cluster|slowlog|latency) (?!(get|whoami|list|info|slots|shards|nodes) )/,
   /^(client (kill|pause|unpause|unblock)|script (flush|kill|debug)) /,
 ];
 const SERVER_WIDE_SCRIPT = /\.p?call\s*\(\s*['"](select|flushall|swapdb|move|migrate)['"]/i;
-/** The last commands of clients that only watch the server. */
+/** Matches the line in CLIENT LIST of a client whose last command suggests that it only monitors the server. */
 const WATCHES = / cmd=(NULL|auth|hello|select|ping|info|dbsize|command\S*|client\S*) /;
 
 export async function openRedis(address: ServerAddress): Promise<Gateway> {
@@ -44,7 +44,7 @@ export async function openRedis(address: ServerAddress): Promise<Gateway> {
       );
     },
     async close() {
-      // Their last commands may still be on their way.
+      // The last commands of a session could otherwise arrive after the flush.
       await Promise.all(sessions);
       await call(await connect(), 'FLUSHDB');
     },
@@ -83,7 +83,7 @@ function translatorFor(database: string, use: (name: string) => void): (words: W
     if (name === 'select') selected = first;
     isSnapshot ||= name === 'auth' && first === SNAPSHOT_PASSWORD;
     if (!isSnapshot && (has('write') || has('readonly') || name.startsWith('eval'))) use(selected);
-    // Both are answered with OK.
+    // The gateway has logged in already. SELECT stands in for AUTH, since it is also answered with OK.
     if (name === 'select' || name === 'auth') return ['SELECT', database];
     if (name === 'flushall') return ['FLUSHDB'];
     if (name === 'info' && isSnapshot) return ['ECHO', ''];

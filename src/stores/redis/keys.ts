@@ -22,7 +22,7 @@ interface Entry {
   readonly content: Words;
   /** Negative if it does not expire. */
   readonly ttlMillis: number;
-  /** They create it. */
+  /** The commands that create the key with this content. */
   readonly commands: readonly Words[];
 }
 

@@ -16,7 +16,7 @@ export interface Relation {
   readonly name: string;
   /** For a partition, the name under which its rows are reported. */
   readonly root?: string | null;
-  /** The relations that hold its rows: those behind a view, and the partitions or heirs of a table. */
+  /** The relations that hold its rows: those behind a view, and the partitions or child tables of a table. */
   readonly parts: readonly string[];
   /** The relations that its policies read. */
   readonly consults?: readonly string[];
@@ -26,7 +26,7 @@ export interface Relation {
 export interface ForeignKey {
   readonly child: string;
   readonly parent: string;
-  /** Null if they may change without being assigned, as generated columns do. */
+  /** Null if the columns may change without being assigned, as generated columns do. */
   readonly childColumns: readonly string[] | null;
   readonly parentColumns: readonly string[] | null;
   /** Whether a change of the parent may change the child. */

@@ -70,7 +70,7 @@ export class Sequences {
       .sort((a, b) => Number(a.next - b.next || a.max - b.max));
     let below: Counter | undefined;
     for (const counter of used) {
-      // With no slack, it would have to move again after each draw from the other.
+      // The extra half keeps this sequence from having to move each time that the one below is used.
       if (below !== undefined && counter.next < below.next + below.room)
         await this.#advance(counter, below.next + below.room + below.room / 2n - counter.next);
       if (below === undefined || counter.next + counter.room > below.next + below.room) below = counter;

@@ -6,11 +6,11 @@ import { isVerbAt, tablesOf } from './tables.ts';
 import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
 import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
 
-/** Drivers that put values into the SQL send ever new texts. */
+/** The cache needs a limit, since some drivers put the values into the SQL, which makes each text different. */
 const MAX_CACHED_CHARACTERS = 4_000_000;
 const QUERIES = keywords('select with values table ( declare copy explain set');
 const CHANGES = keywords('insert replace update delete merge truncate load notify');
-/** Their replies lack the rows that they read. */
+/** The replies to these statements do not show the rows that they read. */
 const SILENT_QUERIES = keywords('declare copy explain set');
 const WITHOUT_DATA = keywords(`
   show reset discard use savepoint release prepare deallocate close move listen unlisten unlock describe desc
@@ -105,7 +105,7 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
   const locks = verb === 'LOCK' || code.some((_, i) => locksAt(code, i));
   const isQuery = verb === 'LOCK' || QUERIES.has(verb);
   const functions = isQuery || CHANGES.has(verb) ? functionsOf(tokens) : [HIDDEN_CODE];
-  // This empties the tables that refer to its own, whatever their foreign keys say.
+  // CASCADE also empties all referring tables, even those whose foreign keys do not cascade.
   if (verb === 'TRUNCATE' && tokens.at(-1)!.key === 'CASCADE') functions.push(HIDDEN_CODE);
   if (verb === 'FETCH') return { name, kind: 'read', reads, writes, functions };
   const runsCode = !functions.every(isBuiltIn);

@@ -19,7 +19,7 @@ interface Scope {
 interface Tables {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** The positions of their names. A table that is joined with itself has two. */
+  /** The index of each token that names a table. A table that is joined with itself has two. */
   readonly mentions: readonly number[];
 }
 

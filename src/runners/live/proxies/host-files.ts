@@ -48,7 +48,7 @@ export class HostFiles {
     appendFileSync(this.noticesPath, `${JSON.stringify({ ...notice, pid: process.pid })}\n`);
   }
 
-  /** Those on the state of a process count only while it runs. */
+  /** Omits the `listening` and `idle` notices of processes that have exited. */
   readNotices(): readonly Notice[] {
     const lines = readFileSync(this.noticesPath, 'utf8').split('\n').slice(0, -1);
     return lines

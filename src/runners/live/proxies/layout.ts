@@ -14,7 +14,7 @@ export function needsOwnAddress({ isStore, live }: NodeImplementation): boolean 
  * further addresses only if they must, so that they work alike on all machines.
  */
 export function layOut(test: ServiceTest): ReadonlyMap<string, Pick<LiveHost, 'address' | 'bind'>> {
-  // It differs between concurrent runs.
+  // The process id gives concurrent runs different subnets.
   const subnet = `127.${64 + ((process.pid >> 8) % 128)}.${process.pid % 256}`;
   const haveAllTheirOwn = !isAtomic(test) && hasLoopbackAddresses();
   const hosts = Object.entries(test.nodes).flatMap(([role, node]) =>

@@ -56,7 +56,7 @@ interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
   readonly ports: HostPorts;
   readonly front: Front | undefined;
   readonly guards: RouteTable['guards'];
-  /** Its ports that all hosts have a route to. */
+  /** The ports of this host for which all callers have a proxy. */
   readonly published: Set<number>;
 }
 
@@ -153,7 +153,7 @@ export class ProxyNetwork implements Network {
 
   async isListening(host: string): Promise<boolean> {
     const { node, ports } = this.#member(host);
-    // A Node program reports its ports.
+    // A Node program reports its ports. Those of other programs are found by a scan.
     const isSilent = node.live?.mayNotListen !== true;
     const accepts = (await ports.accepts()) || (isSilent && (await this.#scan().then(() => ports.accepts())));
     this.#publish();
@@ -304,14 +304,14 @@ export class ProxyNetwork implements Network {
   }
 
   #openSharedProxy(to: Member, port: number): void {
-    // It would keep the program from listening on the wildcard address.
+    // A proxy on a fixed port would keep the program from listening on the wildcard address.
     if (to.node.live?.fixedPorts?.includes(port) === true) return;
     const ownerOf = ({ remoteAddress, remotePort }: Socket): string =>
       socketsFromProc(this.#options.hosts).find(
         (one) => one.address === remoteAddress && one.port === remotePort && one.peer.address === to.address,
       )?.host ?? CLIENTS;
     const isOpen = listenNow(this.#createProxy(to, port, ownerOf), to.address, port);
-    // The standbys of a store would reach that process.
+    // Another process has the port, and the standbys of the store would connect to that process.
     if (!isOpen && to.front !== undefined && needsOwnAddress(to.node))
       throw new ServiceError(`${to.name} needs port ${port}, on which another process listens for all addresses.`);
   }
@@ -349,7 +349,7 @@ export class ProxyNetwork implements Network {
     if (port === node.live?.front?.port) return front;
     if (node.live?.server && port === node.live.storePort)
       return { address: LOOPBACK, port: this.#options.gatewayPorts[name]! };
-    // A program that waits for its migrations has been taken for a worker that never listens.
+    // A program that is idle while it migrates counts as started before it listens, so wait for its first port.
     const isLate = (): boolean => node.live?.mayNotListen === true && published.size === 0 && ports.known.length === 0;
     const end = performance.now() + startTimeoutOf(this.#options.test);
     while (isLate() && performance.now() < end) await sleep(POLL_MILLIS);

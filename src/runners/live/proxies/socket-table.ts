@@ -40,7 +40,7 @@ export async function socketsFromLsof(hosts: readonly Owner[]): Promise<readonly
   const lsof = findProgram('lsof');
   if (lsof === undefined) return [];
   const flags = ['-nP', '-w', '-iTCP', '-sTCP:LISTEN,ESTABLISHED', '-Fgn'];
-  // It also fails if one of the states has no socket.
+  // The exit code is ignored, since lsof also fails if one of the states has no socket.
   const output = await new Promise<string>((resolve) => void execFile(lsof, flags, (_, stdout) => resolve(stdout)));
   let host: string | undefined;
   return output.split('\n').flatMap((line): OwnedSocket[] => {

@@ -15,7 +15,7 @@ const CONTINUATIONS = new Set(['PROMISE', 'TickObject', 'Microtask', 'Immediate'
 /** The ports of a connection, and the position of a write in its stream. */
 type Write = readonly [from: number, to: number, offset: number, source: string | null];
 
-/** The side of a service. */
+/** Runs in a service, and records the source of each write to a socket. */
 export function reportSources(folder: string, ownFile: string): void {
   const path = join(folder, FILE);
   const sources = new SourceTracker(
@@ -56,7 +56,7 @@ function append(path: string, write: Write): void {
   }
 }
 
-/** The side of the driver. */
+/** Runs in the driver, and reads the sources that the services have recorded. */
 export class WriteSources {
   readonly #path: string;
   #isRequested = false;

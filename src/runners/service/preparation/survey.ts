@@ -11,7 +11,7 @@ import { runTask } from '../setup-phase.ts';
 import type { Migrated } from './migrate.ts';
 import { cachedByFiles } from './traced-cache.ts';
 
-/** A shorter first start is repeated in each run. */
+/** A first start that is shorter than this is not worth keeping, so each run repeats it. */
 const MIN_MIGRATION_MICROS = 100_000;
 /** Many servers listen first, and then load the application. */
 const LOAD_MICROS = 1_000_000;
@@ -24,7 +24,7 @@ interface MeasuredStart extends Start {
 /** How the services of a test start without faults. Plain data. */
 export interface Survey {
   readonly first: MeasuredStart;
-  /** On the state with which runs begin. */
+  /** A start from the state with which runs begin. */
   readonly restart: MeasuredStart;
 }
 

@@ -13,7 +13,7 @@ import { CODE_ROOT } from '../../../support/package-files.ts';
 
 /** The entries that were used last are kept. One with a database has a few megabytes. */
 const MAX_ENTRIES = 100;
-/** A host has its own version of these. */
+/** Each simulated host has its own version of these paths, so those of the machine are not inputs. */
 const SIMULATED = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|tmp|var\/tmp)$/;
 const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|.*\.html)$/;
 /** The times of files lag behind the clock by up to a tick of the kernel. */
@@ -60,7 +60,7 @@ export function cachedByFiles<T>(
   return result;
 }
 
-/** Includes the time of the last change of status, which no tool can set back. */
+/** The fingerprint of a file includes its ctime, since tools can set the mtime back. */
 function fingerprintOf(path: string, isListed: boolean): string {
   const status = statusOf(path);
   if (status === undefined)
