@@ -15,7 +15,7 @@ export interface Transport {
   reset(): void;
 }
 
-/** What a connection needs from its `CallLayer`. */
+/** The values and callbacks that a connection gets from its `CallLayer`. */
 interface Owner {
   /** The folder of the test file. */
   readonly directory: string;
