@@ -67,7 +67,7 @@ export class Link {
   }
 
   /** Connects and logs in. */
-  static async open({ host, port }: ServerAddress, logIn: (server: Link) => Promise<void>): Promise<Link> {
+  static async open({ host, port }: ServerAddress, logIn: (server: Link) => Promise<unknown>): Promise<Link> {
     const link = new Link(connect({ host, port, noDelay: true }));
     const timer = setTimeout(() => link.socket.destroy(new Error('the login timed out')), LOGIN_MILLIS);
     try {

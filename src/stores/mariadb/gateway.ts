@@ -59,7 +59,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
 
 /** Runs a statement outside any database, and returns its first column. */
 async function query(address: ServerAddress, sql: string): Promise<string[]> {
-  const server = await Link.open(address, async (link) => void (await logIn(link, { ...address, database: '' })));
+  const server = await Link.open(address, (link) => logIn(link, { ...address, database: '' }));
   try {
     server.write(encodePacket(0, Buffer.of(COMMAND.query), Buffer.from(sql)));
     if ((await readAnswer(server)).payload[0] === HEADER.ok) return [];

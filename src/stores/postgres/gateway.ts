@@ -20,8 +20,10 @@ export async function openPostgres(address: ServerAddress): Promise<Gateway> {
       let startup;
       while (asksForEncryption((startup = await readMessage(client, 0)))) client.write(Buffer.from('N'));
       const { raw, body } = startup;
-      if (body.readInt32BE() === REQUEST.cancel)
-        return void (await Link.open(address, async ({ socket }) => void socket.end(raw)));
+      if (body.readInt32BE() === REQUEST.cancel) {
+        await Link.open(address, async ({ socket }) => socket.end(raw));
+        return;
+      }
       const { user = POSTGRES, database: alias = user, ...settings } = parametersOf(startup);
       if ('replication' in settings) throw new RefusedRequest('a connection for replication');
       if (alias !== POSTGRES && alias !== database) use(alias);
