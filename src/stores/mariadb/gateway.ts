@@ -38,7 +38,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
       let isUploading = false;
       await server.relay(client, async () => {
         const { raw, payload } = await client.read(readPacket);
-        // Each command has the sequence number 0, to which those of a long file also return.
+        // A command has the sequence number 0, but so has a packet of a long upload when the numbers wrap around.
         const isCommand = raw[3] === 0 && !isUploading;
         isUploading = raw[3] === LAST_SEQUENCE && payload.length > 0;
         if (!isCommand) return raw;
@@ -59,7 +59,7 @@ export async function openMariadb(address: ServerAddress): Promise<Gateway> {
 
 /** Runs a statement outside any database, and returns its first column. */
 async function query(address: ServerAddress, sql: string): Promise<string[]> {
-  const server = await Link.open(address, async (link) => void (await logIn(link, { ...address, database: '' })));
+  const server = await Link.open(address, (link) => logIn(link, { ...address, database: '' }));
   try {
     server.write(encodePacket(0, Buffer.of(COMMAND.query), Buffer.from(sql)));
     if ((await readAnswer(server)).payload[0] === HEADER.ok) return [];

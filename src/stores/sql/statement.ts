@@ -6,11 +6,11 @@ import { isVerbAt, tablesOf } from './tables.ts';
 import { type Dialect, keywords, statementsOf, type Token, tokenize } from './tokens.ts';
 import { nameOf, templateOf, withShortColumnLists } from './wording.ts';
 
-/** Drivers that put values into the SQL send ever new texts. */
+/** The cache needs a limit, since some drivers put the values into the SQL, which makes each text different. */
 const MAX_CACHED_CHARACTERS = 4_000_000;
 const QUERIES = keywords('select with values table ( declare copy explain set');
 const CHANGES = keywords('insert replace update delete merge truncate load notify');
-/** Their replies lack the rows that they read. */
+/** The replies to these statements do not show the rows that they read. */
 const SILENT_QUERIES = keywords('declare copy explain set');
 const WITHOUT_DATA = keywords(`
   show reset discard use savepoint release prepare deallocate close move listen unlisten unlock describe desc
@@ -92,8 +92,9 @@ export function touchesData({ kind }: Pick<Request, 'kind'>): boolean {
   return kind === 'read' || kind === 'write';
 }
 
-function describeStatement(tokens: readonly Token[], dialect: Dialect): Statement {
-  const name = nameOf(withShortColumnLists(tokens));
+function describeStatement(whole: readonly Token[], dialect: Dialect): Statement {
+  const name = nameOf(withShortColumnLists(whole));
+  const tokens = dialect === 'mysql' ? withoutPrefix(whole) : whole;
   const verb = tokens[0]!.key;
   const control = controlKindOf(tokens, dialect) ?? (WITHOUT_DATA.has(verb) ? 'other' : undefined);
   if (control !== undefined) return { name, kind: control, reads: [], writes: [] };
@@ -104,13 +105,14 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
   const locks = verb === 'LOCK' || code.some((_, i) => locksAt(code, i));
   const isQuery = verb === 'LOCK' || QUERIES.has(verb);
   const functions = isQuery || CHANGES.has(verb) ? functionsOf(tokens) : [HIDDEN_CODE];
-  // This empties the tables that refer to its own, whatever their foreign keys say.
+  // CASCADE also empties all referring tables, even those whose foreign keys do not cascade.
   if (verb === 'TRUNCATE' && tokens.at(-1)!.key === 'CASCADE') functions.push(HIDDEN_CODE);
   if (verb === 'FETCH') return { name, kind: 'read', reads, writes, functions };
   const runsCode = !functions.every(isBuiltIn);
   const isWrite = !isQuery || runsCode || writes.length > 0 || functions.includes('pg_notify');
-  const isSilent = SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
-  const hasSteps = runsCode || mentions.length > 1 || verb === 'WITH' || verb === 'MERGE';
+  const keepsResult = code.some((_, i) => keepsResultAt(code, i));
+  const isSilent = keepsResult || SILENT_QUERIES.has(verb) || code.some(({ key }) => key === 'INTO');
+  const hasSteps = keepsResult || runsCode || mentions.length > 1 || verb === 'WITH' || verb === 'MERGE';
   return {
     name,
     kind: isWrite ? 'write' : reads.length > 0 || locks ? 'read' : 'other',
@@ -123,6 +125,24 @@ function describeStatement(tokens: readonly Token[], dialect: Dialect): Statemen
     inserts: writes.some((table) => !reads.includes(table)) || code.some((_, i) => insertsAt(code, i)),
     isCompound: isWrite ? hasSteps || reads.some((table) => !writes.includes(table)) : isSilent && reads.length > 0,
   };
+}
+
+/** MariaDB executes the statement after `SET STATEMENT … FOR`, with which drivers set a timeout, and after `ANALYZE`. */
+function withoutPrefix(tokens: readonly Token[]): readonly Token[] {
+  const [first, second] = tokens;
+  let start = -1;
+  if (first!.key === 'ANALYZE') start = tokens.findIndex((_, i) => isVerbAt(tokens, i));
+  else if (first!.key === 'SET' && second?.key === 'STATEMENT')
+    start = tokens.findIndex((_, i) => tokens[i - 1]?.key === 'FOR');
+  return start < 0 ? tokens : tokens.slice(start);
+}
+
+/** Whether MySQL keeps a result in the session for a later query: `@x := …`, `LAST_INSERT_ID(…)` or `SQL_CALC_FOUND_ROWS`. */
+function keepsResultAt(tokens: readonly Token[], i: number): boolean {
+  const { key } = tokens[i]!;
+  if (key === '@') return tokens[i + 2]?.key === ':';
+  if (key === 'LAST_INSERT_ID') return tokens[i + 1]?.key === '(' && tokens[i + 2]?.key !== ')';
+  return key === 'SQL_CALC_FOUND_ROWS';
 }
 
 function insertsAt(tokens: readonly Token[], i: number): boolean {

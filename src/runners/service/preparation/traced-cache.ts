@@ -13,7 +13,7 @@ import { CODE_ROOT } from '../../../support/package-files.ts';
 
 /** The entries that were used last are kept. One with a database has a few megabytes. */
 const MAX_ENTRIES = 100;
-/** A host has its own version of these. */
+/** Each simulated host has its own version of these paths, so those of the machine are not inputs. */
 const SIMULATED = /^\/(?:(?:dev|proc|run|sys)(?!\/shm\/)(?:\/.*)?|tmp|var\/tmp)$/;
 const REPORT_ENTRY = /^(?:cases|logs|runs|results\.jsonl.*|.*\.html)$/;
 /** The times of files lag behind the clock by up to a tick of the kernel. */
@@ -45,11 +45,14 @@ export function cachedByFiles<T>(
   }
 
   const startMillis = Date.now() - TICK_MILLIS;
-  const paths = new Map<string, boolean>();
+  const paths = new Map<string, Input>();
   const result = compute((path, isListed) => {
-    if (!SIMULATED.test(path) && paths.get(path) !== true) paths.set(path, isListed);
+    const wasListed = paths.get(path)?.[1];
+    const isNewUse = wasListed === undefined || (isListed && !wasListed);
+    // The fingerprint is taken at once, since a file that is removed later leaves no time of change.
+    if (isNewUse && !SIMULATED.test(path)) paths.set(path, [path, isListed, fingerprintOf(path, isListed)]);
   });
-  const inputs = [...paths].map(([path, isListed]): Input => [path, isListed, fingerprintOf(path, isListed)]);
+  const inputs = [...paths.values()];
   // The program may have read either version of a file that has changed meanwhile.
   if (inputs.some((input) => hasChangedSince(startMillis, input))) return result;
   attempt(() => entry.write(deflateSync(serialize({ inputs, result }), { level: constants.Z_BEST_SPEED })));
@@ -57,7 +60,7 @@ export function cachedByFiles<T>(
   return result;
 }
 
-/** Includes the time of the last change of status, which no tool can set back. */
+/** The fingerprint of a file includes its ctime, since tools can set the mtime back. */
 function fingerprintOf(path: string, isListed: boolean): string {
   const status = statusOf(path);
   if (status === undefined)
