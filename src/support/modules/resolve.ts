@@ -30,9 +30,10 @@ function realFile(path: string): string | undefined {
 export function resolveAsTypeScript(specifier: string, from: string): string | undefined {
   if (!isTypeScript(from) || isBuiltin(specifier)) return undefined;
   const paths = isPath(specifier) ? [resolve(dirname(from), specifier)] : (tsconfigOf(from)?.pathsOf(specifier) ?? []);
+  const isFolder = /(^|\/)\.{0,2}$/.test(specifier);
   for (const path of paths) {
     const sources = [path.replace(/(?<=\.[cm]?)js$/, 'ts'), path, `${path}.ts`, `${path}.js`, `${path}.json`];
-    for (const candidate of [...sources, join(path, 'index.ts'), join(path, 'index.js')]) {
+    for (const candidate of [...(isFolder ? [] : sources), join(path, 'index.ts'), join(path, 'index.js')]) {
       // `paths` often points to the declarations of a package.
       const file = candidate.endsWith('.d.ts') ? undefined : realFile(candidate);
       if (file !== undefined) return file;

@@ -1,3 +1,4 @@
+import type * as AsyncHooks from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
@@ -53,8 +54,22 @@ function createOs(process: ProcessContext, real: object): object {
   });
 }
 
+/** A hook belongs to the thread. Unless it ends with its process, it also runs in all later runs. */
+function createAsyncHooks(process: ProcessContext, real: typeof AsyncHooks): object {
+  return copyModule(real, {
+    createHook(callbacks: AsyncHooks.HookCallbacks) {
+      const hook = real.createHook(callbacks);
+      process.onEnd(() => hook.disable());
+      return hook;
+    },
+  });
+}
+
+const createInspector = refusing('inspector', ['open', 'Session'], 'Debug with capcheck replay --inspect');
+
 /** The built-in modules that differ in a simulated process. All others are the real ones, and are shared. */
 const FACTORIES: Readonly<Record<string, Factory>> = {
+  async_hooks: createAsyncHooks,
   console: createConsole,
   crypto: createCrypto,
   dgram: createDgram,
@@ -72,6 +87,7 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   timers: createTimers,
   'timers/promises': promisesOf('timers'),
   tls: createTls,
+  tty: (_process, real: object) => copyModule(real, { isatty: () => false }),
   v8: createV8,
   vm: createVm,
   child_process: refusing(
@@ -83,7 +99,8 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
     on: () => undefined,
   }),
   http2: refusing('http2', ['connect', 'createServer', 'createSecureServer'], `Use HTTP/1.1, or ${USE_COMMAND}`),
-  inspector: refusing('inspector', ['open', 'Session'], 'Debug with capcheck replay --inspect'),
+  inspector: createInspector,
+  'inspector/promises': createInspector,
   sqlite: refusing('sqlite', ['DatabaseSync'], `It writes to the real disk: use postgres(), or ${USE_COMMAND}`),
   wasi: refusing('wasi', ['WASI'], `It uses the real clock and disk: ${USE_COMMAND}`),
   // The run itself may be in a worker thread.

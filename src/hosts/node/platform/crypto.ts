@@ -37,8 +37,8 @@ export function createCrypto(process: ProcessContext, real: typeof Crypto): obje
   };
   const randomInt = (first: number, second?: number): number => {
     const [min, max] = second === undefined ? [0, first] : [first, second];
-    if (!(min < max))
-      throw Object.assign(new RangeError('"max" must be greater than "min"'), { code: 'ERR_OUT_OF_RANGE' });
+    // The real function is called only to check the arguments.
+    outside(() => real.randomInt(min, max));
     return min + Math.floor(randomFraction(process) * (max - min));
   };
   const eitherForm =

@@ -95,6 +95,21 @@ function overlay(name: string): void {
   Reflect.defineProperty(realGlobal, name, descriptor);
 }
 
+/**
+ * Runs an action, and gives the process the globals that it has created. Outside strict mode, an assignment to an
+ * undeclared variable creates it on the real global object, where other hosts would see it and a crash would not clear it.
+ */
+export function claimNewGlobals({ globals }: ProcessContext, action: () => void): void {
+  const before = new Set(Object.keys(realGlobal));
+  action();
+  for (const name of Object.keys(realGlobal)) {
+    if (before.has(name) || overlaid.has(name)) continue;
+    globals[name] = realGlobal[name];
+    Reflect.deleteProperty(realGlobal, name);
+    overlay(name);
+  }
+}
+
 /** Overlays the globals that every process has. Call the result after restoring the global object to its state before. */
 export function overlayGlobals(): () => void {
   const before = new Set(overlaid);

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
+import util, { type ParseArgsConfig } from 'node:util';
 import type { ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
 import { randomFraction } from './crypto.ts';
@@ -12,7 +13,7 @@ import { NET_PATCHES } from './net/sockets.ts';
 import { checkType } from './node-errors.ts';
 import { type Patch, patchMethod } from './patch.ts';
 import { realResourceHook } from './real-resources.ts';
-import { WATCHED } from './shared-objects.ts';
+import { snapshotDefaults, WATCHED } from './shared-objects.ts';
 import { threadPoolPatches } from './thread-pool.ts';
 import { TIME_PATCHES } from './time.ts';
 
@@ -42,22 +43,26 @@ function jobOf(process: ProcessContext, callback: unknown, args?: readonly unkno
 
 const usedStorages = new Set<AsyncLocalStorage<unknown>>();
 
-const SCHEDULING_PATCHES: readonly Patch[] = [
+const PROCESS_PATCHES: readonly Patch[] = [
   // An error in a job must end the simulated process, and a job of a process that has exited must not run.
   patchMethod(realProcess, 'nextTick', (process, real, [callback, ...args]) => real(jobOf(process, callback, args))),
   patchMethod(globalThis, 'queueMicrotask', (process, real, [callback]) => real(jobOf(process, callback))),
   patchMethod(realProcess, 'emit', function (process, real, args) {
     if (this !== realProcess) return EventEmitter.prototype.emit.apply(this, args as [string]);
-    if (args[0] === 'unhandledRejection') process.uncaught(args[1], 'unhandledRejection');
-    return (
-      args[0] === 'unhandledRejection' ||
-      args[0] === 'rejectionHandled' ||
-      args[0] === 'warning' ||
-      real.apply(this, args)
-    );
+    // Node reports the rejections and warnings of a simulated process to the real one.
+    const [event, value, promise] = args;
+    if (event === 'unhandledRejection') process.uncaught(value, promise as Promise<unknown>);
+    else if (event === 'rejectionHandled')
+      process.invoke(() => process.builtin<EventEmitter>('process').emit(event, value));
+    else if (event !== 'warning') return real.apply(this, args);
+    return true;
   }),
-  // `path.resolve` asks the real process.
+  // `path.resolve` and `util.parseArgs` read the directory and the arguments of the real process.
   patchMethod(realProcess, 'cwd', (process) => process.cwd),
+  patchMethod(util, 'parseArgs', (process, real, [given]) => {
+    const config = given as ParseArgsConfig | undefined;
+    return real({ ...config, args: config?.args ?? process.builtin<NodeJS.Process>('process').argv.slice(2) });
+  }),
   patchMethod(Math, 'random', randomFraction),
   // Before Node 24, each storage that was ever used slows down every later promise.
   ...['run', 'enterWith'].map((name) =>
@@ -77,7 +82,7 @@ let isInstalled = false;
  */
 export function installPlatform(): () => void {
   patches ??= [
-    ...SCHEDULING_PATCHES,
+    ...PROCESS_PATCHES,
     ...TIME_PATCHES,
     ...NET_PATCHES,
     LOOKUP_PATCH,
@@ -87,6 +92,7 @@ export function installPlatform(): () => void {
   ];
   const wasInstalled = isInstalled;
   const restores = [...new Set([...OFTEN_CHANGED, ...patches.map(({ owner }) => owner)])].map(snapshot);
+  const restoreDefaults = snapshotDefaults();
   const forgetOverlays = overlayGlobals();
   if (!wasInstalled) for (const patch of patches) patch.apply();
   isInstalled = true;
@@ -99,6 +105,7 @@ export function installPlatform(): () => void {
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();
     for (const restore of restores) restore();
+    restoreDefaults();
     forgetOverlays();
     isInstalled = wasInstalled;
   };

@@ -30,8 +30,11 @@ export function createProcessObject(process: ProcessContext): object {
     const elapsed = 1000 * readUptime(process) - seconds * NANOS_PER_SECOND - nanos;
     return [Math.floor(elapsed / NANOS_PER_SECOND), elapsed % NANOS_PER_SECOND];
   };
-  // A signal runs no listener of `exit`.
-  const die = (signal: number): never => (own.removeAllListeners('exit'), process.exit(KILLED + signal));
+  const exitWithoutListeners = (code = 0): never => {
+    own.removeAllListeners('exit');
+    return process.exit(code);
+  };
+  const die = (signal: number): never => exitWithoutListeners(KILLED + signal);
   const fields = {
     _events: Object.create(null) as object,
     _eventsCount: 0,
@@ -75,12 +78,13 @@ export function createProcessObject(process: ProcessContext): object {
     },
     loadEnvFile(path = '.env') {
       const text = process.builtin<typeof Fs>('fs').readFileSync(path, 'utf8');
-      Object.assign(own.env, { ...util.parseEnv(text), ...own.env });
+      for (const [name, value] of Object.entries(util.parseEnv(text))) own.env[name] ??= value;
     },
     exit: (code?: number) => process.exit(Number(code ?? own.exitCode ?? 0)),
+    reallyExit: exitWithoutListeners,
     abort: () => die(constants.signals.SIGABRT),
-    kill(pid: number, signal: string | number = 'SIGTERM') {
-      if (pid !== process.pid) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', syscall: 'kill' });
+    kill(pid: number | string, signal: string | number = 'SIGTERM') {
+      if (Number(pid) !== process.pid) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', syscall: 'kill' });
       if (signal === 0) return true;
       const [name, number] = Object.entries(constants.signals).find((entry) => entry.includes(signal)) ?? [];
       if (name === undefined) throw codedError('ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`, TypeError);
@@ -88,6 +92,8 @@ export function createProcessObject(process: ProcessContext): object {
       process.after(0, () => (own as EventEmitter).emit(name, name, number));
       return true;
     },
+    ...refusals(process, 'process', ['setUncaughtExceptionCaptureCallback'], "Use process.on('uncaughtException')"),
+    ...('execve' in realProcess && refusals(process, 'process', ['execve'], 'Start the other program directly')),
     ...refusals(
       process,
       'process',

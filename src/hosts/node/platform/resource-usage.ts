@@ -18,6 +18,8 @@ export function usageFunctions(process: ProcessContext): object {
     cpuUsage: () => ({ user: 0, system: 0 }),
     resourceUsage: () => ({ ...zeroed(realProcess.resourceUsage()), maxRSS: MEMORY.rss / 1024 }),
     getActiveResourcesInfo: () => [],
+    _getActiveHandles: () => [],
+    _getActiveRequests: () => [],
   });
   Object.assign(functions.memoryUsage, { rss });
   return { ...functions, constrainedMemory: () => MEMORY_BYTES };

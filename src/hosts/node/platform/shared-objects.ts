@@ -1,7 +1,7 @@
 import buffer from 'node:buffer';
 import { EventEmitter } from 'node:events';
 import http from 'node:http';
-import { Server, Socket } from 'node:net';
+import net, { Server, Socket } from 'node:net';
 import path from 'node:path';
 import querystring from 'node:querystring';
 import stream, { Readable, Writable } from 'node:stream';
@@ -49,11 +49,31 @@ const METHODS = WATCHED.map((owner) =>
   Reflect.ownKeys(owner).filter((key) => 'value' in Reflect.getOwnPropertyDescriptor(owner, key)!),
 );
 
+/** The settings that Node keeps in private variables of its modules. */
+function defaultsOf() {
+  return {
+    bufferedBytes: stream.getDefaultHighWaterMark(false),
+    bufferedObjects: stream.getDefaultHighWaterMark(true),
+    selectsFamily: net.getDefaultAutoSelectFamily(),
+  };
+}
+
+/** Returns a function that gives those settings their present values back. */
+export function snapshotDefaults(): () => void {
+  const { bufferedBytes, bufferedObjects, selectsFamily } = defaultsOf();
+  return () => {
+    stream.setDefaultHighWaterMark(false, bufferedBytes);
+    stream.setDefaultHighWaterMark(true, bufferedObjects);
+    net.setDefaultAutoSelectFamily(selectsFamily);
+  };
+}
+
 function stateOf(): unknown[] {
-  return WATCHED.flatMap((owner, i) => [
+  const properties = WATCHED.flatMap((owner, i) => [
     Reflect.ownKeys(owner).length,
     ...METHODS[i]!.map((key): unknown => Reflect.get(owner, key)),
   ]);
+  return [...properties, ...Object.values(defaultsOf())];
 }
 
 /** Returns a function that tells whether built-in objects, which all processes share, have changed since. */

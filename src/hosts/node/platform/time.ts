@@ -2,6 +2,7 @@ import type * as PerfHooks from 'node:perf_hooks';
 import { currentProcess, type ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step } from '../process/steps.ts';
 import { fromLocal, LOCAL_TIME_PATCHES } from './local-time.ts';
+import { integerOf } from './node-errors.ts';
 import { copyModule, noting, type Patch, patchMethod } from './patch.ts';
 
 const RealDate = Date;
@@ -69,10 +70,11 @@ export const TIME_PATCHES: readonly Patch[] = [
       }),
   },
   patchMethod(AbortSignal, 'timeout', (process, _real, [ms]) => {
+    const delayMs = integerOf('delay', ms, 0, 2 ** 32 - 1);
     const controller = new AbortController();
     const abort = (): void =>
       controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-    process.handles.delete(process.after(1000 * Math.max(1, Number(ms)), abort));
+    process.handles.delete(process.after(1000 * Math.max(1, delayMs), abort));
     return controller.signal;
   }),
 ];

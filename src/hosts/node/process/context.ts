@@ -59,7 +59,8 @@ export interface ProcessContext {
   /** Registers a function to call when the process ends. Returns a function that unregisters it. */
   onEnd(release: (hasExited: boolean) => void): () => void;
   log(stream: OutputStream, text: string): void;
-  uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void;
+  /** Passes an error to the listeners of the process, or ends it. `promise` is set for an unhandled rejection. */
+  uncaught(error: unknown, promise?: Promise<unknown>): void;
   /** Ends the process, and throws to unwind its stack. */
   exit(code: number): never;
   /** The same for a process whose host is about to crash: no listener runs, and it is not restarted. */

@@ -10,7 +10,8 @@ import type {
 import { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { Future } from '../../../simulation/future.ts';
 import { createBuiltin } from '../platform/builtins.ts';
-import { createGlobals } from '../platform/globals.ts';
+import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
+import { rejectionError } from '../platform/node-errors.ts';
 import { watchSharedObjects } from '../platform/shared-objects.ts';
 import { applicationFrames, describeError } from './call-stack.ts';
 import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
@@ -25,6 +26,8 @@ const ENDED = new Error('the simulated process has ended');
 const TERMINATED = 143;
 /** Node's exit code when nothing is left that could end a top-level `await`. */
 const UNSETTLED_AWAIT = 13;
+
+const exitCodeOf = ({ exitCode }: NodeJS.Process, fallback = 0): number => Number(exitCode ?? fallback);
 
 /** One start of a Node program on a machine. */
 export class NodeProcess implements ProcessContext, SimulatedProcess {
@@ -62,7 +65,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     this.#modules = new ModuleRegistry(this);
     this.#builtins.set('module', this.#modules.Module);
     machine.onStop(() => this.#end(false));
-    this.after(0, () => void this.#main().catch((error: unknown) => this.uncaught(error, 'uncaughtException')));
+    this.after(0, () => void this.#main().catch((error: unknown) => this.uncaught(error)));
   }
 
   async #main(): Promise<void> {
@@ -132,7 +135,9 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     resetSteps(this.options.maxSteps);
     this.#eventMicros = Math.max(this.#eventMicros + 1, this.uptimeMicros());
     runAs(this, () => {
-      this.#run(action);
+      // Looking for new globals in every event would slow down all runs.
+      if (this.#isLoaded) this.#run(action);
+      else claimNewGlobals(this, () => this.#run(action));
       if (this.handles.size > 0 || !this.isAlive) return;
       if (this.#hasGotSignal || !this.#isLoaded) this.#leaveEventLoop();
       else if (this.options.entry !== undefined) this.machine.noteLimit('node-idle');
@@ -146,10 +151,10 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
 
   #leaveEventLoop(): void {
     const own = this.builtin<NodeJS.Process>('process');
-    this.#run(() => own.emit('beforeExit', Number(own.exitCode ?? 0)));
+    this.#run(() => own.emit('beforeExit', exitCodeOf(own)));
     if (this.handles.size > 0) return;
     if (!this.#isLoaded) this.log('stderr', 'Error: a top-level await can never end\n');
-    this.#run(() => this.#exit({ code: Number(own.exitCode ?? (this.#isLoaded ? 0 : UNSETTLED_AWAIT)) }));
+    this.#run(() => this.#exit({ code: exitCodeOf(own, this.#isLoaded ? 0 : UNSETTLED_AWAIT) }));
   }
 
   after(micros: number, action: () => void): Cancellable {
@@ -168,7 +173,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     try {
       if (this.isAlive) callback(...args);
     } catch (error) {
-      this.uncaught(error, 'uncaughtException');
+      this.uncaught(error);
     }
   }
 
@@ -183,16 +188,21 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     outside(() => this.machine.log(stream, text));
   }
 
-  uncaught(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void {
+  uncaught(error: unknown, promise?: Promise<unknown>): void {
     if (!this.isAlive) return;
     const advice = this.#modules.adviceOnAddOn(error);
     if (error instanceof ServiceError) return this.#fail(advice ?? error.message, error);
     if (advice !== undefined) return this.#fail(`${advice}\n${describeError(error)}`);
     const events = this.builtin<EventEmitter>('process');
     try {
-      if (origin === 'unhandledRejection' && events.emit(origin, error)) return;
-      events.emit('uncaughtExceptionMonitor', error, origin);
-      if (!events.emit('uncaughtException', error, origin)) this.#exit({ code: 1, error });
+      if (promise !== undefined && events.emit('unhandledRejection', error, promise)) return;
+    } catch (errorOfHandler) {
+      return this.uncaught(errorOfHandler);
+    }
+    try {
+      const args = promise === undefined ? [error, 'uncaughtException'] : [rejectionError(error), 'unhandledRejection'];
+      events.emit('uncaughtExceptionMonitor', ...args);
+      if (!events.emit('uncaughtException', ...args)) this.#exit({ code: 1, error });
     } catch (errorOfHandler) {
       this.#exit({ code: 7, error: errorOfHandler });
     }
@@ -225,16 +235,20 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   #exit(exit: ProcessExit): void {
     if (!this.isAlive) return;
     if ('error' in exit) outside(() => this.machine.log('stderr', `${describeError(exit.error)}\n`));
+    let { code } = exit;
     if (!this.#isExiting) {
       this.#isExiting = true;
-      this.invoke(() => this.builtin<EventEmitter>('process').emit('exit', exit.code));
+      const own = this.builtin<NodeJS.Process>('process');
+      own.exitCode = code;
+      this.invoke(() => own.emit('exit', exit.code));
       // A listener has thrown or called `exit` again, which has completed the exit.
       if (!this.isAlive) return;
+      code = exitCodeOf(own);
     }
-    if (this.#hasGotSignal) outside(() => this.machine.host.observe('shutdown', { code: exit.code }));
+    if (this.#hasGotSignal) outside(() => this.machine.host.observe('shutdown', { code }));
     this.#end(true);
     exhaustSteps();
-    this.machine.after(0, () => this.#onExit(exit));
+    this.machine.after(0, () => this.#onExit({ ...exit, code }));
   }
 
   #end(hasExited: boolean): void {

@@ -38,13 +38,15 @@ test.for(Object.keys(NODE_LIMITS))('a run notes the limit %s', async (name, { sk
   expect(await limitsOf(...TRIGGERS[name]!)).toEqual([describeLimit(name, ['app'])]);
 });
 
-test.for([`require('util').added = 1`, `require('querystring').escape = String`, `Buffer.prototype.toJSON = String`])(
-  'each run notes the change %s',
-  async (program) => {
-    const notes = [describeLimit('node-shared-objects', ['app'])];
-    expect([await limitsOf(program), await limitsOf(program)]).toEqual([notes, notes]);
-  },
-);
+test.for([
+  `require('util').added = 1`,
+  `require('querystring').escape = String`,
+  `Buffer.prototype.toJSON = String`,
+  `require('stream').setDefaultHighWaterMark(true, 1)`,
+])('each run notes the change %s', async (program) => {
+  const notes = [describeLimit('node-shared-objects', ['app'])];
+  expect([await limitsOf(program), await limitsOf(program)]).toEqual([notes, notes]);
+});
 
 test('a server that syncs its files gets no note', async () => {
   const program = `require('http').createServer((_, response) => response.end()).listen(80); await fetch('http://app');

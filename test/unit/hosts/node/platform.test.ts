@@ -122,6 +122,24 @@ describe('the end of a run', () => {
     process.cwd,
   ];
 
+  it('restores the defaults of built-in modules', async () => {
+    const program = `const stream = require('stream'), net = require('net');
+      console.log(stream.getDefaultHighWaterMark(false), net.getDefaultAutoSelectFamily());
+      stream.setDefaultHighWaterMark(false, 1); net.setDefaultAutoSelectFamily(false);`;
+    const first = await outputOf(program);
+    expect(await outputOf(program)).toEqual(first);
+  });
+
+  it('disables the asynchronous hooks of its processes', async () => {
+    const calls: string[] = [];
+    const program = `const calls = require('calls');
+      require('async_hooks').createHook({ init: (_, type) => calls.push(type) }).enable(); await Promise.resolve();`;
+    await outputOf(program, { process: { sharedModules: { calls } } });
+    expect(calls.splice(0)).toContain('PROMISE');
+    await Promise.resolve();
+    expect(calls.length).toBe(0);
+  });
+
   it.each([
     ['passes', ''],
     ['fails', 'require("http2").createServer()'],

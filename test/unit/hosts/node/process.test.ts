@@ -13,6 +13,13 @@ describe('the life of a simulated process', () => {
     expect(await outputOf(program, { at })).toEqual(['start', 'start', 'finally']);
   });
 
+  it('has its own undeclared variables, and loses them in a crash', async () => {
+    const program = `if (typeof count === 'undefined') count = 0; setTimeout(() => console.log(++count), 10)`;
+    const at = { 500: on('a', 'crash'), 600: on('a', 'restart') };
+    const { output } = await runPrograms({ 'a.cjs': program, 'b.cjs': program }, { at });
+    expect(output).toEqual({ a: ['1', '1'], b: ['1'] });
+  });
+
   it('holds timers back during a pause, and fires an interval once for all that it missed', async () => {
     const at = { 150: on('app', 'beginPause'), 750: on('app', 'endPause') };
     const output = await outputOf('setInterval(() => console.log(performance.now()), 100)', { at, untilMs: 900 });
@@ -25,6 +32,9 @@ describe('the life of a simulated process', () => {
     ['an error in a tick', 'process.nextTick(() => { throw new Error("boom"); })', 1],
     ['an error in a microtask', 'queueMicrotask(() => { throw new Error("boom"); })', 1],
     ['an unhandled rejection', 'Promise.reject(new Error("boom"))', 1],
+    ['an exit whose listener exits again', 'process.on("exit", () => process.exit()).exit(3)', 3],
+    ['an exit whose listener sets the code', 'process.on("exit", () => (process.exitCode = 4)).exit(0)', 4],
+    ['process.reallyExit', 'process.reallyExit(5)', 5],
     ['a signal', 'process.kill(process.pid)', 143],
   ])('ends at %s, and restarts', async (_, end, code) => {
     const { output, simulation } = await runPrograms(
@@ -143,6 +153,8 @@ describe('code that cannot be simulated', () => {
     [`require('http2').connect('http://api')`, 'http2.connect cannot be simulated'],
     [`require('fs').watch('.')`, 'fs.watch cannot be simulated'],
     [`require('net').connect('/run/db.sock')`, 'the Unix socket /run/db.sock cannot be simulated'],
+    [`new (require('inspector/promises').Session)()`, 'inspector.Session cannot be simulated'],
+    [`process.setUncaughtExceptionCaptureCallback(null)`, 'process.setUncaughtExceptionCaptureCallback cannot'],
     [`new MessageChannel()`, 'real asynchronous work (MESSAGEPORT)'],
   ])('fails the run at %s, even if the program catches errors', async (call, message) => {
     const run = outputOf(`\ntry { ${call} } catch {}`);

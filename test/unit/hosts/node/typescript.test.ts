@@ -31,3 +31,13 @@ it.each(['name: string', 'name!: string'])('says what the property "%s" needs wi
   const files = { 'app.ts': `const column = () => {}; class User { @column ${field}; } new User();` };
   await expect(runPrograms(files)).rejects.toThrow(/app\.ts has a decorated property.*the package typescript/);
 });
+
+it('imports the index of a folder for a path that can only be a folder', async () => {
+  const { output } = await runPrograms({
+    'app.ts': `import './lib/db/user'`,
+    'lib/db/user.ts': `import dot from '.'; import slash from '../db/'; import file from '../db'; console.log(dot, slash, file)`,
+    'lib/db/index.ts': `export default 'index'`,
+    'lib/db.ts': `export default 'file'`,
+  });
+  expect(output['app']).toEqual(['index index file']);
+});

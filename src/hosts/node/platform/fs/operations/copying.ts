@@ -34,7 +34,8 @@ function* copyFile(system: FileSystem, from: string, to: string, mode: number): 
       if (source instanceof Directory) throw new Errno('EISDIR');
     });
     if (!(source instanceof File)) return;
-    for (let start = 0, { size } = source; start < size;)
+    // Another call may truncate the source during the copy.
+    for (let start = 0, { size } = source; start < Math.min(size, source.size);)
       start += yield* call(() =>
         descriptors.write(fd, source.bytes.subarray(start, Math.min(size, start + CHUNK_BYTES))),
       );
