@@ -29,7 +29,10 @@ export interface EndpointOwner {
   reachablePeerOf(endpoint: Endpoint): Endpoint | undefined;
 }
 
-/** A handler that may take part in flow control. Any other reads at once, and may write any amount. */
+/**
+ * A handler that may take part in flow control. Without these members, it reads all data at once and may write any
+ * amount.
+ */
 export interface EndpointHandler extends ConnectionHandler {
   /** Set if data counts as unread until the handler calls `consume`. */
   readonly buffersInput?: true;
@@ -242,7 +245,7 @@ export class Endpoint implements Connection {
     this.abort(code);
   }
 
-  /** Returns the peer, if it was reached. */
+  /** Tells the peer how much more it may send. Returns the peer, unless it is unreachable or has aborted. */
   #announceWindow(): Endpoint | undefined {
     const peer = this.#owner.reachablePeerOf(this);
     if (peer === undefined || peer.isAborted) return undefined;
@@ -268,7 +271,7 @@ export class Endpoint implements Connection {
   #receiveReset({ follows = 0 }: Segment): void {
     const abort = (): void => this.abort(this.received === 0 ? 'ECONNREFUSED' : 'ECONNRESET');
     if (this.isAborted || this.received >= follows) return abort();
-    // Each message has its own latency, but a healthy path keeps the segments of a connection in order.
+    // The reset has overtaken data that was sent before it. A healthy network keeps their order, so wait for the data.
     this.#resetAfter = follows;
     this.#owner.after(RETRANSMIT_MICROS, abort);
   }

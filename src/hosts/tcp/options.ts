@@ -11,7 +11,7 @@ export interface TcpOptions {
   readonly maxSynRetries: number;
 }
 
-/** Those of Linux, with keep-alive probes as Node configures them. */
+/** The defaults of Linux, with keep-alive probes as Node configures them. */
 export const DEFAULT_OPTIONS: TcpOptions = {
   receiveBufferBytes: 128 << 10,
   keepAliveMicros: 0,

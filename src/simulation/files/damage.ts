@@ -18,7 +18,8 @@ export function damageFile(
     .map((file) => ({ file, sectors: usedSectors(file.bytes) }))
     .filter(({ sectors }) => sectors.length > 0);
   if (used.length === 0) return undefined;
-  // Large files are hit more often in reality, but small ones hold the state of elections.
+  // Half of the time, files are weighted by size, as in reality. Otherwise they are equally likely, so that small but
+  // vital files, such as a Raft node's vote, are hit too.
   const candidates = below(2) === 0 ? used : used.flatMap((one) => one.sectors.map(() => one));
   const { file, sectors } = candidates[below(candidates.length)]!;
   const { path, bytes } = file;

@@ -30,7 +30,10 @@ export interface DiskFile {
 }
 
 export interface DiskFiles {
-  /** A file that the program syncs, but whose name only the end of the setup had made durable at a power loss. */
+  /**
+   * A file that a power loss could have removed, had the end of the setup not made its name durable: the program syncs
+   * the file, but had not synced its folder.
+   */
   readonly sparedName: string | undefined;
   /** Makes all changes so far durable, as if the setup had been long ago. */
   endSetup(): void;
@@ -51,7 +54,7 @@ export function pagesOf(from: number, to: number): readonly number[] {
   return Array.from({ length: from < to ? Math.ceil(to / PAGE_BYTES) - first : 0 }, (_, i) => first + i);
 }
 
-/** A disk that breaks its own rules would blame the program, so the run ends instead. */
+/** Ends the run with an internal error if the disk breaks its own rules. Otherwise the program would be blamed. */
 export function assertRule(holds: boolean, rule: string): void {
   if (!holds) throw new InternalError(`the simulated disk broke a rule, which is a bug of capcheck: ${rule}`);
 }

@@ -144,7 +144,7 @@ export abstract class PageCache implements DiskFiles {
     this.writeBack();
   }
 
-  /** Linux syncs whole pages. */
+  /** Starts a sync of the changes so far. As in Linux, its range is widened to whole pages. */
   protected beginSync(files: readonly DiskFile[], descriptor: number, { from, to }: Range = WHOLE_FILE): Sync {
     const sync = {
       files: files.filter((file) => this.#writes.get(file)?.isEmpty === false || this.#names.concerns(file)),
@@ -160,7 +160,7 @@ export abstract class PageCache implements DiskFiles {
     return sync;
   }
 
-  /** The descriptors of the last boot no longer exist. */
+  /** Forgets the running syncs and unreported errors of the previous boot, whose descriptors no longer exist. */
   beginBoot(): void {
     this.#unreported.clear();
     this.#syncs.clear();
@@ -214,7 +214,7 @@ export abstract class PageCache implements DiskFiles {
     this.disk.countWrite(`${verb} ${kindOf(path)}`);
   }
 
-  /** A sync that has nothing to write cannot fail. */
+  /** Whether a fault makes the sync of this file fail. A sync that has nothing to write cannot fail. */
   #meetsError(file: DiskFile): boolean {
     const { syncErrors } = this.disk;
     if (syncErrors.size === 0) return false;
@@ -343,7 +343,7 @@ export abstract class PageCache implements DiskFiles {
       .join(' to ')}`;
   }
 
-  /** Histories must not depend on the place of a checkout. */
+  /** A path as reports show it. It is relative, so that a history does not depend on the location of the project. */
   #shown(path: string): string {
     const folder = this.#folders.find((one) => `${path}/`.startsWith(`${one}/`));
     return folder === undefined ? path : path.slice(folder.length + 1) || '.';

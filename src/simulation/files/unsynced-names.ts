@@ -98,7 +98,8 @@ export class UnsyncedNames {
         continue;
       }
       this.#keptOrder = Math.max(this.#keptOrder, change.order);
-      // Journalling file systems commit all earlier changes with these.
+      // Journalling file systems commit all earlier changes with the removal of a folder or a move between folders.
+      // Ordered ones do so with every change.
       if (this.#isOrdered || change.deletesFolder || entries[0]!.folder !== entries.at(-1)!.folder) break;
       for (const file of change.files) files.add(file);
       for (const { folder, name } of entries) names.set(folder, (names.get(folder) ?? new Set<string>()).add(name));

@@ -117,7 +117,8 @@ export function transpilationOf(file: string, source: string): Transpilation | u
       try {
         return emitAs(isModuleFile(file) ? 'module' : 'commonjs');
       } catch {
-        // It has top-level await or `import.meta`. Other errors occur again.
+        // Top-level await and `import.meta` compile only as an ES module. Any other error is thrown again by this
+        // attempt.
         return emitAs('module');
       }
     },
@@ -145,7 +146,7 @@ function emit(
       if (!parsed.has(key)) parsed.set(key, ts.createSourceFile(name, found.source, version));
       return parsed.get(key);
     },
-    // The successor of this method is missing before version 5.
+    // This method is deprecated, but `resolveModuleNameLiterals` needs TypeScript 5.
     resolveModuleNames: (specifiers, importer) =>
       specifiers.map((specifier) => {
         const target = sourceOf(importer)?.imports.get(specifier);

@@ -103,7 +103,7 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
   'inspector/promises': createInspector,
   sqlite: refusing('sqlite', ['DatabaseSync'], `It writes to the real disk: use postgres(), or ${USE_COMMAND}`),
   wasi: refusing('wasi', ['WASI'], `It uses the real clock and disk: ${USE_COMMAND}`),
-  // The run itself may be in a worker thread.
+  // A program must see itself as the main thread, even if the simulation runs in a worker thread.
   worker_threads: refusing(
     'worker_threads',
     ['Worker'],

@@ -41,7 +41,7 @@ function answer(callback: LookupCallback, found: Found): void {
   else callback(null, found.address, found.family);
 }
 
-/** For the lookups of `net` and `dgram`. They succeed within the current event, which saves one for each connection. */
+/** Answers the lookups of `net` and `dgram`. A known name is resolved in a tick, so that it costs no extra event. */
 export const LOOKUP_PATCH: Patch = patchMethod(dns, 'lookup', (process, _real, args) => {
   const callback = args.pop() as LookupCallback;
   try {

@@ -1,7 +1,10 @@
 import type { ProcessContext } from '../process/context.ts';
 import { HOME } from './fs/real-files.ts';
 
-/** The prototype of `process.env`, which converts each value to a string. A proxy in its place could not be cloned. */
+/**
+ * The prototype of `process.env`, which converts each assigned value to a string. `process.env` is not itself the
+ * proxy, because `structuredClone` rejects proxies.
+ */
 const ENVIRONMENT = new Proxy(
   {},
   {

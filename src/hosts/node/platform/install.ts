@@ -64,7 +64,7 @@ const PROCESS_PATCHES: readonly Patch[] = [
     return real({ ...config, args: config?.args ?? process.builtin<NodeJS.Process>('process').argv.slice(2) });
   }),
   patchMethod(Math, 'random', randomFraction),
-  // Before Node 24, each storage that was ever used slows down every later promise.
+  // Storages are disabled after the run. Before Node 24, each enabled one slows down every promise of the thread.
   ...['run', 'enterWith'].map((name) =>
     patchMethod(AsyncLocalStorage.prototype as AsyncLocalStorage<unknown>, name, function (_process, real, args) {
       usedStorages.add(this);

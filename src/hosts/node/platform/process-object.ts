@@ -41,7 +41,7 @@ export function createProcessObject(process: ProcessContext): object {
     env: createEnvironment(process),
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
-    // Frameworks then import their configuration, instead of transpiling it with a native add-on.
+    // When Node claims to load TypeScript, frameworks import their configuration without a native transpiler.
     features: Object.create(realProcess.features, { typescript: { value: 'transform' } }) as object,
     title: 'node',
     pid: process.pid,

@@ -36,7 +36,7 @@ const CLASSES = [
 /** Common modules of which a process has no copy of its own. */
 const MODULES = [buffer, EventEmitter, path, querystring, stream, url, util, zlib];
 
-/** They must be restored after each run, or only the first run of a thread would see a change. */
+/** The shared objects whose changes a run notes. They are restored after each run, so that every run notes the same. */
 export const WATCHED: readonly object[] = [
   JSON,
   Math,
@@ -44,7 +44,7 @@ export const WATCHED: readonly object[] = [
   ...CLASSES.map(({ prototype }) => prototype as object),
 ];
 
-/** Without getters, which throw on a prototype. */
+/** The keys of the data properties of each watched object. Getters are left out, since many throw on a prototype. */
 const METHODS = WATCHED.map((owner) =>
   Reflect.ownKeys(owner).filter((key) => 'value' in Reflect.getOwnPropertyDescriptor(owner, key)!),
 );

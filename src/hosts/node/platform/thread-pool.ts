@@ -18,7 +18,7 @@ const wasm = Reflect.get(globalThis, 'WebAssembly') as Wasm;
 const RealModule = wasm.Module;
 const compiled = new Map<string, object>();
 
-/** Every boot compiles the same bytes again, such as the HTTP parser of `fetch`. */
+/** Caches compiled modules, because every boot loads the same ones, such as the HTTP parser of `fetch`. */
 function compileOnce(bytes: ArrayBufferView | ArrayBuffer): object {
   const buffer = ArrayBuffer.isView(bytes)
     ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -28,9 +28,9 @@ function compileOnce(bytes: ArrayBufferView | ArrayBuffer): object {
   return compiled.get(key)!;
 }
 
-/** V8 would optimize the HTTP parser after a few requests, which takes longer than all requests of many runs. */
+/** Compiles a module with V8's optimizer postponed. Optimizing the HTTP parser costs more time than it saves. */
 function compileForShortUse(bytes: unknown): object {
-  // The default cannot be read, and is known only for the V8 of Node 20.
+  // The flag must be reset afterwards, and its default is known only for the V8 of Node 20.
   if (!realProcess.versions.v8.startsWith('11.')) return new RealModule(bytes);
   setFlagsFromString(`--wasm-tiering-budget=${LATE_TIERING_BUDGET}`);
   try {
@@ -77,7 +77,8 @@ export function threadPoolPatches(): readonly Patch[] {
       const instance = new wasm.Instance(module, imports);
       return module === source ? instance : { module, instance };
     }),
-    // The sources of a combined signal hold it weakly, so a collection could otherwise drop its listeners.
+    // The closure keeps the combined signal alive. Its sources hold it weakly, so a run could otherwise depend on the
+    // garbage collector.
     patchMethod(AbortSignal, 'any', function (process, real, args) {
       const signal = real.apply(this, args);
       process.onEnd(() => signal);

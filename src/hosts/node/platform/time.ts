@@ -49,7 +49,7 @@ export const TIME_PATCHES: readonly Patch[] = [
         get(this: Event): unknown {
           const process = currentProcess();
           if (process === undefined) return timeStampProperty.get!.call(this);
-          // The time of the first reading, which is usually in the event that has created it.
+          // The constructor of `Event` cannot be patched, so the stamp is the time at which it is first read.
           return Object.defineProperty(this, 'timeStamp', { value: process.uptimeMicros() / 1000 }).timeStamp;
         },
       }) as unknown,

@@ -21,7 +21,10 @@ interface Loop {
   readonly immediates: Set<() => void>;
   /** The uptime of the latest event of a timeout or an immediate. */
   timerEventMicros: number;
-  /** The latest immediate from any other event. In Node, it runs before the next timeout. */
+  /**
+   * The latest immediate that an I/O callback has scheduled. Node runs it, and all earlier ones, before the next
+   * timeout.
+   */
   urgent: (() => void) | undefined;
 }
 

@@ -5,7 +5,7 @@ import { PURE_REPLACEMENTS, USE_COMMAND } from '../../../definition/nodes/known-
 /** The folder and the name of the installed package that contains a file. */
 const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 
-/** By the marks of node-gyp, node-pre-gyp, prebuildify and napi-rs. */
+/** Whether a package has the files or fields that node-gyp, node-pre-gyp, prebuildify or napi-rs need. */
 function hasAddOn(folder: string): boolean {
   const manifest = join(folder, 'package.json');
   if (['binding.gyp', 'prebuilds'].some((name) => existsSync(join(folder, name)))) return true;

@@ -56,7 +56,7 @@ interface Loading {
 
 const standardPaths = memoized((folder: string) => (RealModule as unknown as ModuleClass)._nodeModulePaths(folder));
 
-/** Longest first, as `.test.js` and `.js`. */
+/** The extensions of a file, longest first: `.test.js` and `.js` for `a.test.js`. */
 const extensionsOf = memoized((file: string) => {
   const parts = basename(file).slice(1).split('.').slice(1);
   return parts.map((_, i) => `.${parts.slice(i).join('.')}`);

@@ -76,7 +76,7 @@ export function isUserFile(file: string): boolean {
   return ownFiles.has(file);
 }
 
-/** Whether a node has loaded such a file. */
+/** Whether a server has loaded a file that belongs to no installed package. */
 export function runsUserCode(): boolean {
   return hasOwnProgram;
 }
@@ -153,13 +153,15 @@ function formatOf(source: string, file: string, rules: CompileOptions['rules']):
     return 'commonjs';
   } catch (error) {
     if (rules === 'node' && declaredFormatOf(file) === 'commonjs') throw error;
-    // Like Node, accept the syntax of an ES module in a package without a type. Other errors occur again.
+    // Like Node, retry a file as an ES module if its package has no type. A real syntax error is reported by that
+    // attempt.
     return 'module';
   }
 }
 
 function translateWithJiti(source: string, file: string, loader: Loader, ts: boolean): Translation {
-  // Babel changes both at its first use. A run with an empty cache would then have other stacks than its replay.
+  // Babel changes these settings at its first use. Unless they are restored, stack traces depend on whether the file
+  // was cached.
   const { prepareStackTrace, stackTraceLimit } = Error;
   const script = jiti().transform({ source, filename: file, ts, async: true });
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });

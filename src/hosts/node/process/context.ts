@@ -63,7 +63,7 @@ export interface ProcessContext {
   uncaught(error: unknown, promise?: Promise<unknown>): void;
   /** Ends the process, and throws to unwind its stack. */
   exit(code: number): never;
-  /** The same for a process whose host is about to crash: no listener runs, and it is not restarted. */
+  /** Like `exit`, for a process whose host is about to crash: no listener runs, and it is not restarted. */
   halt(): never;
   /** Fails the run, ends the process and throws. The error has the caller's stack. */
   abort(problem: string): never;

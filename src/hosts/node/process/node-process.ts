@@ -44,7 +44,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   readonly #modules: ModuleRegistry;
   readonly #builtins = new Map<string, unknown>();
   readonly #releases = new Set<(hasExited: boolean) => void>();
-  /** Keeps the asynchronous context of one process from the next. */
+  /** Events run in this scope, so that the values of an `AsyncLocalStorage` do not leak into another process. */
   readonly #scope = new AsyncResource('SimulatedProcess');
   readonly #onExit: (exit: ProcessExit) => void;
   #isLoaded = false;

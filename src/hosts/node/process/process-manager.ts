@@ -102,7 +102,7 @@ export class ProcessManager {
   }
 }
 
-/** Without the stack, which differs between versions of Node. */
+/** Describes an error without its stack, which differs between versions of Node. */
 function summarize(error: unknown): string {
   if (!(error instanceof Error)) return inspect(error).replaceAll(/\n +at .*/g, '');
   // An AggregateError of a failed connection has only a code.

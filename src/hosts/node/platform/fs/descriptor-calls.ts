@@ -57,7 +57,7 @@ export class DescriptorCalls {
     const file = { path: canonicalPath(location), flags, inode, position: 0 };
     if (!isNew) names.checkPermission(inode, (flags & O_WRONLY ? 0 : R_OK) | (isWritable(flags) ? W_OK : 0));
     if (!isNew && flags & O_TRUNC && inode instanceof File) this.#truncate(file.path, inode, 0);
-    // The lowest free number, so that a second close hits another file as it really does.
+    // Like Linux, reuse the lowest free number, so that closing a descriptor twice can close another file.
     let fd = FIRST_DESCRIPTOR;
     while (this.#open.has(fd)) fd++;
     this.#open.set(fd, file);

@@ -144,7 +144,7 @@ export function createFs(process: ProcessContext): object {
     ...refuseAll(process, 'fs', realFs),
     ...blockingFunctions(system, promised['realpath']!),
     ...callbackFunctions(system, promised['realpath']!),
-    // Linux lacks them, and packages test for that.
+    // Node has no `lchmod` on Linux, and packages check whether it exists.
     lchmod: undefined,
     lchmodSync: undefined,
   });

@@ -16,7 +16,9 @@ export function mountOf({ machine, options }: ProcessContext): Mount {
 /** The file system of a host: its simulated disk, laid over a read-only view of the real one. */
 export class Mount {
   readonly files: NodeDisk;
-  /** The access times that reads have set. They are not on the disk, so that a read is no write to its faults. */
+  /**
+   * The access times that reads have set. They are kept in memory, so that disk faults do not treat a read as a write.
+   */
   readonly readMicros: Map<InodeId, number> = new Map();
   /** The latest boot. */
   #machine: Hardware;

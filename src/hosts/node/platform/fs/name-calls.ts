@@ -34,7 +34,10 @@ export class NameCalls {
     return inodeAt(this.locate(path, follows || path.endsWith('/')));
   }
 
-  /** A process runs as root, who may do anything. Its author may expect otherwise. */
+  /**
+   * Notes a limit if the mode of a file denies this access to its owner. The access succeeds, since processes run as
+   * root.
+   */
   checkPermission(inode: Inode, wanted: number): void {
     if (wanted & ~(inode.mode >> 6)) this.#process.machine.noteLimit('node-permissions');
   }

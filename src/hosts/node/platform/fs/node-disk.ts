@@ -45,7 +45,10 @@ class CachedInode implements DiskFile {
 const copyOf = (logs: Logs): Map<string, unknown[]> =>
   new Map([...logs].map(([name, records]) => [name, [...records]]));
 
-/** The files of a Node host during a run. A method ends the running process if a crash has waited for its change. */
+/**
+ * The files of a Node host during a run. If a change triggers a planned crash, the method that makes it halts the
+ * running process.
+ */
 export class NodeDisk extends PageCache {
   volume: Volume;
   readonly #storage: VolumeStorage;
@@ -188,7 +191,7 @@ export class NodeDisk extends PageCache {
   }
 }
 
-/** A folder that loses its name takes its synced entries with it. */
+/** Undoes the creation of a name. If it names a folder, everything in the folder is lost too, even if it was synced. */
 function removeTree(volume: Volume, place: Place): void {
   const parent = volume.find(place);
   if (parent instanceof Directory) for (const name of volume.list(parent)) removeTree(volume, { parent, name });

@@ -45,7 +45,7 @@ export class StepRunner {
   constructor(process: ProcessContext) {
     this.#process = process;
     process.onEnd((hasExited) => {
-      // An exit waits for the threads, which empty their queue first.
+      // When Node exits, libuv first lets its threads complete the queued calls.
       if (hasExited) for (const { call } of this.#pending) attempt(() => this.#callBlocking(call));
     });
   }

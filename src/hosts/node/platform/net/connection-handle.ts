@@ -41,7 +41,10 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
   #options = DEFAULT_OPTIONS;
   #unregister: (() => void) | undefined = undefined;
 
-  /** `http` adds the parser. Undefined for a connection that a full server drops. */
+  /**
+   * The socket that owns this handle, with its parser if it is used for HTTP. Undefined if the server has dropped the
+   * connection because of `maxConnections`.
+   */
   get socket(): (Socket & { parser?: { close(): void } | null }) | undefined {
     return hiddenField(this, 'owner_symbol') as Socket | undefined;
   }
@@ -138,7 +141,7 @@ export class ConnectionHandle extends Handle implements EndpointHandler {
     this.updateActivity();
   }
 
-  /** The result tells Node that the request is already complete. */
+  /** Returns 1, which tells Node that the shutdown is already complete. */
   shutdown(): number {
     this.#endpoint?.end();
     return 1;

@@ -100,7 +100,7 @@ class DatagramHandle extends Handle {
     return this.describe(this.#socket?.peer, result);
   }
 
-  /** A size of 0 only asks. Linux doubles any other. */
+  /** Sets the size of a buffer unless `bytes` is 0, and returns the size. Linux doubles the requested value. */
   bufferSize(bytes: number, isForReceiving: boolean): number {
     const kind = isForReceiving ? 'receive' : 'send';
     if (bytes > 0) this.#bufferBytes[kind] = Math.max(2 * Math.min(bytes, BUFFER_BYTES), MIN_BUFFER_BYTES[kind]);
@@ -139,7 +139,7 @@ class DatagramHandle extends Handle {
   }
 
   #receive({ kind, from, data }: Datagram): void {
-    // A socket has room for one error.
+    // Linux drops a datagram if the receive buffer is full, and keeps at most one pending error for a socket.
     if (kind === 'datagram' ? this.#unreadBytes > this.#bufferBytes.receive : this.#isRefused) return;
     this.#isRefused ||= kind === 'unreachable';
     this.#unreadBytes += data.length + OVERHEAD_BYTES;

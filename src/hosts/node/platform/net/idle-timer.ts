@@ -23,7 +23,7 @@ function restart(process: ProcessContext, socket: Socket, ms: number): void {
 
 export const IDLE_TIMER_PATCHES: readonly Patch[] = [
   patchMethod(Socket.prototype, 'setTimeout', function (process, real, [ms, listener]) {
-    // In these cases, Node starts no timer.
+    // Node's own method is called only where it starts no real timer: to reject an argument or to turn the timeout off.
     if (this.destroyed || typeof ms !== 'number' || !Number.isFinite(ms) || ms <= 0) real.call(this, ms, listener);
     else if (listener !== undefined) this.once('timeout', listener as () => void);
     if (!this.destroyed) restart(process, Object.assign(this, { timeout: ms }), ms as number);

@@ -24,7 +24,10 @@ interface StreamBinding {
 
 let streams: StreamBinding | undefined;
 
-/** Precedes a call of `onread`. `process.binding` is deprecated in the documentation only (DEP0111). */
+/**
+ * Stores the result of a read where `onread` looks for it. `process.binding` is deprecated in the documentation only
+ * (DEP0111).
+ */
 export function setReadResult(countOrStatus: number): void {
   streams ??= (Reflect.get(realProcess, 'binding') as (name: string) => StreamBinding)('stream_wrap');
   streams.streamBaseState[streams.kReadBytesOrError] = countOrStatus;

@@ -51,7 +51,7 @@ export class RequestTimeouts {
   }
 
   #takeExpired(parsers: readonly Parser[], headersMs: number, requestMs: number): Parser[] {
-    // Node swaps the two in this case.
+    // Like Node, use the shorter of the two timeouts for the headers.
     if (requestMs > 0 && headersMs > requestMs) return this.#takeExpired(parsers, requestMs, headersMs);
     const startOf = (parser: Parser): number => this.#startMicros.get(parser) ?? Infinity;
     const expired = parsers.filter((parser) => {

@@ -27,7 +27,7 @@ function refuseUnixSocket(process: ProcessContext, path: string): never {
   return process.abort(`the Unix socket ${path} cannot be simulated. Use a host and a TCP port`);
 }
 
-/** Node would try each further address with a real handle. */
+/** Limits a custom lookup to one address, because Node would open a real socket to try a second one. */
 function withOneAddress(process: ProcessContext, lookup: net.LookupFunction): net.LookupFunction {
   return (name, options, callback) =>
     lookup(name, options, (error, found, family) => {
@@ -51,7 +51,7 @@ export const NET_PATCHES: readonly Patch[] = [
     }
     return real.call(this, lookup ? { ...options, lookup: withOneAddress(process, lookup) } : options, listener);
   }),
-  // Node insists on a real handle.
+  // Node's own method throws unless the handle is a real TCP handle.
   patchMethod(net.Socket.prototype as SocketInternals, 'resetAndDestroy', function (_process, real) {
     if (!this._handle) real.call(this);
     else if (this.connecting) this.once('connect', () => this._reset());

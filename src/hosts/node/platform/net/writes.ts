@@ -24,13 +24,13 @@ function bytesOf({ chunk, encoding }: Chunk): Buffer {
   return typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk;
 }
 
-/** An idle timeout compares this with the rest of the write, and does not fire while that shrinks. */
+/** Tells Node the size of a pending write. Node postpones a socket's idle timeout while the write makes progress. */
 function setPendingBytes(socket: Socket, count: number): void {
   Reflect.set(socket, hiddenKey(socket, 'lastWriteQueueSize')!, count);
 }
 
 export const WRITE_PATCHES: readonly Patch[] = [
-  // The handle does not see the writes that pile up in the stream.
+  // Steps are counted here, because the writes of an endless loop stay in the stream and never reach the handle.
   patchMethod(Socket.prototype, 'write', function (_process, real, args) {
     stepForWrite((args[0] as Partial<Buffer> | undefined)?.length ?? 0);
     return real.apply(this, args);

@@ -54,7 +54,10 @@ export class ValueModule extends ForeignModule {
   }
 }
 
-/** Its named exports are those that a look at its source finds, with the values that they have when it has run. */
+/**
+ * A CommonJS module. As in Node, its named exports are found by scanning its source, and get their values when it has
+ * run.
+ */
 export class CommonJsModule extends ForeignModule {
   readonly #findNames: () => ReadonlySet<string>;
   readonly #require: () => unknown;

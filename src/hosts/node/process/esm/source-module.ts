@@ -61,7 +61,7 @@ export class SourceModule extends ModuleRecord {
       const waits = this.#dependencies.flatMap((module) => module.evaluate() ?? []);
       const result = waits.length === 0 ? this.#run() : Promise.all(waits).then(this.#run);
       if (result instanceof Promise) this.#pending = result.then(() => (this.#pending = undefined));
-      // If a sibling throws, nobody waits for this module.
+      // If another import of the parent throws, nothing awaits this promise. Its rejection must not count as unhandled.
       this.#pending?.catch(() => undefined);
       return this.#pending;
     } catch (error) {

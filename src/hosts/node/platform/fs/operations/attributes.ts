@@ -33,7 +33,7 @@ function shapeOf(inode: Inode): { type: number; size: number; nlink: number } {
   if (inode instanceof File) return { type: S_IFREG, size: inode.size, nlink };
   if (inode instanceof SymbolicLink) return { type: S_IFLNK, size: Buffer.byteLength(inode.target), nlink };
   if (!(inode instanceof Directory)) return { type: S_IFCHR, size: 0, nlink };
-  // As in overlayfs, a directory of the base has one link, which means that their number is unknown.
+  // A real directory reports one link, which in overlayfs means that the number of its subdirectories is unknown.
   const dots =
     typeof inode.id === 'string'
       ? 0

@@ -29,7 +29,7 @@ const fileOf = (given: unknown): string | number => (typeof given === 'number' ?
 
 function* checkAborted(signal: AbortSignal | undefined): Steps {
   if (signal?.aborted !== true) return;
-  // Without a step, the error would count as that of an invalid argument.
+  // An error before the first step would be thrown to the caller. This one must go to the callback.
   yield { awaited: undefined };
   throwIfAborted(signal);
 }

@@ -16,7 +16,7 @@ const CHUNK_BYTES = 512 * 1024;
 
 const copyModeOf = (given: unknown): number => integerOf('mode', given ?? 0, 0, 7);
 
-/** Others can see the target while it is empty or incomplete. */
+/** Copies in several system calls, so that other calls and crashes can find the target empty or incomplete. */
 function* copyFile(system: FileSystem, from: string, to: string, mode: number): Steps {
   const { names, descriptors } = system;
   const call = <T>(action: () => T | AfterSync<T>): Steps<T> => systemCall('copyfile', [from, to], action);
@@ -41,7 +41,7 @@ function* copyFile(system: FileSystem, from: string, to: string, mode: number): 
       );
     mountOf(system.process).markRead(source);
   } catch (error) {
-    // So does libuv.
+    // Like libuv, remove the target of a failed copy.
     yield* ignoring(['ENOENT'], system.unlink(to));
     throw error;
   } finally {
