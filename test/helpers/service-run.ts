@@ -21,7 +21,7 @@ export interface RunOptions {
   /** Gets the output also of a run that fails. */
   readonly onOutput?: (text: string) => void;
   /** Settings of each process of `runPrograms`. */
-  readonly process?: Pick<ProcessOptions, 'env' | 'maxSteps'>;
+  readonly process?: Partial<ProcessOptions>;
   readonly faults?: readonly PlannedFault[];
   /** The time at which they all end. Default: never. */
   readonly healMs?: number;

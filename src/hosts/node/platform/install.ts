@@ -41,6 +41,12 @@ function jobOf(process: ProcessContext, callback: unknown, args?: readonly unkno
   return () => process.invoke(callback as Callback, args);
 }
 
+/** Programs often log a rejected promise. Async hooks have stored ids on it, which would differ in a replay. */
+function hideAsyncIds(promise: Promise<unknown>): Promise<unknown> {
+  for (const key of Object.getOwnPropertySymbols(promise)) Reflect.defineProperty(promise, key, { enumerable: false });
+  return promise;
+}
+
 const usedStorages = new Set<AsyncLocalStorage<unknown>>();
 
 const PROCESS_PATCHES: readonly Patch[] = [
@@ -51,7 +57,7 @@ const PROCESS_PATCHES: readonly Patch[] = [
     if (this !== realProcess) return EventEmitter.prototype.emit.apply(this, args as [string]);
     // Node reports the rejections and warnings of a simulated process to the real one.
     const [event, value, promise] = args;
-    if (event === 'unhandledRejection') process.uncaught(value, promise as Promise<unknown>);
+    if (event === 'unhandledRejection') process.uncaught(value, hideAsyncIds(promise as Promise<unknown>));
     else if (event === 'rejectionHandled')
       process.invoke(() => process.builtin<EventEmitter>('process').emit(event, value));
     else if (event !== 'warning') return real.apply(this, args);

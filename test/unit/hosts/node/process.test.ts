@@ -64,7 +64,7 @@ describe('the life of a simulated process', () => {
       setTimeout(() => { throw new Error('thrown'); }, 1);
       setTimeout(() => Promise.reject('rejected'), 2);
       setTimeout(() => console.log('alive'), 3);`);
-    expect(output).toEqual(['thrown', 'rejected', 'alive']);
+    expect(output).toEqual(['thrown', "rejected Promise { <rejected> 'rejected' }", 'alive']);
   });
 
   it('has started if it runs until a fault, although it then never starts again', async () => {
