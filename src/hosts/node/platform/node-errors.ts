@@ -43,7 +43,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted === true) throw abortError(signal);
 }
 
-/** What listeners of `uncaughtException` get for an unhandled rejection. Node wraps a reason that has no stack. */
+/** The error of `uncaughtException` for an unhandled rejection. Node wraps a reason that has no stack. */
 export function rejectionError(reason: unknown): unknown {
   if (typeof reason === 'object' && reason !== null && Object.hasOwn(reason, 'stack')) return reason;
   return codedError('ERR_UNHANDLED_REJECTION', `The promise rejected with the reason ${inspect(reason)}.`);
