@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
+import util, { type ParseArgsConfig } from 'node:util';
 import type { ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
 import { randomFraction } from './crypto.ts';
@@ -12,7 +13,7 @@ import { NET_PATCHES } from './net/sockets.ts';
 import { checkType } from './node-errors.ts';
 import { type Patch, patchMethod } from './patch.ts';
 import { realResourceHook } from './real-resources.ts';
-import { WATCHED } from './shared-objects.ts';
+import { snapshotDefaults, WATCHED } from './shared-objects.ts';
 import { threadPoolPatches } from './thread-pool.ts';
 import { TIME_PATCHES } from './time.ts';
 
@@ -40,26 +41,36 @@ function jobOf(process: ProcessContext, callback: unknown, args?: readonly unkno
   return () => process.invoke(callback as Callback, args);
 }
 
+/** Programs often log a rejected promise. Async hooks have stored ids on it, which would differ in a replay. */
+function hideAsyncIds(promise: Promise<unknown>): Promise<unknown> {
+  for (const key of Object.getOwnPropertySymbols(promise)) Reflect.defineProperty(promise, key, { enumerable: false });
+  return promise;
+}
+
 const usedStorages = new Set<AsyncLocalStorage<unknown>>();
 
-const SCHEDULING_PATCHES: readonly Patch[] = [
+const PROCESS_PATCHES: readonly Patch[] = [
   // An error in a job must end the simulated process, and a job of a process that has exited must not run.
   patchMethod(realProcess, 'nextTick', (process, real, [callback, ...args]) => real(jobOf(process, callback, args))),
   patchMethod(globalThis, 'queueMicrotask', (process, real, [callback]) => real(jobOf(process, callback))),
   patchMethod(realProcess, 'emit', function (process, real, args) {
     if (this !== realProcess) return EventEmitter.prototype.emit.apply(this, args as [string]);
-    if (args[0] === 'unhandledRejection') process.uncaught(args[1], 'unhandledRejection');
-    return (
-      args[0] === 'unhandledRejection' ||
-      args[0] === 'rejectionHandled' ||
-      args[0] === 'warning' ||
-      real.apply(this, args)
-    );
+    // Node reports the rejections and warnings of a simulated process to the real one.
+    const [event, value, promise] = args;
+    if (event === 'unhandledRejection') process.uncaught(value, hideAsyncIds(promise as Promise<unknown>));
+    else if (event === 'rejectionHandled')
+      process.invoke(() => process.builtin<EventEmitter>('process').emit(event, value));
+    else if (event !== 'warning') return real.apply(this, args);
+    return true;
   }),
-  // `path.resolve` asks the real process.
+  // `path.resolve` and `util.parseArgs` read the directory and the arguments of the real process.
   patchMethod(realProcess, 'cwd', (process) => process.cwd),
+  patchMethod(util, 'parseArgs', (process, real, [given]) => {
+    const config = given as ParseArgsConfig | undefined;
+    return real({ ...config, args: config?.args ?? process.builtin<NodeJS.Process>('process').argv.slice(2) });
+  }),
   patchMethod(Math, 'random', randomFraction),
-  // Before Node 24, each storage that was ever used slows down every later promise.
+  // Storages are disabled after the run. Before Node 24, each enabled one slows down every promise of the thread.
   ...['run', 'enterWith'].map((name) =>
     patchMethod(AsyncLocalStorage.prototype as AsyncLocalStorage<unknown>, name, function (_process, real, args) {
       usedStorages.add(this);
@@ -77,7 +88,7 @@ let isInstalled = false;
  */
 export function installPlatform(): () => void {
   patches ??= [
-    ...SCHEDULING_PATCHES,
+    ...PROCESS_PATCHES,
     ...TIME_PATCHES,
     ...NET_PATCHES,
     LOOKUP_PATCH,
@@ -87,6 +98,7 @@ export function installPlatform(): () => void {
   ];
   const wasInstalled = isInstalled;
   const restores = [...new Set([...OFTEN_CHANGED, ...patches.map(({ owner }) => owner)])].map(snapshot);
+  const restoreDefaults = snapshotDefaults();
   const forgetOverlays = overlayGlobals();
   if (!wasInstalled) for (const patch of patches) patch.apply();
   isInstalled = true;
@@ -99,6 +111,7 @@ export function installPlatform(): () => void {
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();
     for (const restore of restores) restore();
+    restoreDefaults();
     forgetOverlays();
     isInstalled = wasInstalled;
   };

@@ -1,7 +1,7 @@
 import buffer from 'node:buffer';
 import { EventEmitter } from 'node:events';
 import http from 'node:http';
-import { Server, Socket } from 'node:net';
+import net, { Server, Socket } from 'node:net';
 import path from 'node:path';
 import querystring from 'node:querystring';
 import stream, { Readable, Writable } from 'node:stream';
@@ -36,7 +36,7 @@ const CLASSES = [
 /** Common modules of which a process has no copy of its own. */
 const MODULES = [buffer, EventEmitter, path, querystring, stream, url, util, zlib];
 
-/** They must be restored after each run, or only the first run of a thread would see a change. */
+/** The shared objects whose changes a run notes. They are restored after each run, so that every run notes the same. */
 export const WATCHED: readonly object[] = [
   JSON,
   Math,
@@ -44,16 +44,36 @@ export const WATCHED: readonly object[] = [
   ...CLASSES.map(({ prototype }) => prototype as object),
 ];
 
-/** Without getters, which throw on a prototype. */
+/** The keys of the data properties of each watched object. Getters are left out, since many throw on a prototype. */
 const METHODS = WATCHED.map((owner) =>
   Reflect.ownKeys(owner).filter((key) => 'value' in Reflect.getOwnPropertyDescriptor(owner, key)!),
 );
 
+/** The settings that Node keeps in private variables of its modules. */
+function defaultsOf() {
+  return {
+    bufferedBytes: stream.getDefaultHighWaterMark(false),
+    bufferedObjects: stream.getDefaultHighWaterMark(true),
+    selectsFamily: net.getDefaultAutoSelectFamily(),
+  };
+}
+
+/** Returns a function that gives those settings their present values back. */
+export function snapshotDefaults(): () => void {
+  const { bufferedBytes, bufferedObjects, selectsFamily } = defaultsOf();
+  return () => {
+    stream.setDefaultHighWaterMark(false, bufferedBytes);
+    stream.setDefaultHighWaterMark(true, bufferedObjects);
+    net.setDefaultAutoSelectFamily(selectsFamily);
+  };
+}
+
 function stateOf(): unknown[] {
-  return WATCHED.flatMap((owner, i) => [
+  const properties = WATCHED.flatMap((owner, i) => [
     Reflect.ownKeys(owner).length,
     ...METHODS[i]!.map((key): unknown => Reflect.get(owner, key)),
   ]);
+  return [...properties, ...Object.values(defaultsOf())];
 }
 
 /** Returns a function that tells whether built-in objects, which all processes share, have changed since. */

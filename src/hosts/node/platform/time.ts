@@ -2,6 +2,7 @@ import type * as PerfHooks from 'node:perf_hooks';
 import { currentProcess, type ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step } from '../process/steps.ts';
 import { fromLocal, LOCAL_TIME_PATCHES } from './local-time.ts';
+import { integerOf } from './node-errors.ts';
 import { copyModule, noting, type Patch, patchMethod } from './patch.ts';
 
 const RealDate = Date;
@@ -48,7 +49,7 @@ export const TIME_PATCHES: readonly Patch[] = [
         get(this: Event): unknown {
           const process = currentProcess();
           if (process === undefined) return timeStampProperty.get!.call(this);
-          // The time of the first reading, which is usually in the event that has created it.
+          // The constructor of `Event` cannot be patched, so the stamp is the time at which it is first read.
           return Object.defineProperty(this, 'timeStamp', { value: process.uptimeMicros() / 1000 }).timeStamp;
         },
       }) as unknown,
@@ -69,10 +70,11 @@ export const TIME_PATCHES: readonly Patch[] = [
       }),
   },
   patchMethod(AbortSignal, 'timeout', (process, _real, [ms]) => {
+    const delayMs = integerOf('delay', ms, 0, 2 ** 32 - 1);
     const controller = new AbortController();
     const abort = (): void =>
       controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
-    process.handles.delete(process.after(1000 * Math.max(1, Number(ms)), abort));
+    process.handles.delete(process.after(1000 * Math.max(1, delayMs), abort));
     return controller.signal;
   }),
 ];

@@ -16,7 +16,7 @@ const CHUNK_BYTES = 512 * 1024;
 
 const copyModeOf = (given: unknown): number => integerOf('mode', given ?? 0, 0, 7);
 
-/** Others can see the target while it is empty or incomplete. */
+/** Copies in several system calls, so that other calls and crashes can find the target empty or incomplete. */
 function* copyFile(system: FileSystem, from: string, to: string, mode: number): Steps {
   const { names, descriptors } = system;
   const call = <T>(action: () => T | AfterSync<T>): Steps<T> => systemCall('copyfile', [from, to], action);
@@ -34,13 +34,14 @@ function* copyFile(system: FileSystem, from: string, to: string, mode: number): 
       if (source instanceof Directory) throw new Errno('EISDIR');
     });
     if (!(source instanceof File)) return;
-    for (let start = 0, { size } = source; start < size;)
+    // Another call may truncate the source during the copy.
+    for (let start = 0, { size } = source; start < Math.min(size, source.size);)
       start += yield* call(() =>
         descriptors.write(fd, source.bytes.subarray(start, Math.min(size, start + CHUNK_BYTES))),
       );
     mountOf(system.process).markRead(source);
   } catch (error) {
-    // So does libuv.
+    // Like libuv, remove the target of a failed copy.
     yield* ignoring(['ENOENT'], system.unlink(to));
     throw error;
   } finally {
