@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { expectTwins, TWINS } from '../helpers/race-twins.ts';
+import { expectTwins } from '../helpers/race-twins.ts';
 import { runVariant, serverOf } from '../helpers/run-variant.ts';
 
 const SERVICES = 'bench/atomicity/services/tests.ts';
@@ -18,9 +18,23 @@ test('a missing lock is found on MariaDB, beside a busy worker', async (context)
   expect(output).toMatch(/withdraw \+ withdraw in wallets.*exit 1$/s);
 });
 
-test.for(Object.keys(TWINS))('%s is found, and its correct twin is not', (name, context) =>
-  expectTwins(context, name, 'live'),
-);
+/** The simulation runs all twins. These cover what works differently in real time: locks, jobs, interruptions and clocks. */
+const TWINS = [
+  'advisory',
+  'attempt-counter',
+  'job-dies',
+  'procedure',
+  'reader-total',
+  'request-job',
+  'retry-inside',
+  'saga',
+  'serialization-500',
+  'skip-locked',
+  'stale-cache',
+  'unique-500',
+];
+
+test.for(TWINS)('%s is found, and its correct twin is not', (name, context) => expectTwins(context, name, 'live'));
 
 test.for([
   ['buggy', /job of start \+ job of start.*UniqueViolation.*exit 1$/s],

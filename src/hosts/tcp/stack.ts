@@ -128,11 +128,12 @@ export class TcpStack implements EndpointOwner {
     for (const endpoint of this.#endpoints.values()) endpoint.abort();
   }
 
-  /** Breaks the connections to some hosts at this end. Returns whether there were any. */
+  /** Breaks the connections to some hosts at this end. Returns whether any of them was open. */
   reset(isAffected: (peer: string) => boolean): boolean {
     const affected = [...this.#endpoints.values()].filter(({ peer }) => isAffected(peer));
+    const isAnyOpen = affected.some(({ handler, isAborted }) => handler !== undefined && !isAborted);
     for (const endpoint of affected) endpoint.abort('ECONNRESET');
-    return affected.length > 0;
+    return isAnyOpen;
   }
 
   /** The address of a host; undefined for an unknown name. */

@@ -139,6 +139,7 @@ function locksOf(call: UsualCall): Tables {
   return call.locks ? [...readsOf(call), ...writesOf(call)] : writesOf(call);
 }
 
-function overlap(ones: Tables, others: Tables): boolean {
+/** Whether two lists have a table in common. `*` stands for any table. */
+export function overlap(ones: Tables, others: Tables): boolean {
   return ones.some((one) => others.some((other) => one === other || one === ANY || other === ANY));
 }

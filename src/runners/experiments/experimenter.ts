@@ -19,6 +19,7 @@ import { inOrder, ordersOf } from '../../checkers/atomicity/orders.ts';
 import { cellAfter } from '../../checkers/atomicity/outcome.ts';
 import { type Comparison, Specification } from '../../checkers/atomicity/specification.ts';
 import { EXPERIMENTER, isComparable, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
+import { overlap } from './conflicts.ts';
 import type { Pace } from './scheduler.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { IDLE_MILLIS, TICK_MILLIS } from './timing.ts';
@@ -169,11 +170,9 @@ export class Experimenter {
   #repairTimes({ trial, differences }: Comparison): readonly number[] {
     const { traffic, profiles, test } = this.service;
     const { repairMillis } = test.workload.atomic!;
-    const tables = new Set([...trial.changes, ...differences].map(({ table }) => table.toLowerCase()));
+    const tables = [...trial.changes, ...differences].map(({ table }) => table.toLowerCase());
     const isPolled = [...traffic.pollers.keys()].some((job) =>
-      profiles
-        .of({ job, caller: 0 })
-        ?.calls.some(({ reads, runsCode }) => runsCode || reads.some((one) => tables.has(one))),
+      profiles.of({ job, caller: 0 })?.calls.some(({ reads, runsCode }) => runsCode || overlap(reads, tables)),
     );
     const hasFailedJob =
       trial.changes.some(({ isRetried }) => isRetried) ||

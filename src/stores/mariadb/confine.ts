@@ -1,6 +1,7 @@
 // A session of MySQL reaches every database by its name, so the names in its statements are checked and replaced.
 import { RefusedRequest } from '../gateway/gateway.ts';
 import { isServerWide, nestedStatements } from '../sql/server-wide.ts';
+import { withoutPrefix } from '../sql/statement.ts';
 import { identifierOf, tablesOf } from '../sql/tables.ts';
 import { keywords, statementsOf, type Token, tokenize } from '../sql/tokens.ts';
 import { nameOf } from '../sql/wording.ts';
@@ -39,7 +40,7 @@ export function confine(sql: string, { database, aliases, others }: DatabaseName
     sql,
   );
   for (const tokens of nestedStatements(result, 'mysql')) {
-    if (isServerWide(tokens, 'mysql')) throw new RefusedRequest(nameOf(tokens));
+    if (isServerWide(withoutPrefix(tokens), 'mysql')) throw new RefusedRequest(nameOf(tokens));
     const isQuery = /^(SELECT|SHOW|\()$/.test(tokens[0]!.key);
     const foreign = tokens.map(identifier).find((name, i) => {
       if (name === database || name === companionOf(database)) return false;

@@ -105,7 +105,7 @@ export function mariadb(options: MariadbOptions = {}): NodeDefinition {
   return defineNode({
     ...node,
     save: saveTables,
-    uncacheable: /\bengine\s*=?\s*(?:memory|heap)\b|set\s+(?:@@)?global\b/i,
+    uncacheable: /engine\s*=?\s*['"`]?(?:memory|heap)\b|set\s+(?:@@)?global\b/i,
     supervised: { initialData: () => '' },
     live: { ...live!, storePort, noSyncFlags: NO_SYNC },
   });

@@ -128,7 +128,7 @@ function describeStatement(whole: readonly Token[], dialect: Dialect): Statement
 }
 
 /** MariaDB executes the statement after `SET STATEMENT … FOR`, with which drivers set a timeout, and after `ANALYZE`. */
-function withoutPrefix(tokens: readonly Token[]): readonly Token[] {
+export function withoutPrefix(tokens: readonly Token[]): readonly Token[] {
   const [first, second] = tokens;
   let start = -1;
   if (first!.key === 'ANALYZE') start = tokens.findIndex((_, i) => isVerbAt(tokens, i));

@@ -52,10 +52,19 @@ test.each([
   '/*!40000 drop database shop */',
   'set @a = 1, @@global.sql_mode = 0',
   'kill 7',
+  'set statement max_statement_time = 1 for flush tables',
   'create procedure p() begin flush tables; end',
   'create procedure p() drop database shop',
 ])('in MySQL, %s is refused', (sql) => {
   expect(() => confine(sql, NAMES)).toThrow('was not sent');
+});
+
+test.each([
+  ['create table t (n int) ENGINE=MEMORY', true],
+  ["set default_storage_engine = 'memory'", true],
+  ['create table t (memory int) engine = InnoDB', false],
+])('whether a restart of MariaDB loses the effect of %s', (sql, isLost) => {
+  expect(implementationOf(mariadb()).uncacheable!.test(sql)).toBe(isLost);
 });
 
 test('what a running server cannot honour is refused', async () => {

@@ -135,9 +135,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     resetSteps(this.options.maxSteps);
     this.#eventMicros = Math.max(this.#eventMicros + 1, this.uptimeMicros());
     runAs(this, () => {
-      // Looking for new globals in every event would slow down all runs.
-      if (this.#isLoaded) this.#run(action);
-      else claimNewGlobals(this, () => this.#run(action));
+      claimNewGlobals(this, () => this.#run(action));
       if (this.handles.size > 0 || !this.isAlive) return;
       if (this.#hasGotSignal || !this.#isLoaded) this.#leaveEventLoop();
       else if (this.options.entry !== undefined) this.machine.noteLimit('node-idle');

@@ -13,8 +13,10 @@ describe('the life of a simulated process', () => {
     expect(await outputOf(program, { at })).toEqual(['start', 'start', 'finally']);
   });
 
-  it('has its own undeclared variables, and loses them in a crash', async () => {
-    const program = `if (typeof count === 'undefined') count = 0; setTimeout(() => console.log(++count), 10)`;
+  it.each([
+    `if (typeof count === 'undefined') count = 0; setTimeout(() => console.log(++count), 10)`,
+    `setTimeout(() => { if (typeof count === 'undefined') count = 0; console.log(++count); }, 10)`,
+  ])('has its own undeclared variables, and loses them in a crash (%#)', async (program) => {
     const at = { 500: on('a', 'crash'), 600: on('a', 'restart') };
     const { output } = await runPrograms({ 'a.cjs': program, 'b.cjs': program }, { at });
     expect(output).toEqual({ a: ['1', '1'], b: ['1'] });

@@ -159,6 +159,15 @@ describe('simulated TCP', () => {
     expect(output).toEqual({ app: ['connect at 0', 'ECONNRESET at 1'], echo: ['ECONNRESET'] });
   });
 
+  it('counts a reset as a hit only if a connection was open', async () => {
+    const hits: boolean[] = [];
+    await echo('', {
+      1000: ({ kernel }) => void hits.push(kernel.network.reset(() => true)),
+      2000: ({ kernel }) => void hits.push(kernel.network.reset(() => true)),
+    });
+    expect(hits).toEqual([true, false]);
+  });
+
   it('loses a reply after the work was done', async () => {
     const output = await echo(`writeAt(1000, 'x')`, {
       500: disturb({ hitsRepliesOnly: true, lossPerMillion: 1_000_000 }),
