@@ -1,14 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { bundleClient } from '../scripts/build/bundle-client.ts';
 import { pageAssets } from '../src/report/html/page-html.ts';
 
 /**
  * Bundles the playground into `ui.js` and `worker.js`, with the same compiler as the package. Fails if either imports a
- * module of Node.
+ * module of Node. The script of the report pages must be built.
  */
 export async function bundlePlayground(outdir: string): Promise<void> {
-  await bundleClient();
   await build({
     absWorkingDir: fileURLToPath(new URL('.', import.meta.url)),
     entryPoints: { ui: 'ui/main.tsx', worker: 'worker/main.ts' },

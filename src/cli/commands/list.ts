@@ -140,6 +140,6 @@ function formatSystem(system: System, columns: number): readonly string[] {
       'Outside the fault model (--outside-fault-model): faults it does not tolerate, and the guarantees they break',
       claim.outsideFaultModel.map((step) => [step.name, `${step.description} (${step.breaks})`]),
     ),
-    ...section('Tolerated faults', [[tolerated.join(', ')]]),
+    ...section('Faults that runs may inject', [[tolerated.join(', ')]]),
   ];
 }

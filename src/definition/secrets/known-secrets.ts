@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { MIN_SECRET_LENGTH } from './secret-names.ts';
 
@@ -13,6 +12,8 @@ const MAX_SPELLINGS = 6;
  * that checkers take it for data and not for a name.
  */
 export function placeholderOf(secret: string): string {
+  // An import would break the playground, which bundles this file for a browser but has no secrets.
+  const { createHash } = process.getBuiltinModule('node:crypto');
   const hash = createHash('sha256').update(secret).digest().readBigUInt64BE();
   return `redacted0${hash.toString(36).padStart(13, '0')}`;
 }

@@ -1,4 +1,3 @@
-import { inspect } from 'node:util';
 import type { VNode } from 'preact';
 import type { Analysis } from '../../../checkers/atomicity/analysis.ts';
 import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
@@ -77,6 +76,8 @@ function Cause({
   const { diagnosis, repeats, attempts } = finding;
   const { kind } = diagnosis;
   const others = otherExperiments(findings);
+  // An import would break the playground, which bundles this file for a browser but runs no experiments.
+  const { inspect } = process.getBuiltinModule('node:util');
   const entries = entriesFor(findings).map((entry) => `${inspect(entry, { breakLength: Infinity, compact: true })},`);
   const id = `cause-${position + 1}`;
   return (
