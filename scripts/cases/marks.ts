@@ -8,7 +8,9 @@ import { drawPlan, simulate, SYSTEMS } from '../../test/helpers/bundled.ts';
 
 /** A system runs further seeds only while one of its marks is missing. */
 const MIN_SEEDS = 25;
-const MAX_SEEDS = 100;
+const RECORDED_SEEDS = 100;
+/** Any change to a model redraws its runs, and 100 other runs often lack one of the many rare marks. */
+const MAX_SEEDS = 400;
 const EXPECTED = new URL('../../histories/marks.json', import.meta.url);
 
 const isWriting = process.argv.includes('--write');
@@ -16,7 +18,8 @@ const expected = isWriting ? {} : (JSON.parse(readFileSync(EXPECTED, 'utf8')) as
 const met: Record<string, readonly string[]> = {};
 for (const { name: system } of SYSTEMS) {
   const runs = Array.from({ length: MIN_SEEDS }, (_, i) => simulate(drawPlan({ system, seed: i + 1 })));
-  while (runs.length < MAX_SEEDS && (isWriting || missedMarks(expected[system] ?? [], countMarks(runs)).length > 0))
+  const isMarkMissing = (): boolean => missedMarks(expected[system] ?? [], countMarks(runs)).length > 0;
+  while (isWriting ? runs.length < RECORDED_SEEDS : runs.length < MAX_SEEDS && isMarkMissing())
     runs.push(simulate(drawPlan({ system, seed: runs.length + 1 })));
   console.log(`${system}  workload: ${describeVariety(runs.map(({ history }) => measureVariety(history)))}`);
   const counts = countMarks(runs);

@@ -18,7 +18,7 @@ describe('live runs', () => {
   test.for([[], ['--proxies']])('a library reaches a fake over https, and charges twice %s', async (flags, context) => {
     const { code, out, err } = await live(context, 'shop', '--variant', 'forgetful', '--faults', 'none', ...flags);
     expect(code, err).toBe(1);
-    expect(out).toMatch(/charged-once violated.*"telemetry.example.com" could not be resolved.*duplicate/s);
+    expect(out).toMatch(/charged-once violated.*duplicate.*"telemetry.example.com" could not be resolved/s);
   });
 
   inFullRun(() => {

@@ -12,9 +12,12 @@ export function ordersOf(trial: Trial): readonly SerialOrder[] {
   const { repairMillis } = experiment;
   const start = experiment.kind === 'race' ? experiment.before.length : 0;
   const disturbed: readonly Finished[] = experiment.kind === 'race' ? actors.slice(start, start + 2) : repliesOf(trial);
-  const jobs = actors.filter(isJob).filter((job) => !disturbed.includes(job) && job.hasWritten && !job.isPoller);
+  const writers = actors.filter(isJob).filter((job) => !disturbed.includes(job) && job.hasWritten);
+  const jobs = writers.filter(({ isPoller }) => !isPoller);
+  const polls = writers.filter(({ isPoller }) => isPoller);
   const starts = subsetsOf(disturbed)
     .flatMap((subset) => [subset, subset.toReversed()])
+    .flatMap((middle) => [middle, ...withPolls(middle, polls)])
     .map((middle) => [...actors.slice(0, start), ...middle]);
   // The second request has overlapped the first job, so it may also follow that job, or fail.
   if (experiment.kind === 'race' && experiment.isStaggered)
@@ -35,6 +38,11 @@ export function keyOf({ actors, repairMillis = 0 }: SerialOrder): string {
 
 export function inOrder(...actors: readonly Actor[]): SerialOrder {
   return { kind: 'serial', actors };
+}
+
+/** Pollers are released while an actor stalls, since it may wait for them. Their rounds may precede or follow each actor. */
+function withPolls(actors: readonly Finished[], polls: readonly FinishedJob[]): readonly (readonly Finished[])[] {
+  return Array.from({ length: actors.length + 1 }, (_, position) => actors.toSpliced(position, 0, ...polls));
 }
 
 function subsetsOf(actors: readonly Finished[]): readonly (readonly Finished[])[] {

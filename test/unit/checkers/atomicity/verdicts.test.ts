@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nextBaseline } from '../../../../src/checkers/atomicity/baseline.ts';
+import { inOrder } from '../../../../src/checkers/atomicity/orders.ts';
 import type { Trial } from '../../../../src/checkers/atomicity/trial.ts';
 import {
   checkTrials,
@@ -68,6 +69,18 @@ describe('a difference does not count', () => {
 
   test('if a later serial run has it too', () => {
     expect(checkTrials([...losing('a0 b1'), serial('a0 b1', total(1))]).verdict).toBe('holds');
+  });
+
+  test('if a poller that ran while the request stalled has caused it', () => {
+    const poll = { job: 'tick', caller: 0, isPoller: true, hasWritten: true } as const;
+    const withPoll = (trial: Trial): Trial => ({ ...trial, actors: [...trial.actors, poll] });
+    const run = serial('a0', total(2));
+    const [request] = run.experiment.actors;
+    const runs = [inOrder(request!, poll), inOrder(poll, request!)].flatMap((experiment) =>
+      times(2, () => ({ ...withPoll(run), experiment })),
+    );
+    const verdicts = [2, 7].map((n) => verdictOf(...runs, ...times(3, () => withPoll(interruption('a0', total(n))))));
+    expect(verdicts).toEqual(['holds', 'violated']);
   });
 
   test('if background work repairs it after an interruption', () => {
