@@ -62,7 +62,7 @@ type Capcheck = (line: string, exitCode: number) => string;
 function findAndShrink(project: Project, capcheck: Capcheck, options: string, out: string): string {
   capcheck(`run ${options} --seeds 1..10 --ops 60 --no-shrink --out ${out}`, 1);
   const found = `${out}/cases/${readdirSync(join(project.folder, out, 'cases')).sort()[0]}`;
-  capcheck(`shrink ${found}`, 1);
+  capcheck(`shrink ${found} --max-runs 100`, 1);
   return found.replace(/\.json$/, '.shrunk');
 }
 
