@@ -93,7 +93,7 @@ describe.each(RUNNERS)('$runner', ({ runner, file, mode }) => {
     const page = /^page: (.*)$/m.exec(out)![1]!;
     for (const path of [page, 'out/index.html']) rmSync(join(cwd, path));
     await capcheck(0, 'report', 'out', '--module', module);
-    expect(read('out/index.html')).toContain(GUARANTEE);
+    expect(read('out/index.html')).toContain(GUARANTEE.replace('-', ' '));
     expect(existsSync(join(cwd, page))).toBe(true);
   });
 });
