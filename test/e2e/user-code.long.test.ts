@@ -66,15 +66,17 @@ test.each([
   ['list --module', 'export const (', 'cannot load'],
   ['check read-1.jsonl --spec', 'export const spec = {};', 'export default'],
   ['check read-1.jsonl --spec', 'export default { name: "a", operations: [] };', '"step"'],
-  [
-    'check read-1.jsonl --spec',
-    'export default { name: "a", operations: ["read", "write"], initial: 0, step: () => true };',
-    'list of next states',
-  ],
 ])('%s rejects `%s`, and reports what is missing', async (line, text, lack) => {
   write('wrong.ts', text);
   const { code, err } = await capcheck(`${line} wrong.ts`);
   expect(err).toContain('wrong.ts');
   expect(err).toContain(lack);
+  expect(code).toBe(254);
+});
+
+test('a spec whose step returns a boolean is refused by its name', async () => {
+  write('wrong.ts', 'export default { name: "a", operations: ["read", "write"], initial: 0, step: () => true };');
+  const { code, err } = await capcheck('check read-1.jsonl --spec wrong.ts');
+  expect(err).toMatch(/spec a: .*list of next states/);
   expect(code).toBe(254);
 });

@@ -54,8 +54,20 @@ export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[]
 
 /** Whether equal serial runs differ in all the same places. They may then have further outcomes, which no run has shown. */
 export function isRandom({ trial, differences }: Comparison, specification: Specification): boolean {
+  const varying = placesOf(serialVariation(trial, specification));
+  return placesOf(differences).every((place) => varying.includes(place));
+}
+
+/** Whether equal serial runs differ in all the same tables, so that more of them may show this outcome too. */
+export function mayBeRandom({ trial, differences }: Comparison, specification: Specification): boolean {
+  const varying = tablesOf(serialVariation(trial, specification));
+  return tablesOf(differences).every((table) => varying.includes(table));
+}
+
+/** The differences between runs of one serial order, for the orders of a trial and for each of its requests alone. */
+function serialVariation(trial: Trial, specification: Specification): readonly Difference[] {
   const alone = actorsOf(trial.experiment).flatMap((actor) => (isRequest(actor) ? [inOrder(actor)] : []));
-  const varying = [...ordersOf(trial), ...alone].flatMap((order): readonly Difference[] => {
+  return [...ordersOf(trial), ...alone].flatMap((order): readonly Difference[] => {
     const [usual, ...others] = specification
       .variantsOf(order)
       .toSorted((a, b) => b.length - a.length)
@@ -68,7 +80,6 @@ export function isRandom({ trial, differences }: Comparison, specification: Spec
       return isTypical(run) ? found : found.filter(({ column, table }) => column === undefined && isReplyTable(table));
     });
   });
-  return placesOf(differences).every((place) => placesOf(varying).includes(place));
 }
 
 function isImmediate({ trial }: Comparison): boolean {

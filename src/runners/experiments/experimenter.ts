@@ -13,7 +13,7 @@ import {
   type Request,
   type SerialOrder,
 } from '../../checkers/atomicity/experiment.ts';
-import { type Finding, findingOf, isRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
+import { type Finding, findingOf, mayBeRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
 import { inOrder, ordersOf } from '../../checkers/atomicity/orders.ts';
 import { cellAfter } from '../../checkers/atomicity/outcome.ts';
@@ -128,7 +128,7 @@ export class Experimenter {
     }
     if (repeats() < 2) return;
     const mayBeChance = (): boolean =>
-      attempts > MIN_REPEATS || first.differences.every(isReordering) || isRandom(first, specification);
+      attempts > MIN_REPEATS || first.differences.every(isReordering) || mayBeRandom(first, specification);
     do for (const order of orders) await this.runOrder(order, 'careful');
     while (repeats() > 0 && mayBeChance() && specification.runsOf(orders.at(-1)!).length < MAX_RANDOM_RUNS);
     for (const order of orders) await this.stabilize(order);
