@@ -94,7 +94,7 @@ describe('under the supervisor', () => {
     requireSupervisor(context);
     const { folder, capcheck } = workspace();
     const campaign = 'campaign --bin ./echo.sh -w echo --node-count 1 --time-limit 2 --seeds 1..3 --resume';
-    expect((await capcheck(campaign)).out).toContain('maelstrom-echo: 3 runs');
+    expect((await capcheck(campaign)).out).toContain('maelstrom-echo: holds (3 runs');
     writeFileSync(join(folder, 'echo.sh'), '\n', { flag: 'a' });
     expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('another program') });
   });
