@@ -77,7 +77,10 @@ function outputsOf(project: Project, capcheck: Capcheck): ReadonlyMap<string, st
   for (const [system, variant] of Object.entries(VARIANTS))
     findAndShrink(project, capcheck, `${system} --variant ${variant}`, `out/${system}`);
   const out = join(project.folder, 'out');
-  const paths = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((path) => /\.\w+$/.test(path));
+  // The journal of an unfinished shrink lists plans in the order in which threads finished them.
+  const paths = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((path) =>
+    /\.(?!journal)\w+$/.test(path),
+  );
   const read = (path: string): string =>
     readFileSync(join(out, path), 'utf8')
       .replace(/(?<=id="run-data">)[^<]+/, unpack)
