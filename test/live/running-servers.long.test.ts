@@ -110,10 +110,13 @@ describe.for([
       expect(await run(context, 'procedure', server.urls.plain)).toMatch(VIOLATED);
     });
 
-    test('when the result says whether single statements were raced', async (context) => {
-      const output = await run(context, 'given', server.urls.plain, correct);
-      expect(output).toMatch(HOLDS);
-      expect(/single\s+statements/.test(output)).toBe(name === 'MySQL');
+    test('when a race between two reads of a procedure is found', async (context) => {
+      expect(await run(context, 'long-procedure', server.urls.admin)).toMatch(/add \+ copy.*in copies.*exit 1$/s);
+    });
+
+    test('when a procedure holds only if it could be held halfway', async (context) => {
+      const output = await run(context, 'given', server.urls.plain, 'call copy_twice()');
+      expect(output).toMatch(name === 'MySQL' ? /need\s+triggers.*exit 2$/s : HOLDS);
     });
 
     test('when all kinds of changes are restored', async (context) => {
@@ -134,6 +137,7 @@ test('a service that connects to a database outside the test is told about "url"
 describe.for(['run', 'live'] as const)('capcheck %s', (command) => {
   test.for([
     ['procedure', VIOLATED],
+    ['long-procedure', VIOLATED],
     ['text', VIOLATED],
     ['locked-text', HOLDS],
   ] as const)('races within a %s on its own MariaDB', async ([variant, expected], context) => {

@@ -35,6 +35,8 @@ export interface ScheduleStep {
   readonly until?: CallPoint;
   /** Set if the call passes, and its reply is held instead. */
   readonly holdsReply?: true;
+  /** Set if the call passes, and its store holds it when it has changed this many rows. */
+  readonly afterRows?: number;
 }
 
 interface Actors {

@@ -43,7 +43,7 @@ export interface TrialCall extends Call {
   readonly isGuessed?: true;
   readonly reply?: CallReply;
   /** `held` by the schedule, `blocked` until the other actor continued, or lost by an interruption. */
-  readonly fate?: 'held' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
+  readonly fate?: 'held' | 'held-halfway' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
 }
 
 /** One execution of an experiment: the value of an observation `TRIAL`. */

@@ -18,6 +18,13 @@ export interface Stall {
   end(): Promise<unknown>;
 }
 
+/** A stall that can be limited to one statement. */
+export interface StatementStall extends Stall {
+  hasWaiter(): Promise<boolean>;
+  /** Keeps the statement that waits now until `end`, and stalls no others. */
+  admitOthers(): Promise<unknown>;
+}
+
 /** The saved data of a host that capcheck has started. Calls must not overlap. */
 export interface Snapshot {
   /**
@@ -27,14 +34,14 @@ export interface Snapshot {
   restore(): Promise<readonly RowChange[]>;
   /** The ranges of values that sequences handed out between the last `restore` and the one before. */
   takeDrawn?(): readonly (readonly [first: number, last: number])[];
-  /** Whether some session waits for a lock. */
+  /** Whether some session waits for a lock of another one. A stall does not count. */
   hasLockWait?(): Promise<boolean>;
   /** Set for a substitute in which transactions cannot overlap. */
   readonly hasOneSession?: boolean;
-  /** Makes each statement wait after it has changed rows and before it commits. */
+  /** Makes all statements wait at each of their writes. */
   stallWrites?(): Promise<Stall>;
-  /** The races that cannot be forced in this store, as a phrase for the note "not tested". */
-  readonly untested?: string;
+  /** Makes statements wait after each changed row. A store with `stallWrites` lacks this if it has refused triggers. */
+  stallStatement?(): Promise<StatementStall>;
   /** Adds to the tables of a call those behind views, and those that foreign keys read or cascade to. */
   footprintOf?(call: Call): Footprint;
   /** The tables that have been created since, which are neither compared nor restored. */

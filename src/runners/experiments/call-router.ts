@@ -65,9 +65,9 @@ export class CallRouter implements Listener {
     const { stop } = owner;
     if (stop === undefined || !isSamePoint(stop.at, { ...call, ...logged })) return this.#send(held, logged, 'forward');
     logged.fate = stop.fate;
-    if (stop.fate === 'held') return this.#suspend(owner, () => this.#send(held, logged, 'forward'));
+    if (stop.fate === 'held') return this.suspend(owner, () => this.#send(held, logged, 'forward'));
     if (stop.fate !== 'reply-held') return this.#send(held, logged, stop.fate === 'lost' ? 'lose' : 'loseReply');
-    this.#suspend(owner, held.holdReply());
+    this.suspend(owner, held.holdReply());
     this.#send(held, logged, 'forward');
   }
 
@@ -83,17 +83,18 @@ export class CallRouter implements Listener {
       this.log.add(logged);
       // If both actors now ran at once, their order would be luck, and their calls could not be told apart.
       const isOtherRunning = this.actors.some((other) => other !== owner && other.isRunning);
-      if (unsent !== undefined && owner.isRunning && isOtherRunning) this.#suspend(owner, unsent.stall());
+      if (unsent !== undefined && owner.isRunning && isOtherRunning) this.suspend(owner, unsent.stall());
     });
   }
 
-  #suspend(owner: ActiveActor, resume: () => void): void {
+  /** Marks an actor as held until its `release`, which then calls `resume`. */
+  suspend(owner: ActiveActor, resume?: () => void): void {
     const earlier = owner.release;
     owner.release = () => {
       owner.release = undefined;
       owner.activeMillis = this.#now();
       earlier?.();
-      resume();
+      resume?.();
     };
   }
 }

@@ -3,7 +3,7 @@ import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test
 import { countOf } from '../../history/text/plain-text.ts';
 import type { PairResult } from './pair-races.ts';
 import { requestOf } from './pairs.ts';
-import type { Profile } from './profile.ts';
+import { hasSteps, type Profile } from './profile.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 
 /** The parts that the experiments could not cover. @param results those of all pairs, with their names */
@@ -33,7 +33,7 @@ export async function limitsOf(
       (name) => `${name} could not be raced, since the calls of a request could not be told from those of a job`,
     ),
   ];
-  const untested = [...describeNodes(service, profiles), ...service.untestedInStores()];
+  const untested = [...describeNodes(service, profiles)];
   const usesSqlServer = profiles.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
   for (const host of environment.sqliteHosts())
     if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);
@@ -65,14 +65,8 @@ function describeNodes({ test, environment }: ServiceUnderTest, profiles: readon
 async function describeStores(service: ServiceUnderTest, profiles: readonly Profile[]): Promise<readonly string[]> {
   const { test, environment } = service;
   const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
-  const transactional = profiles.flatMap(({ calls }) => calls.filter(({ transaction }) => transaction !== undefined));
   return [
-    ...stores
-      .filter((host) => service.hasOneSession(host) && transactional.some(({ to }) => to === host))
-      .map(
-        (host) =>
-          `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``,
-      ),
+    ...stores.flatMap((host) => whyNoOverlap(service, host, profiles) ?? []),
     ...stores
       .filter((host) => environment.calls.opaqueHosts.includes(host))
       .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),
@@ -80,4 +74,14 @@ async function describeStores(service: ServiceUnderTest, profiles: readonly Prof
       (table) => `the table ${table} was created during the experiments; let "setup" create it`,
     ),
   ];
+}
+
+function whyNoOverlap(service: ServiceUnderTest, host: string, profiles: readonly Profile[]): string | undefined {
+  const snapshot = service.snapshotOf(host);
+  const calls = profiles.flatMap((profile) => profile.calls).filter(({ to }) => to === host);
+  if (snapshot?.hasOneSession && calls.some((call) => call.transaction !== undefined || hasSteps(call)))
+    return `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``;
+  if (snapshot?.stallWrites !== undefined && snapshot.stallStatement === undefined && calls.some(hasSteps))
+    return `races within statements need triggers, which could not be created in ${host}; see docs/how-to/running-database.md`;
+  return undefined;
 }

@@ -4,8 +4,9 @@ import { inOrder } from '../../checkers/atomicity/orders.ts';
 import { sameValue } from '../../history/canonical.ts';
 import type { Side } from './conflicts.ts';
 import type { Examined, Experimenter } from './experimenter.ts';
-import { pointOf, type UsualCall, usesData } from './profile.ts';
+import { hasSteps, pointOf, type UsualCall, usesData } from './profile.ts';
 import { type Cut, Reduction } from './reduction.ts';
+import { MAX_STALLED_WRITES } from './statements.ts';
 import type { TrialResult } from './trial-run.ts';
 
 /** A statement in a loop is held and interrupted only this often. */
@@ -115,6 +116,7 @@ class PairRaces {
       this.#reduction.calls[first]!.slice(at, at + 2).some(({ to }) => this.#queuedAt.has(to));
     await this.#holdReplies(holds.filter(isNearQueue));
     if (this.#result.isSequential && !isExhaustive) return this.#result;
+    for (const cut of holds) await this.#holdHalfway(cut);
     await this.#overlapStatements();
     if (this.#pair.before.length === 2) await this.#overtake(holds);
     // If one hold has shown a bug, two mostly show the same bug again.
@@ -182,14 +184,29 @@ class PairRaces {
     }
   }
 
-  /** A statement that commits by itself cannot be held halfway, so two of them are released together. */
+  /** Runs the other actor after each row that a statement with several steps changes. */
+  async #holdHalfway(cut: Cut): Promise<void> {
+    const { isExhaustive } = this.#options;
+    const { first, at } = cut;
+    const call = this.#callAt(cut);
+    if (!hasSteps(call) || this.#experimenter.service.snapshotOf(call.to)?.stallStatement === undefined) return;
+    const conflicts = this.#reduction.conflicts.some((conflict) => conflict[first] === at);
+    if (!isExhaustive && (!conflicts || call.occurrence >= MAX_OCCURRENCES)) return;
+    const maxRows = isExhaustive ? Infinity : MAX_STALLED_WRITES;
+    for (let afterRows = 1; afterRows <= maxRows; afterRows++) {
+      const result = await this.#perform([{ actor: first, until: pointOf(call), afterRows }, { actor: 1 - first }]);
+      if (!result?.trial.calls!.some(({ fate }) => fate === 'held-halfway')) return;
+    }
+    this.#result.skipped++;
+  }
+
+  /** Some races, such as a deadlock, need two statements that commit by themselves to be halfway at the same time. */
   async #overlapStatements(): Promise<void> {
     const { isExhaustive } = this.#options;
     const isWhole = (call: UsualCall): boolean =>
       (call.kind === 'write' || call.runsCode) &&
       call.transaction === undefined &&
       (isExhaustive || call.occurrence === 0);
-    const hasSteps = (call: UsualCall): boolean => call.isCompound === true || call.runsCode;
     for (const [i, one] of this.#reduction.sides[0].asFirst.entries())
       for (const [j, other] of this.#reduction.sides[1].asFirst.entries()) {
         if (!isWhole(one) || !isWhole(other) || one.to !== other.to) continue;

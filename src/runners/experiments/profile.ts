@@ -81,3 +81,8 @@ export function isSamePoint(one: CallPoint, other: CallPoint): boolean {
 export function pointOf({ name, occurrence }: CallPoint): CallPoint {
   return { name, occurrence };
 }
+
+/** Whether a call may write in several steps, or after a read, so that another actor can come in between. */
+export function hasSteps({ kind, isCompound, runsCode }: UsualCall): boolean {
+  return runsCode || (kind === 'write' && isCompound === true);
+}

@@ -184,7 +184,7 @@ export class Scheduler {
     if (!active.isRunning || !(isLocked || isStalled)) return false;
     if (open === undefined) this.wasQueued ||= silentMillis >= STALL_MILLIS / 2;
     else if (open.hasEnded) return false;
-    else open.fate = 'blocked';
+    else if (open.fate !== 'held-halfway') open.fate = 'blocked';
     return true;
   }
 

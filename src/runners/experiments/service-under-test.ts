@@ -2,7 +2,7 @@ import type { Request } from '../../checkers/atomicity/experiment.ts';
 import type { Reply, RowChange, Trial } from '../../checkers/atomicity/trial.ts';
 import { ClientContract, textOf } from '../../definition/clients/client-functions.ts';
 import { EXCHANGES } from '../../definition/clients/http/exchanges.ts';
-import type { Footprint, Snapshot, Stall } from '../../definition/nodes/snapshot.ts';
+import type { Footprint, Snapshot } from '../../definition/nodes/snapshot.ts';
 import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
 import type { Call } from '../../history/call.ts';
 import { isPlainObject } from '../../history/canonical.ts';
@@ -125,18 +125,9 @@ export class ServiceUnderTest {
     return (await this.#snapshots.get(host)?.hasLockWait?.()) ?? false;
   }
 
-  hasOneSession(host: string): boolean {
-    return this.#snapshots.get(host)?.hasOneSession === true;
-  }
-
-  /** See `Snapshot.stallWrites`. */
-  async stallWrites(host: string): Promise<Stall | undefined> {
-    return this.#snapshots.get(host)?.stallWrites?.();
-  }
-
-  /** See `Snapshot.untested`. */
-  untestedInStores(): readonly string[] {
-    return [...this.#snapshots.values()].flatMap(({ untested }) => untested ?? []);
+  /** The ways in which a store can make statements overlap. */
+  snapshotOf(host: string): Pick<Snapshot, 'hasOneSession' | 'stallWrites' | 'stallStatement'> | undefined {
+    return this.#snapshots.get(host);
   }
 
   async newTables(): Promise<readonly string[]> {

@@ -16,11 +16,11 @@ import { awaitPollers, runWaitingJobs } from './background.ts';
 import type { Profile } from './profile.ts';
 import { type Pace, Scheduler } from './scheduler.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
+import { holdHalfway, releaseTogether } from './statements.ts';
 import { STEP_MILLIS } from './timing.ts';
 
 /** A pool may hand out the broken connection once more. */
 const MAX_ATTEMPTS = 3;
-const MAX_STALLED_WRITES = 16;
 
 export interface TrialResult extends Pick<Performed, 'detached'>, Pick<Scheduler, 'wasQueued'> {
   /** With all its calls. */
@@ -146,7 +146,8 @@ async function race(
   const earlier = [...(await runInOrder(service, scheduler, isStaggered ? before.slice(0, 1) : before))];
   const pair = steps.length > 0 ? [] : actors.filter(isRequest).map((request) => scheduler.startRequest(request));
   let isDisturbed = pair.length === 2;
-  for (const { actor, until, holdsReply } of steps) {
+  let resumeStatement: (() => Promise<unknown>) | undefined;
+  for (const { actor, until, holdsReply, afterRows } of steps) {
     const stop = until && { at: until, fate: holdsReply ? ('reply-held' as const) : ('held' as const) };
     const started = pair[actor];
     if (started === undefined) {
@@ -160,7 +161,9 @@ async function race(
       started.release?.();
       await scheduler.awaitStop(started);
     }
+    if (afterRows !== undefined) resumeStatement = await holdHalfway(service, scheduler, pair[actor]!, afterRows);
   }
+  await resumeStatement?.();
   const detached = pair.find((active) => active !== undefined && isDetached(active));
   if (steps.at(-1)?.until !== undefined) await releaseTogether(service, pair);
   await scheduler.finish();
@@ -176,20 +179,6 @@ async function race(
 function isDetached({ reply, calls, isUsual }: ActiveActor): boolean {
   const at = calls.findIndex(({ fate, hasEnded }) => fate === 'held' && !hasEnded);
   return reply?.outcome === 'ok' && isUsual && at > 0 && calls.slice(0, at).some(({ call }) => call.kind === 'write');
-}
-
-/** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
-async function releaseTogether(service: ServiceUnderTest, pair: readonly ActiveActor[]): Promise<void> {
-  const held = pair.filter(({ release }) => release !== undefined);
-  const calls = held.flatMap(({ openCall }) => openCall ?? []);
-  const [one, other] = calls.map(({ call }) => call.to);
-  const stall = one !== undefined && one === other ? await service.stallWrites(one) : undefined;
-  for (const active of held) active.release?.();
-  if (stall === undefined) return;
-  const hasOneEnded = (): boolean => calls.some(({ hasEnded }) => hasEnded);
-  for (let step = 0; step < MAX_STALLED_WRITES && !(await service.waiter.until(hasOneEnded, 2 * STEP_MILLIS)); step++)
-    await stall.step();
-  await stall.end();
 }
 
 async function interrupt(

@@ -5,7 +5,7 @@ export interface Session {
   readonly query: <Result = Row>(sql: string) => Promise<Result[]>;
   /** The end of a condition that holds for the names of the databases under test. */
   readonly isTested: string;
-  /** The database for the snapshot's own tables. Its name is also that of the lock which stalls writes. */
+  /** The database for the snapshot's own tables. The locks that stall writes are named after it. */
   readonly own: string;
 }
 

@@ -9,6 +9,7 @@ import { connect } from './connection.ts';
 import { copyTables, listTables } from './saved-table.ts';
 import { followSequences } from './sequences.ts';
 import { companionOf, ERROR, pathOf, type Session, unlessRefused } from './session.ts';
+import { stallAtTables, stallInTriggers, waitsAtGate } from './stall.ts';
 import { addTriggers, bypassTriggers } from './triggers.ts';
 
 const SYSTEM = "('mysql', 'sys', 'information_schema', 'performance_schema', 'capcheck')";
@@ -20,7 +21,7 @@ const SETTINGS = `set autocommit = 1, lock_wait_timeout = 2, innodb_lock_wait_ti
 
 export async function saveTables(host: string): Promise<Snapshot> {
   const session = await openSession(host);
-  const { query, own } = session;
+  const { query } = session;
   const references = await readReferences(session);
   const cascades = references.filter((key) => key.cascades);
   const catalogue = await readCatalogue(session, references);
@@ -34,9 +35,6 @@ export async function saveTables(host: string): Promise<Snapshot> {
   let drawn: Sequences['drawn'] = [];
   return {
     footprintOf: footprintsIn(catalogue),
-    ...(!hasTriggers && {
-      untested: `races between single statements in ${host}, which overlap only by chance since triggers could not be created (see docs/how-to/running-database.md)`,
-    }),
     takeDrawn: () => drawn,
     async restore() {
       const changed = [...(await findChanges())];
@@ -46,18 +44,8 @@ export async function saveTables(host: string): Promise<Snapshot> {
       drawn = await updateSequences();
       return compareTables(versions);
     },
-    async stallWrites() {
-      // Without triggers, a write waits before it begins. That is still after the reads of earlier statements.
-      const stall = hasTriggers
-        ? `do get_lock('${own}', 1)`
-        : `lock tables ${paths.map((path) => `${path} read`).join()}`;
-      await unlessRefused(query(stall), ERROR.lockWaitTimeout);
-      const resume = hasTriggers ? `do release_lock('${own}')` : 'unlock tables';
-      return {
-        step: () => unlessRefused(query(`${resume}; ${stall}`), ERROR.lockWaitTimeout),
-        end: () => query(resume),
-      };
-    },
+    stallWrites: () => (hasTriggers ? stallInTriggers(session) : stallAtTables(session, paths)),
+    ...(hasTriggers && { stallStatement: () => stallInTriggers(session) }),
     hasLockWait: () => hasLockWait(session),
     newTables: async () =>
       (await listTables(session)).flatMap((table) => (paths.includes(pathOf(table)) ? [] : [table.name])),
@@ -80,10 +68,11 @@ async function openSession(host: string): Promise<Session> {
   return { query, isTested: `not in ${SYSTEM}`, own: 'capcheck' };
 }
 
-async function hasLockWait({ query, isTested }: Session): Promise<boolean> {
+async function hasLockWait(session: Session): Promise<boolean> {
+  const { query, isTested } = session;
   const [waits, running = []] = await query<Row[]>(`show global status like 'Innodb_row_lock_current_waits';
     select id as id, state as state from information_schema.processlist
-    where coalesce(db, '') ${isTested} and info is not null and id <> connection_id()`);
+    where coalesce(db, '') ${isTested} and info is not null and id <> connection_id() and ${waitsAtGate(session)} is not true`);
   if (running.some(({ state }) => /^User lock|^Waiting for .*lock/.test(String(state)))) return true;
   if (running.length === 0 || Number(waits![0]!['Value']) === 0) return false;
   // The waiting session may be one of another database. The table `innodb_trx` would be up to 100 ms old.

@@ -1,8 +1,7 @@
 import type { Reference } from './catalogue.ts';
 import type { SavedTable } from './saved-table.ts';
 import { ERROR, type Named, pathOf, quote, type Session, unlessRefused } from './session.ts';
-
-const MAX_STALL_SECONDS = 60;
+import { passGate } from './stall.ts';
 
 /** A row of the table `log`. */
 export interface LogEntry {
@@ -15,19 +14,19 @@ export interface LogEntry {
 }
 
 /**
- * Gives each table triggers that log the places of changed rows, and then wait for the lock that stalls writes. Returns false
+ * Gives each table triggers that log the places of changed rows, and then wait if writes are stalled. Returns false
  * if that is impossible: a transaction never ends, or the server has a binary log and the user lacks SUPER.
  */
 export async function addTriggers(
-  { query, own }: Session,
+  session: Session,
   tables: readonly SavedTable[],
   cascades: readonly Reference[],
 ): Promise<boolean> {
+  const { query, own } = session;
   // The lock of an AUTO_INCREMENT column would keep statements from overlapping.
   await query(
     `create table ${own}.log (id bigint unsigned primary key, owner int, place text, cascades bool) engine InnoDB`,
   );
-  const stall = `if is_used_lock('${own}') then do get_lock('${own}', ${MAX_STALL_SECONDS}), release_lock('${own}'); end if`;
   for (const [i, table] of tables.entries()) {
     const referenced = cascades.flatMap(({ parent, columns }) => (pathOf(parent) === table.path ? columns : []));
     const changesKey =
@@ -42,7 +41,7 @@ export async function addTriggers(
     };
     const triggers = Object.entries(entries).map(
       ([event, values]) => `create trigger ${quote(table.db)}.capcheck_${event}_${i} after ${event} on ${table.path}
-        for each row if @capcheck is null then insert into ${own}.log values ${values}; ${stall}; end if`,
+        for each row if @capcheck is null then insert into ${own}.log values ${values}; ${passGate(session)}; end if`,
     );
     if (!(await unlessRefused(query(triggers.join(';')), ERROR.lockWaitTimeout, ERROR.triggerNeedsSuper))) return false;
   }

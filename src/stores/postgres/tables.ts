@@ -1,18 +1,30 @@
 // Saves and restores the rows of a running server. A schema of its own has a copy of each table, and triggers mark the
 // tables that change, so that the others cost nothing. In a large table, they also note the first column of each changed row's key.
 import { quoteLongNumbers } from '../../checkers/atomicity/values.ts';
-import { compareTables, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
+import {
+  compareTables,
+  type Snapshot,
+  type StatementStall,
+  type TableVersions,
+} from '../../definition/nodes/snapshot.ts';
 import { type Catalogue, footprintsIn } from '../sql/footprint.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
+import { ENABLED, GATES, stallWith } from '../sql/stall.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { openSession } from './connection.ts';
 import { CREATE_SUSPEND } from './suspend.ts';
 
 /** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
 const MAX_REWRITTEN_ROWS = 100;
-/** An advisory lock that each write must pass. */
-const STALL_LOCK = "hashtext('capcheck'), 0";
-const PASS_STALL_LOCK = `perform pg_advisory_lock_shared(${STALL_LOCK}), pg_advisory_unlock_shared(${STALL_LOCK});`;
+/** The first key of the advisory locks of a stall. */
+const STALL_KEY = "hashtext('capcheck')";
+const isLocked = (id: number): string =>
+  `(case when pg_try_advisory_lock_shared(${STALL_KEY}, ${id}) then not pg_advisory_unlock_shared(${STALL_KEY}, ${id}) else true end)`;
+const pass = (id: number): string =>
+  `perform pg_advisory_lock_shared(${STALL_KEY}, ${id}), pg_advisory_unlock_shared(${STALL_KEY}, ${id});`;
+const PASS_GATE = `if ${isLocked(ENABLED)} then
+  if ${isLocked(GATES[0])} then ${pass(GATES[0])} else ${pass(GATES[1])} end if;
+end if;`;
 
 const USER_TABLES = `
   select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
@@ -29,7 +41,7 @@ $$ begin
   if tg_nargs = 0 then insert into capcheck.dirty values (tg_relid);
   else insert into capcheck.dirty select tg_relid, r ->> tg_argv[0] from unnest(array[to_jsonb(old), to_jsonb(new)]) r where r is not null;
   end if;
-  ${canStall ? PASS_STALL_LOCK : ''}
+  ${canStall ? PASS_GATE : ''}
   return null;
 end $$;
 
@@ -106,9 +118,12 @@ const RESTORE = `select json_build_array(array(select capcheck.restore()), (
 
 const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid not in (select id from capcheck.tables)`;
 
+const IS_IN_DATABASE = 'database = (select oid from pg_database where datname = current_database())';
+const IS_STALL = `locktype = 'advisory' and classid = ${STALL_KEY}::oid`;
+
 /** The wait for a row names no database, but the lock on its table does. */
-const HAS_LOCK_WAIT = `select exists (select from pg_locks group by pid
-  having bool_or(not granted) and bool_or(database = (select oid from pg_database where datname = current_database())))`;
+const HAS_LOCK_WAIT = `select exists (select from pg_locks where not (${IS_STALL}) group by pid
+  having bool_or(not granted) and bool_or(${IS_IN_DATABASE}))`;
 
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
@@ -118,6 +133,16 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
   );
+  const stall = (): Promise<StatementStall> =>
+    stallWith({
+      lock: (id) => query(`select pg_advisory_lock(${STALL_KEY}, ${id})`),
+      unlock: (id) => query(`select pg_advisory_unlock(${STALL_KEY}, ${id})`),
+      unlockAll: () => query('select pg_advisory_unlock_all()'),
+      async hasWaiter(id) {
+        const waiters = `select from pg_locks where ${IS_IN_DATABASE} and ${IS_STALL} and objid = ${id} and not granted`;
+        return (await query(`select exists (${waiters})`)) === 't';
+      },
+    });
   return {
     footprintOf: footprintsIn(catalogue),
     takeDrawn: () => sequences.drawn,
@@ -131,14 +156,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
     // In PGlite, the question would itself wait for the session.
     hasLockWait: async () => hasOneSession || (await query(HAS_LOCK_WAIT)) === 't',
     // PGlite refuses advisory locks, and its statements cannot overlap anyway.
-    ...(!hasOneSession && {
-      async stallWrites() {
-        const lock = `select pg_advisory_lock(${STALL_LOCK})`;
-        const unlock = `select pg_advisory_unlock(${STALL_LOCK})`;
-        await query(lock);
-        return { step: () => query(`${unlock}; ${lock}`), end: () => query(unlock) };
-      },
-    }),
+    ...(!hasOneSession && { stallWrites: stall, stallStatement: stall }),
     newTables: async () => JSON.parse((await query(NEW_TABLES)) || '[]') as string[],
   };
 }
