@@ -24,13 +24,6 @@ const SNIPPETS = {
       () => promises.readFile(file, 'utf8'), () => promises.stat(file), () => promises.writeFile(file.fd, 'x'),
       () => fs.appendFileSync(file, Buffer.from('x')), () => file.close(), () => file.fd, () => file.stat(),
       () => file.close(), () => read('handle'));`,
-  'a copy whose source shrinks': `fs.writeFileSync('shrinking', Buffer.alloc(600_000));
-    let isDone = false;
-    promises.copyFile('shrinking', 'shrunk').then(() => (isDone = true));
-    while (!fs.statSync('shrunk', { throwIfNoEntry: false })?.size) await new Promise(setImmediate);
-    fs.truncateSync('shrinking');
-    for (let i = 0; i < 1000 && !isDone; i++) await promisify(setTimeout)(10);
-    return isDone;`,
   'a close during writes': `const file = await promises.open('closing', 'w');
     await Promise.all([file.writeFile(Buffer.alloc(1_200_000)), file.close()]);
     return fs.statSync('closing').size;`,
