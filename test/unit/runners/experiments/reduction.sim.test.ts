@@ -40,6 +40,8 @@ async function explore(service: GeneratedService, isExhaustive: boolean) {
   );
   const found = { hasRace: false, races: 0, skipped: 0 };
   const experimenter = {
+    // Each call of the model is atomic, so none can be held halfway.
+    service: { snapshotOf: () => undefined },
     specification: { compareData: () => differences },
     runOrder: ({ actors }: SerialOrder) => ({
       trial: { actors },
