@@ -19,8 +19,9 @@ test.each(ALL_SYSTEMS)('the folder of $name has the common names, and only its v
 
 inFullRun(() => {
   test('the correct systems have the same digests with empty variants as after a run of a variant', async () => {
+    // A system is refused if its tour names an unknown variant.
     const withoutVariants = (source: string, path: string): string =>
-      path.endsWith('/variants.ts') ? 'export const VARIANTS = [];' : source;
+      path.endsWith('/variants.ts') ? 'export const VARIANTS = [];' : source.replace(/\btourVariants: \[.*?\],/s, '');
     await withRunner(withoutVariants, async (runner) => {
       for (const { name: system, variants } of ALL_SYSTEMS) {
         const request = { system, seed: 1, operations: 100 };
