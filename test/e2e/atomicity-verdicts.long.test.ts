@@ -31,6 +31,12 @@ test('a counter: a store that is not compared is named', async (context) => {
   );
 });
 
+test('a racy procedure does not pass on PGlite, which cannot hold it halfway', async (context) => {
+  expect(await runVariant(context, 'test/fixtures/services/running/tests.ts', 'procedure-in-pglite')).toMatch(
+    /atomicity +unknown.*db is PGlite.*exit 2$/s,
+  );
+});
+
 test.for(['postgres-server', 'pglite', 'mariadb-server', 'redis-server'])(
   'snapshots of %s',
   async (variant, context) => {
