@@ -114,6 +114,15 @@ describe.for([
       expect(await run(context, 'long-procedure', server.urls.admin)).toMatch(/add \+ copy.*in copies.*exit 1$/s);
     });
 
+    test.for(['write', 'commit'])(
+      'when a procedure that unlocks before its %s does not pass',
+      async (step, context) => {
+        const output = await run(context, 'given', server.urls.admin, `call unlock_before_${step}()`);
+        // In MariaDB and MySQL, the race occurs only by chance.
+        expect(output).toMatch(name === 'PostgreSQL' ? VIOLATED : /atomicity +(unknown|violated).*exit [12]$/s);
+      },
+    );
+
     test('when a procedure holds only if it could be held halfway', async (context) => {
       const output = await run(context, 'given', server.urls.plain, 'call copy_twice()');
       expect(output).toMatch(name === 'MySQL' ? /need\s+triggers.*exit 2$/s : HOLDS);

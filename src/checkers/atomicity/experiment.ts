@@ -35,8 +35,8 @@ export interface ScheduleStep {
   readonly until?: CallPoint;
   /** Set if the call passes, and its reply is held instead. */
   readonly holdsReply?: true;
-  /** Set if the call passes, and its store holds it when it has changed this many rows. */
-  readonly afterRows?: number;
+  /** Set if the call passes, and its store holds it at this stall point, counted from 1. */
+  readonly stallPoint?: number;
 }
 
 interface Actors {

@@ -13,7 +13,7 @@ export interface Footprint {
 
 /** Writes that wait inside of a store. */
 export interface Stall {
-  /** Lets each waiting statement continue until its next write. */
+  /** Lets each waiting statement continue until its next stall point. */
   step(): Promise<unknown>;
   end(): Promise<unknown>;
 }
@@ -40,8 +40,13 @@ export interface Snapshot {
   readonly hasOneSession?: boolean;
   /** Makes all statements wait at each of their writes. */
   stallWrites?(): Promise<Stall>;
-  /** Makes statements wait after each changed row. A store with `stallWrites` lacks this if it has refused triggers. */
+  /**
+   * Makes statements wait at each stall point: after a changed row and, if the store can, before a write and before a commit.
+   * A store with `stallWrites` lacks this if it has refused triggers.
+   */
   stallStatement?(): Promise<StatementStall>;
+  /** For a store that stalls only after changed rows: whether a call releases a lock before its last write is committed. */
+  releasesLockEarly?(call: Call): boolean;
   /** Adds to the tables of a call those behind views, and those that foreign keys read or cascade to. */
   footprintOf?(call: Call): Footprint;
   /** The tables that have been created since, which are neither compared nor restored. */

@@ -45,6 +45,8 @@ export async function limitsOf(
     );
   else if (sequential.length > 0)
     untested.push(`${sequential.join(', ')}, which the service handled one request at a time`);
+  if (profiles.some(({ calls }) => calls.some(({ runsCode }) => runsCode)))
+    untested.push('races between consecutive reads or locks within a procedure or a trigger');
   if (skipped > 0) untested.push(`${countOf(skipped, 'long schedule')} (add --exhaustive)`);
   if (rare.length > 0) untested.push(`${countOf(rare.length, 'kind')} of rare background work`);
   return { gaps, untested };
@@ -83,5 +85,8 @@ function whyNoOverlap(service: ServiceUnderTest, host: string, profiles: readonl
     return `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``;
   if (snapshot?.stallWrites !== undefined && snapshot.stallStatement === undefined && calls.some(hasSteps))
     return `races within statements need triggers, which could not be created in ${host}; see docs/how-to/running-database.md`;
+  const early = calls.find((call) => hasSteps(call) && snapshot?.releasesLockEarly?.(call));
+  if (early !== undefined)
+    return `"${early.name}" may release a lock before its last write is committed, and ${host} cannot hold it there; keep its locks until the commit`;
   return undefined;
 }

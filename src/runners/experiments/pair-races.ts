@@ -6,7 +6,7 @@ import type { Side } from './conflicts.ts';
 import type { Examined, Experimenter } from './experimenter.ts';
 import { hasSteps, pointOf, type UsualCall, usesData } from './profile.ts';
 import { type Cut, Reduction } from './reduction.ts';
-import { MAX_STALLED_WRITES } from './statements.ts';
+import { MAX_STALL_POINTS } from './statements.ts';
 import type { TrialResult } from './trial-run.ts';
 
 /** A statement in a loop is held and interrupted only this often. */
@@ -184,7 +184,7 @@ class PairRaces {
     }
   }
 
-  /** Runs the other actor after each row that a statement with several steps changes. */
+  /** Runs the other actor at each stall point of a statement with several steps. */
   async #holdHalfway(cut: Cut): Promise<void> {
     const { isExhaustive } = this.#options;
     const { first, at } = cut;
@@ -192,9 +192,9 @@ class PairRaces {
     if (!hasSteps(call) || this.#experimenter.service.snapshotOf(call.to)?.stallStatement === undefined) return;
     const conflicts = this.#reduction.conflicts.some((conflict) => conflict[first] === at);
     if (!isExhaustive && (!conflicts || call.occurrence >= MAX_OCCURRENCES)) return;
-    const maxRows = isExhaustive ? Infinity : MAX_STALLED_WRITES;
-    for (let afterRows = 1; afterRows <= maxRows; afterRows++) {
-      const result = await this.#perform([{ actor: first, until: pointOf(call), afterRows }, { actor: 1 - first }]);
+    const maxPoints = isExhaustive ? Infinity : MAX_STALL_POINTS;
+    for (let stallPoint = 1; stallPoint <= maxPoints; stallPoint++) {
+      const result = await this.#perform([{ actor: first, until: pointOf(call), stallPoint }, { actor: 1 - first }]);
       if (!result?.trial.calls!.some(({ fate }) => fate === 'held-halfway')) return;
     }
     this.#result.skipped++;

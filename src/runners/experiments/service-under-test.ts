@@ -126,7 +126,9 @@ export class ServiceUnderTest {
   }
 
   /** The ways in which a store can make statements overlap. */
-  snapshotOf(host: string): Pick<Snapshot, 'hasOneSession' | 'stallWrites' | 'stallStatement'> | undefined {
+  snapshotOf(
+    host: string,
+  ): Pick<Snapshot, 'releasesLockEarly' | 'hasOneSession' | 'stallWrites' | 'stallStatement'> | undefined {
     return this.#snapshots.get(host);
   }
 

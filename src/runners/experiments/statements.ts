@@ -5,8 +5,8 @@ import type { Scheduler } from './scheduler.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 import { IDLE_MILLIS, IN_FLIGHT_MILLIS, STEP_MILLIS } from './timing.ts';
 
-/** A statement that changes many rows is stalled only after this many. */
-export const MAX_STALLED_WRITES = 16;
+/** A statement that changes many rows is stalled only this often. */
+export const MAX_STALL_POINTS = 32;
 
 /** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
 export async function releaseTogether(service: ServiceUnderTest, pair: readonly ActiveActor[]): Promise<void> {
@@ -17,25 +17,25 @@ export async function releaseTogether(service: ServiceUnderTest, pair: readonly 
   for (const active of held) active.release?.();
   if (stall === undefined) return;
   const hasOneEnded = (): boolean => calls.some(({ hasEnded }) => hasEnded);
-  for (let step = 0; step < MAX_STALLED_WRITES && !(await service.waiter.until(hasOneEnded, 2 * STEP_MILLIS)); step++)
+  for (let step = 0; step < MAX_STALL_POINTS && !(await service.waiter.until(hasOneEnded, 2 * STEP_MILLIS)); step++)
     await stall.step();
   await stall.end();
 }
 
 /**
- * Sends the held call of an actor, and holds it again when it has changed a number of rows. Returns a function that lets
- * it continue. If the call changes fewer rows, the actor runs to its end instead.
+ * Sends the held call of an actor, and holds it again at one of its stall points. Returns a function that lets
+ * it continue. If the call has fewer of them, the actor runs to its end instead.
  */
 export async function holdHalfway(
   service: ServiceUnderTest,
   scheduler: Scheduler,
   active: ActiveActor,
-  rows: number,
+  stallPoint: number,
 ): Promise<(() => Promise<unknown>) | undefined> {
   const held = active.calls.findLast(({ fate, hasEnded }) => fate === 'held' && !hasEnded);
   const stall = held && (await service.snapshotOf(held.call.to)?.stallStatement?.());
   active.release?.();
-  if (held === undefined || stall === undefined || !(await advance(service, held, stall, rows))) {
+  if (held === undefined || stall === undefined || !(await advance(service, held, stall, stallPoint))) {
     await stall?.end();
     await scheduler.awaitStop(active);
     return undefined;
@@ -49,20 +49,21 @@ export async function holdHalfway(
   };
 }
 
-/** Returns whether the call waits after that many rows. */
+/** Returns whether the call waits at that stall point. */
 async function advance(
   { waiter, environment }: ServiceUnderTest,
   call: LoggedCall,
   stall: StatementStall,
-  rows: number,
+  stallPoint: number,
 ): Promise<boolean> {
-  for (let row = 1; row <= rows; row++) {
-    if (row > 1) await stall.step();
+  for (let point = 1; point <= stallPoint; point++) {
+    if (point > 1) await stall.step();
     const deadline = environment.nowMillis() + call.owner.stallMillis + IDLE_MILLIS;
     while (!(await stall.hasWaiter())) {
       const hasEnded = await waiter.until(() => call.hasEnded, IN_FLIGHT_MILLIS);
       if (hasEnded || environment.nowMillis() > deadline) return false;
     }
   }
-  return true;
+  // The waiter may be the actor's next call.
+  return !call.hasEnded;
 }

@@ -147,7 +147,7 @@ async function race(
   const pair = steps.length > 0 ? [] : actors.filter(isRequest).map((request) => scheduler.startRequest(request));
   let isDisturbed = pair.length === 2;
   let resumeStatement: (() => Promise<unknown>) | undefined;
-  for (const { actor, until, holdsReply, afterRows } of steps) {
+  for (const { actor, until, holdsReply, stallPoint } of steps) {
     const stop = until && { at: until, fate: holdsReply ? ('reply-held' as const) : ('held' as const) };
     const started = pair[actor];
     if (started === undefined) {
@@ -161,7 +161,7 @@ async function race(
       started.release?.();
       await scheduler.awaitStop(started);
     }
-    if (afterRows !== undefined) resumeStatement = await holdHalfway(service, scheduler, pair[actor]!, afterRows);
+    if (stallPoint !== undefined) resumeStatement = await holdHalfway(service, scheduler, pair[actor]!, stallPoint);
   }
   await resumeStatement?.();
   const detached = pair.find((active) => active !== undefined && isDetached(active));

@@ -6,6 +6,7 @@ import type { Sequences } from '../sql/sequences.ts';
 import { readCatalogue, readReferences } from './catalogue.ts';
 import { watchChanges } from './changes.ts';
 import { connect } from './connection.ts';
+import { readRoutines, releasesLockEarly } from './early-release.ts';
 import { copyTables, listTables } from './saved-table.ts';
 import { followSequences } from './sequences.ts';
 import { companionOf, ERROR, pathOf, type Session, unlessRefused } from './session.ts';
@@ -25,6 +26,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const references = await readReferences(session);
   const cascades = references.filter((key) => key.cascades);
   const catalogue = await readCatalogue(session, references);
+  const routines = await readRoutines(session);
   await bypassTriggers(session);
   await query("set @capcheck = 1, foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'");
   const updateSequences = await followSequences(session);
@@ -46,6 +48,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
     },
     stallWrites: () => (hasTriggers ? stallInTriggers(session) : stallAtTables(session, paths)),
     ...(hasTriggers && { stallStatement: () => stallInTriggers(session) }),
+    releasesLockEarly: (call) => releasesLockEarly(call, routines),
     hasLockWait: () => hasLockWait(session),
     newTables: async () =>
       (await listTables(session)).flatMap((table) => (paths.includes(pathOf(table)) ? [] : [table.name])),

@@ -9,22 +9,13 @@ import {
 } from '../../definition/nodes/snapshot.ts';
 import { type Catalogue, footprintsIn } from '../sql/footprint.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
-import { ENABLED, GATES, stallWith } from '../sql/stall.ts';
 import { CATALOGUE } from './catalogue.ts';
 import { openSession } from './connection.ts';
+import { CREATE_GATES, HAS_LOCK_WAIT, PASS_GATE, stallInTriggers } from './stall.ts';
 import { CREATE_SUSPEND } from './suspend.ts';
 
 /** A smaller table is rewritten whole, which also restores the order of its rows for queries without ORDER BY. */
 const MAX_REWRITTEN_ROWS = 100;
-/** The first key of the advisory locks of a stall. */
-const STALL_KEY = "hashtext('capcheck')";
-const isLocked = (id: number): string =>
-  `(case when pg_try_advisory_lock_shared(${STALL_KEY}, ${id}) then not pg_advisory_unlock_shared(${STALL_KEY}, ${id}) else true end)`;
-const pass = (id: number): string =>
-  `perform pg_advisory_lock_shared(${STALL_KEY}, ${id}), pg_advisory_unlock_shared(${STALL_KEY}, ${id});`;
-const PASS_GATE = `if ${isLocked(ENABLED)} then
-  if ${isLocked(GATES[0])} then ${pass(GATES[0])} else ${pass(GATES[1])} end if;
-end if;`;
 
 const USER_TABLES = `
   select c.oid, relname, nspname from pg_class c join pg_namespace n on n.oid = relnamespace
@@ -73,6 +64,7 @@ do $$ declare t regclass; size bigint; always name; indexed name; resume text; b
   end loop;
   execute resume;
 end $$;
+${canStall ? CREATE_GATES : ''}
 
 create function capcheck.restore() returns setof json language plpgsql set lock_timeout = '10s' as $$
 declare t record; touched text; texts text[]; old json; new json; marks capcheck.dirty[]; resume text;
@@ -118,13 +110,6 @@ const RESTORE = `select json_build_array(array(select capcheck.restore()), (
 
 const NEW_TABLES = `select json_agg(relname) from (${USER_TABLES}) t where oid not in (select id from capcheck.tables)`;
 
-const IS_IN_DATABASE = 'database = (select oid from pg_database where datname = current_database())';
-const IS_STALL = `locktype = 'advisory' and classid = ${STALL_KEY}::oid`;
-
-/** The wait for a row names no database, but the lock on its table does. */
-const HAS_LOCK_WAIT = `select exists (select from pg_locks where not (${IS_STALL}) group by pid
-  having bool_or(not granted) and bool_or(${IS_IN_DATABASE}))`;
-
 export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
   const hasOneSession = /emscripten/i.test(await query('select version()'));
@@ -133,16 +118,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
   );
-  const stall = (): Promise<StatementStall> =>
-    stallWith({
-      lock: (id) => query(`select pg_advisory_lock(${STALL_KEY}, ${id})`),
-      unlock: (id) => query(`select pg_advisory_unlock(${STALL_KEY}, ${id})`),
-      unlockAll: () => query('select pg_advisory_unlock_all()'),
-      async hasWaiter(id) {
-        const waiters = `select from pg_locks where ${IS_IN_DATABASE} and ${IS_STALL} and objid = ${id} and not granted`;
-        return (await query(`select exists (${waiters})`)) === 't';
-      },
-    });
+  const stall = (): Promise<StatementStall> => stallInTriggers(query);
   return {
     footprintOf: footprintsIn(catalogue),
     takeDrawn: () => sequences.drawn,

@@ -1,5 +1,5 @@
 // Stalls statements inside of an SQL server, with three named locks of the snapshot's session. While that session has the
-// lock `ENABLED`, a trigger makes each changed row wait at the one of two gates that is locked.
+// lock `ENABLED`, triggers make statements wait at the one of two gates that is locked.
 import type { StatementStall } from '../../definition/nodes/snapshot.ts';
 
 export const ENABLED = 0;

@@ -15,7 +15,7 @@ export interface Step {
 
 export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   held: 'held until here',
-  'held-halfway': 'this statement was paused in the database, after a write',
+  'held-halfway': 'this statement was paused halfway, in the database',
   'reply-held': 'this reply was delayed',
   blocked: 'blocked until here',
   lost: 'connection lost before this call',
