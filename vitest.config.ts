@@ -63,6 +63,7 @@ export default defineConfig({
       tier('live', { include: ['test/live/**/*.test.ts'], exclude: [LONG], sequence: { groupOrder: 1 } }),
       tier('long-live', { include: ['test/live/**/*.long.test.ts'], sequence: { groupOrder: 1 } }),
     ],
+    globalSetup: ['test/global-setup.ts'],
     // Otherwise a run leaves one core idle.
     maxWorkers: '100%',
     reporters: ['default', './test/reporters/skip-reporter.ts'],

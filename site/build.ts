@@ -3,7 +3,7 @@
 import { appendFileSync, cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vitepress';
-import { bundleClient } from '../scripts/build/bundle-client.ts';
+import { refreshBuild } from '../src/support/fresh-build.ts';
 import { systems } from '../src/models/index.ts';
 import { writeApiReference } from './api-reference.ts';
 import { claimTables } from './claim-tables.ts';
@@ -18,6 +18,6 @@ for (const system of systems.filter(({ runsByDefault }) => runsByDefault !== fal
   appendFileSync(join(STAGED, 'systems', `${system.name}.md`), `\n${claimTables(system)}\n`);
 writePage('reference/commands.md', await commandReference());
 await writeApiReference(join(STAGED, 'api'));
-await bundleClient();
+refreshBuild();
 await bundlePlayground(join(STAGED, 'public/playground-app'));
 await build(SITE);

@@ -1,16 +1,17 @@
 // Builds dist/: esbuild makes the JavaScript, tsc the declarations of the public entry points. Types are not checked
 // here; `npm run typecheck` does that. With --no-types, the declarations stay as they are.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { build } from 'esbuild';
+import { build, type OutputFile } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
 import { STORE_NAMES, storeEntry } from '../../src/stores/catalogue.ts';
-import { packageFile, PRELOAD, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
-import { bundleClient } from './bundle-client.ts';
+import { STAMP_FILE, stampSources } from '../../src/support/fresh-build.ts';
+import { entryFile, packageFile, PRELOAD, PROGRAMS, publicEntries } from '../../src/support/package-files.ts';
+import { makeFolderFor, writeAtomically } from '../../src/support/write-atomically.ts';
 import { TSC } from './compilers.ts';
 
 const ROOT = fileURLToPath(packageFile(''));
@@ -22,25 +23,42 @@ const RELATIVE_IMPORT = /(?:from |import[ (])['"](\.[^'"]*)\.tsx?['"]/g;
 
 const sourceOf = (entry: string): string => join(ROOT, 'src', `${entry}.ts`);
 
-function removeOutputs(pattern: RegExp): void {
+function removeOutputs(pattern: RegExp, kept: ReadonlySet<string> = new Set()): void {
   mkdirSync(DIST, { recursive: true });
   for (const path of readdirSync(DIST, { recursive: true, encoding: 'utf8' }))
-    if (pattern.test(path)) rmSync(join(DIST, path));
+    if (pattern.test(path) && !kept.has(join(DIST, path))) rmSync(join(DIST, path), { force: true });
 }
 
-async function bundle(): Promise<void> {
-  removeOutputs(/\.(c?js|map)$/);
-  const common = { absWorkingDir: ROOT, outbase: 'src', outdir: DIST, format: 'esm', platform: 'node' } as const;
+async function bundle(): Promise<readonly OutputFile[]> {
+  const common = {
+    absWorkingDir: ROOT,
+    outbase: 'src',
+    outdir: DIST,
+    format: 'esm',
+    platform: 'node',
+    write: false,
+  } as const;
   const entries = [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)];
-  // The nodes of a test load these at each start, so they must not import the shared chunk.
-  const runsOnNodes = (entry: string): boolean =>
-    entry === 'api/runtime' || entry.startsWith('hosts/guest/') || entry === PROGRAMS.tlsFront;
-  await build({ ...common, entryPoints: entries.filter(runsOnNodes).map(sourceOf), bundle: true, target: 'node20' });
-  const commonJs = { format: 'cjs', outExtension: { '.js': '.cjs' } } as const;
-  await build({ ...common, ...commonJs, entryPoints: [sourceOf(PRELOAD)], bundle: true, target: 'node16' });
-  await build({
+  // These must not import the shared chunk: they have to start quickly, or run before a checkout is rebuilt.
+  const standalone: readonly string[] = ['api/runtime', PROGRAMS.tlsFront, PROGRAMS.samplerWorker, PROGRAMS.command];
+  const isStandalone = (entry: string): boolean => standalone.includes(entry) || entry.startsWith('hosts/guest/');
+  const separate = await build({
     ...common,
-    entryPoints: entries.filter((entry) => !runsOnNodes(entry)).map(sourceOf),
+    entryPoints: entries.filter(isStandalone).map(sourceOf),
+    bundle: true,
+    target: 'node20',
+  });
+  const commonJs = { format: 'cjs', outExtension: { '.js': '.cjs' } } as const;
+  const preload = await build({
+    ...common,
+    ...commonJs,
+    entryPoints: [sourceOf(PRELOAD)],
+    bundle: true,
+    target: 'node16',
+  });
+  const shared = await build({
+    ...common,
+    entryPoints: entries.filter((entry) => !isStandalone(entry)).map(sourceOf),
     inject: ['scripts/build/shared-chunk.ts'],
     bundle: true,
     // The command and the library share their modules, since a system of `--module` uses both.
@@ -55,7 +73,26 @@ async function bundle(): Promise<void> {
     sourcesContent: false,
     logLevel: 'warning',
   });
-  await bundleClient();
+  const client = await build({
+    ...common,
+    entryPoints: { 'report/client': sourceOf('report/html/client/main') },
+    bundle: true,
+    minify: true,
+    platform: 'browser',
+    format: 'iife',
+    target: 'es2022',
+  });
+  return [separate, preload, shared, client].flatMap(({ outputFiles }) => outputFiles);
+}
+
+/** Several commands may rebuild a checkout at once, so no file of the new build is ever missing or half written. */
+function replaceBundle(files: readonly OutputFile[]): void {
+  for (const { path, text } of files) {
+    makeFolderFor(path);
+    writeAtomically(path, text);
+  }
+  chmodSync(entryFile(PROGRAMS.command), 0o755);
+  removeOutputs(/\.(c?js|map)$/, new Set(files.map(({ path }) => path)));
 }
 
 function emitDeclarations(): void {
@@ -79,5 +116,9 @@ function emitDeclarations(): void {
 }
 
 const { values } = parseArgs({ options: { 'no-types': { type: 'boolean' } } });
-await bundle();
+// The stamp is taken first, so that an edit during the build makes it outdated.
+const stamp = stampSources();
+// esbuild prints its own errors. The previous build stays, since its command can try again.
+replaceBundle(await bundle().catch((error: Error) => ('errors' in error ? process.exit(1) : Promise.reject(error))));
+writeAtomically(STAMP_FILE, JSON.stringify(stamp));
 if (values['no-types'] !== true) emitDeclarations();

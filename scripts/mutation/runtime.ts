@@ -81,7 +81,7 @@ function run({ mutant, ...request }: Job): Result {
 }
 
 // A correct run takes a fraction of a second.
-process.env['CAPCHECK_MAX_STEP_SECONDS'] = '15';
+process.env['CAPCHECK_MAX_STEP_SECONDS'] = '1';
 tuneV8();
 Object.assign(globalThis, { mutation });
 watch(Kernel.prototype, 'runUntil', (self) => (kernel = self));

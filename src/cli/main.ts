@@ -1,18 +1,15 @@
 #!/usr/bin/env node
-import { guardExitCode } from '../actions/guard-exit-code.ts';
-import { processTerminal } from '../report/terminal.ts';
-import { entryFile } from '../support/package-files.ts';
-import { onSlowStep } from '../support/slow-steps.ts';
+// This file is bundled separately, so that no outdated code has been loaded when a checkout is rebuilt.
+import { refreshBuild } from '../support/fresh-build.ts';
+import { entryFile, PROGRAMS } from '../support/package-files.ts';
 
-// This applies to the modules that are loaded later, such as the models. For the shared chunk too, which takes longer than
-// a small check, run Node with --enable-source-maps.
-process.setSourceMapsEnabled(true);
+/** As in terminal.ts. Node's own exit code after an error is 1, which would mean a violated guarantee. */
+const EXIT_INTERNAL = 255;
 
-const argv = process.argv.slice(2);
-const terminal = processTerminal();
-onSlowStep((line) => terminal.err(`${line}\n`));
-await guardExitCode(terminal, argv, async () => {
-  // Imported here, so that the guard also covers errors of loading.
-  const { runCli } = await import('./run-cli.ts');
-  return runCli(argv, terminal, entryFile('models/index'));
-});
+try {
+  refreshBuild();
+  await import(entryFile(PROGRAMS.commandStart).href);
+} catch (error) {
+  process.stderr.write(`capcheck: ${(error as Error).message}\n`);
+  process.exitCode = EXIT_INTERNAL;
+}

@@ -8,10 +8,12 @@ import { isEffect } from '../history/effects.ts';
 import { History } from '../history/history.ts';
 import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
 import { Deviations } from '../simulation/deviations.ts';
+import type { Kernel } from '../simulation/kernel.ts';
 import { LinkPriorities } from '../simulation/link-priorities.ts';
 import { withHealAt } from '../simulation/phases.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
+import { StuckError } from '../support/endless-loops/stuck-error.ts';
 import { placeInModel } from '../support/stack-frames.ts';
 import { NANOS_PER_MICRO } from '../support/units.ts';
 
@@ -20,7 +22,8 @@ export class SimulationError extends Error {
   constructor(plan: Plan, simulation: Simulation, cause: unknown) {
     const { kernel, nodes } = simulation;
     const names = nodes.map((node) => node.name);
-    const what = cause instanceof Error ? cause.message + placeInModel(cause) : String(cause);
+    const place = cause instanceof StuckError ? '' : placeInModel(cause);
+    const what = cause instanceof Error ? cause.message + place : String(cause);
     const where = `${plan.system} seed ${plan.seed}, event ${kernel.digest.events}, ${kernel.nowMicros} µs`;
     super(`${what}\n  in ${where}; last events:\n    ${kernel.describeRecentEvents(names, 8).join('\n    ')}`, {
       cause,
@@ -36,6 +39,11 @@ const REAL_SETTLE_MICROS = 250_000;
 /** Services have done their work when they have had no effect for this long. */
 const IDLE_MICROS = 5_000_000;
 
+const EVENTS_PER_BATCH = 32;
+
+/** A part of a run that pauses after every few events, so that a runner can tell a long run from a stuck one. */
+export type Batches = Generator<void, void, void>;
+
 /** How a runner's quiet and final phases end. By default, they end as planned, or after the final operations. */
 interface PhaseOptions {
   /**
@@ -47,6 +55,8 @@ interface PhaseOptions {
   readonly endsWhenIdle?: boolean;
   /** Whether each successful final operation restarts the time limit. */
   readonly renewsTimeLimit?: boolean;
+  /** Runs the phases to their end. */
+  readonly drive?: (batches: Batches) => void;
 }
 
 /**
@@ -73,51 +83,52 @@ export function runPhases(
     kernel.network.hasSteadyLatency = false;
     reseed = undefined;
   };
-  const runUntil = (micros: number): void => {
+  function* runUntil(micros: number): Batches {
     if (reseed !== undefined && reseed.atMicros < micros) {
-      kernel.runUntil(reseed.atMicros);
+      yield* advance(kernel, reseed.atMicros);
       applyReseed();
     }
-    kernel.runUntil(micros);
-  };
+    yield* advance(kernel, micros);
+  }
   const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
   kernel.hooks = deviations;
   let closeInspector: (() => void) | undefined;
   let misses: readonly Miss[] = [];
   let ending: Ending | undefined;
-  try {
-    enclose(simulation, ({ recover, endsWhenIdle = false, renewsTimeLimit = false } = {}) => {
-      const { topology, settings, priorities } = plan;
-      kernel.network.isOrdered = plan.links === 'ordered';
-      kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
-      closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
-      const hasSettings = Object.keys(settings).length > 0;
-      recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
-      const nemesis = new Nemesis(simulation, plan.faults, system.faults);
-      simulation.start();
-      runUntil(phases.healMicros);
-      nemesis.heal(plan.core);
-      deviations?.end();
-      runUntil(recover === undefined ? phases.finalMicros : phases.quietMicros);
-      if (recover && reseed) kernel.scheduleAction(reseed.atMicros - kernel.nowMicros, 0, applyReseed);
-      ending = recover?.();
-      if (ending !== undefined) return void (misses = nemesis.misses());
-      const endMicros = phases.endMicros + kernel.nowMicros - phases.finalMicros;
-      if (plan.core !== undefined) {
-        recordLastCopies(simulation, plan.core);
-        recordWaits(simulation);
-      }
-      recorder.observe('nemesis', 'final', null);
-      simulation.report(plan.core);
-      const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
-      if (endsWhenIdle && !hasFinalOperations) runWhileEffectsOccur(simulation, endMicros);
-      if (recover !== undefined) runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
-      else if ((hasFinalOperations || endsWhenIdle) && phases.isEndFixed !== true)
-        runUntilDone(simulation, endMicros, SETTLE_MICROS, renewsTimeLimit);
-      else runUntil(endMicros);
+  function* simulatePhases({ recover, endsWhenIdle = false, renewsTimeLimit = false }: PhaseOptions): Batches {
+    const { topology, settings, priorities } = plan;
+    kernel.network.isOrdered = plan.links === 'ordered';
+    kernel.network.priorities = priorities && new LinkPriorities(kernel.random, priorities);
+    closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
+    const hasSettings = Object.keys(settings).length > 0;
+    recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
+    const nemesis = new Nemesis(simulation, plan.faults, system.faults);
+    simulation.start();
+    yield* runUntil(phases.healMicros);
+    nemesis.heal(plan.core);
+    deviations?.end();
+    yield* runUntil(recover === undefined ? phases.finalMicros : phases.quietMicros);
+    if (recover && reseed) kernel.scheduleAction(reseed.atMicros - kernel.nowMicros, 0, applyReseed);
+    ending = recover?.();
+    if (ending !== undefined) return void (misses = nemesis.misses());
+    const endMicros = phases.endMicros + kernel.nowMicros - phases.finalMicros;
+    if (plan.core !== undefined) {
+      recordLastCopies(simulation, plan.core);
       recordWaits(simulation);
-      misses = nemesis.misses();
-    });
+    }
+    recorder.observe('nemesis', 'final', null);
+    simulation.report(plan.core);
+    const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
+    if (endsWhenIdle && !hasFinalOperations) yield* runWhileEffectsOccur(simulation, endMicros);
+    if (recover !== undefined) yield* runUntilDone(simulation, endMicros, REAL_SETTLE_MICROS);
+    else if ((hasFinalOperations || endsWhenIdle) && phases.isEndFixed !== true)
+      yield* runUntilDone(simulation, endMicros, SETTLE_MICROS, renewsTimeLimit);
+    else yield* runUntil(endMicros);
+    recordWaits(simulation);
+    misses = nemesis.misses();
+  }
+  try {
+    enclose(simulation, ({ drive = runAll, ...phaseOptions } = {}) => drive(simulatePhases(phaseOptions)));
   } catch (cause) {
     throw new SimulationError(plan, simulation, cause);
   } finally {
@@ -140,6 +151,15 @@ export function runPhases(
   };
 }
 
+function runAll(batches: Batches): void {
+  while (batches.next().done !== true);
+}
+
+function* advance(kernel: Kernel, untilMicros: number): Batches {
+  while (!kernel.runUntil(untilMicros, EVENTS_PER_BATCH)) yield;
+  yield;
+}
+
 /**
  * Runs until the clients are done and their effects have settled, or until the given time. For a model, the plan must
  * have final operations: without them (`shrink` may remove them), the violation may come from later background work of
@@ -148,33 +168,33 @@ export function runPhases(
  * @param isRenewed whether each successful operation restarts the time limit, so that the end of a long series of
  *   operations is not mistaken for a stuck request
  */
-function runUntilDone(
+function* runUntilDone(
   { kernel, nodes, recorder }: Simulation,
   plannedEndMicros: number,
   settleMicros: number,
   isRenewed = false,
-): void {
+): Batches {
   const limitMicros = plannedEndMicros - kernel.nowMicros;
   let endMicros = plannedEndMicros;
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
   while (kernel.nowMicros < endMicros && isBusy()) {
     // Clients may sleep for days, and nothing changes between events.
     const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / settleMicros));
-    kernel.runUntil(Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
+    yield* advance(kernel, Math.min(kernel.nowMicros + periods * settleMicros, endMicros));
     if (!isRenewed || kernel.nowMicros < endMicros) continue;
     const success = recorder.operations.findLast(({ type, process }) => type === 'ok' && typeof process === 'number');
     endMicros = Math.max(endMicros, Math.ceil((success?.time ?? 0) / NANOS_PER_MICRO) + limitMicros);
   }
-  kernel.runUntil(Math.min(kernel.nowMicros + settleMicros, endMicros));
+  yield* advance(kernel, Math.min(kernel.nowMicros + settleMicros, endMicros));
 }
 
 /** Lets services work off a backlog, at most until the given time. */
-function runWhileEffectsOccur({ kernel, recorder }: Simulation, endMicros: number): void {
+function* runWhileEffectsOccur({ kernel, recorder }: Simulation, endMicros: number): Batches {
   for (;;) {
     const lastNanos = recorder.operations.findLast(({ f }) => isEffect(f))?.time ?? -Infinity;
     const idleMicros = Math.min(endMicros, Math.ceil(lastNanos / NANOS_PER_MICRO) + IDLE_MICROS);
     if (idleMicros <= kernel.nowMicros) return;
-    kernel.runUntil(idleMicros);
+    yield* advance(kernel, idleMicros);
   }
 }
 

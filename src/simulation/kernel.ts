@@ -102,17 +102,19 @@ export class Kernel implements Scheduler {
   }
 
   /**
-   * Runs all events up to and including the given time.
+   * Runs all events up to and including the given time, but at most `maxEvents`.
    *
+   * @returns whether that time was reached
    * @throws RangeError when that time has passed already.
    */
-  runUntil(micros: number): void {
+  runUntil(micros: number, maxEvents: number = Infinity): boolean {
     if (micros < this.nowMicros)
       throw new RangeError(`cannot run until ${micros} µs: the time is already ${this.nowMicros} µs`);
     const queue = this.#queue;
-    for (;;) {
+    for (let events = 0; ; events++) {
       const time = queue.nextTime;
       if (time > micros) break;
+      if (events === maxEvents) return false;
       const event = queue.pop();
       if (event === undefined) break;
       this.nowMicros = time;
@@ -120,6 +122,7 @@ export class Kernel implements Scheduler {
     }
     this.nowMicros = micros;
     this.#checkWaits('outside any event');
+    return true;
   }
 
   /** Makes the present time 0. Scheduled events keep their distance from it. */
@@ -244,7 +247,7 @@ export class Kernel implements Scheduler {
     this.#cause = mix(label, kind);
     this.#effects = 0;
     this.#serving = kind === EventKind.Deliver ? (event.value as Pending | undefined) : undefined;
-    this.tally.countStep();
+    this.tally.steps++;
     this.trace?.beginEvent();
     if (isMessage) this.network.deliver(event);
     else if (kind === EventKind.Action) (event.subject as () => void)();
@@ -297,6 +300,7 @@ export class Kernel implements Scheduler {
   #timeIn(delayMicros: number): number {
     if (!Number.isSafeInteger(delayMicros) || delayMicros < 0)
       throw new RangeError(`a delay must be a non-negative integer number of microseconds, not ${delayMicros}`);
+    this.tally.checkSteps();
     return this.nowMicros + delayMicros;
   }
 

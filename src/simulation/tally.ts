@@ -1,16 +1,24 @@
+import { StuckError } from '../support/endless-loops/stuck-error.ts';
+
 /** Counts that reveal a faulty program. */
 export class Tally {
   /** Number of waits that were created but not yielded, to detect a forgotten `yield*`. */
   unstarted = 0;
   maxSteps: number = Infinity;
-  #steps = 0;
+  /** Number of events and waits. A loop may have either without the other. */
+  steps = 0;
 
-  /** Counts an event or a wait. A loop may have either without the other. @throws RangeError beyond `maxSteps` */
-  countStep(): void {
-    if (++this.#steps <= this.maxSteps) return;
-    throw new RangeError(
+  /**
+   * Called when a model waits, sends or schedules something, so that the error's stack leads to the model's code.
+   *
+   * @throws StuckError beyond `maxSteps`
+   */
+  checkSteps(): void {
+    if (this.steps <= this.maxSteps) return;
+    throw new StuckError(
       `livelock: the run took more than ${this.maxSteps} steps. ` +
-        'Look for an endless retry, or raise "maxSteps" in defineSystem()',
+        'Look for an endless retry, or raise "maxSteps" in defineSystem().',
+      new Error('sample'),
     );
   }
 }

@@ -43,7 +43,8 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   constructor(tally: Tally) {
     this.#tally = tally;
     tally.unstarted++;
-    tally.countStep();
+    tally.steps++;
+    tally.checkSteps();
   }
 
   [Symbol.iterator](): Iterator<Wait<unknown>, T, unknown> {

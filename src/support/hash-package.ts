@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { filesBelow } from './files-below.ts';
 import { packageFile } from './package-files.ts';
 
 /** Hashes the names and contents of all code below `root`, and the contents of some other files. */
@@ -15,11 +16,4 @@ export function hashPackage(root: string, others: readonly string[] = []): strin
     if (/\.[ch]$/.test(path)) hash.update(readFileSync(join(sources, path)));
   for (const file of others) hash.update(readFileSync(file));
   return hash.digest('hex');
-}
-
-/** Relative paths with slashes. The option `recursive` is several times slower, since it asks for the status of each file. */
-function filesBelow(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesBelow(join(folder, entry.name)).map((path) => `${entry.name}/${path}`) : [entry.name],
-  );
 }

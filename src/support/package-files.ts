@@ -1,14 +1,15 @@
 // Locates the files of this package. This module is one folder below `src`, and its chunk one folder below `dist`. The
 // build keeps the paths of entry points, so the same relative URLs are valid in both.
-import { readFileSync } from 'node:fs';
 
 /** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
 export const PROGRAMS = {
   command: 'cli/main',
+  commandStart: 'cli/start',
   testProcess: 'actions/run/test-process',
   batchWorker: 'search/engine/batch-worker',
   partWorker: 'search/parallel-check/part-worker',
   probeWorker: 'search/shrink/probe-worker',
+  samplerWorker: 'support/endless-loops/sampler-worker',
   serviceWorker: 'runners/service/service-worker',
   prepareMain: 'runners/service/commands/prepare-main',
   wasiWorker: 'hosts/wasi/wasi-worker',
@@ -42,6 +43,8 @@ export function packageFile(path: string): URL {
 
 /** The content of package.json. */
 export function readManifest(): Manifest {
+  // The playground bundles this file, so it cannot import Node's modules.
+  const { readFileSync } = process.getBuiltinModule('node:fs');
   return JSON.parse(readFileSync(packageFile('package.json'), 'utf8')) as Manifest;
 }
 

@@ -1,3 +1,5 @@
+import { packageFile } from './package-files.ts';
+
 const userFiles = new Set<string>();
 
 /** The folder of the reference systems, as it appears in stack traces with source maps. */
@@ -16,6 +18,15 @@ export function placeInUserCode(error: unknown): string {
 /** Like `placeInUserCode`, for an error of any model: the user's or a reference system. */
 export function placeInModel(error: unknown): string {
   return firstFrameIn(error, [...userFiles, ...MODELS]);
+}
+
+/** The model's frames in a stack, innermost first. Omits Node, libraries and the harness. */
+export function modelFrames(stack: string): readonly string[] {
+  const harness = ['src/', 'dist/'].map((folder) => packageFile(folder).pathname);
+  const foreign = ['node:', '/node_modules/', '<anonymous>:', ...harness, ...harness.map(decodeURIComponent)];
+  const isIn = (frame: string, paths: readonly string[]): boolean => paths.some((path) => frame.includes(path));
+  const frames = stack.match(/(?<=^ +)at .*:\d+:\d+\)?$/gm) ?? [];
+  return frames.filter((frame) => isIn(frame, MODELS) || !isIn(frame, foreign));
 }
 
 function firstFrameIn(error: unknown, paths: readonly string[]): string {

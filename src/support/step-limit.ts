@@ -9,9 +9,9 @@ const MAX_SECONDS = 1_000_000;
  *
  * @throws ModuleError if the variable is invalid
  */
-export function maxStepMillis(): number {
+export function maxStepMillis(defaultSeconds: number = DEFAULT_SECONDS): number {
   const text = process.env['CAPCHECK_MAX_STEP_SECONDS'];
-  const seconds = text ? Number(text) : DEFAULT_SECONDS;
+  const seconds = text ? Number(text) : defaultSeconds;
   if (seconds > 0 && seconds <= MAX_SECONDS) return Math.ceil(seconds * 1000);
   throw new ModuleError(`CAPCHECK_MAX_STEP_SECONDS must be a positive number up to ${MAX_SECONDS}, not "${text}".`);
 }

@@ -2,18 +2,20 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hashText } from '../../src/simulation/hash.ts';
+import { buildPlan } from '../helpers/any-plan/build-plan.ts';
 import { outlineOf } from '../helpers/any-plan/outline.ts';
 import { holdsUnderAnyPlan } from '../helpers/any-plan/property.ts';
 import { systemNamed, SYSTEMS } from '../helpers/bundled.ts';
+import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
 import { scaled } from '../helpers/scale.ts';
 
 test.each(SYSTEMS)('$name keeps its claim under plans that no preset draws', (system) => {
   // With one seed, all systems would get plans of the same few sizes.
   const seed = hashText(`${system.name}/${fc.readConfigureGlobal().seed}`);
-  const verdicts: string[] = [];
-  fc.assert(
-    holdsUnderAnyPlan(system, ({ verdict }) => verdicts.push(verdict)),
-    { seed, numRuns: scaled(80) },
+  // A failure is saved as a case, which `capcheck shrink` reduces further than fast-check could.
+  const outlines = fc.sample(fc.noBias(outlineOf(system)), { seed, numRuns: scaled(80) });
+  const verdicts = outlines.map(
+    (outline) => expectRun(buildPlan(system, outline), keepsClaim).result.claimResult.verdict,
   );
   expect(verdicts).toContain('holds');
 });

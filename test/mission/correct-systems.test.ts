@@ -1,13 +1,13 @@
-import { expect, test } from 'vitest';
-import { checkClaim } from '../../src/checkers/core/claims/check-claim.ts';
-import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
+import { test } from 'vitest';
+import { drawPlan, SYSTEMS } from '../helpers/bundled.ts';
+import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
 import { scaled } from '../helpers/scale.ts';
 import { seeds } from '../helpers/seeds.ts';
 
 const SEEDS = scaled(60);
 const OPERATIONS = 200;
 
-test.each(SYSTEMS)('$name keeps every guarantee under all faults of its fault model', ({ name: system, claim }) => {
+test.each(SYSTEMS)('$name keeps every guarantee under all faults of its fault model', ({ name: system }) => {
   for (const seed of seeds(SEEDS)) {
     const plan = drawPlan({
       system,
@@ -17,9 +17,6 @@ test.each(SYSTEMS)('$name keeps every guarantee under all faults of its fault mo
       outsideFaultModel: null,
       operations: OPERATIONS,
     });
-    const failed = checkClaim(simulate(plan).history, claim)
-      .guarantees.filter(({ verdict }) => verdict.verdict === 'violated' || verdict.verdict === 'unknown')
-      .map(({ name, verdict }) => `${name} ${verdict.verdict}`);
-    expect(failed, `npx capcheck replay ${system} --seed ${seed} --faults everything --ops ${OPERATIONS}`).toEqual([]);
+    expectRun(plan, keepsClaim);
   }
 });

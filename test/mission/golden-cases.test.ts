@@ -6,7 +6,8 @@ import { variantNamed } from '../../src/definition/systems/look-up.ts';
 import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import { findAnomaly } from '../../src/search/shrink/signature.ts';
 import { packageFile } from '../../src/support/package-files.ts';
-import { readCase, simulatePlan, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
+import { readCase, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
+import { expectRun } from '../helpers/expect-run.ts';
 
 const FOLDER = fileURLToPath(packageFile('histories/'));
 const SUFFIX = '.case.json';
@@ -19,6 +20,10 @@ const FAILING = CASES.filter(({ content }) => content.plan.variant !== null);
 
 function violatedIn({ result }: CheckedRun): readonly string[] {
   return result.claimResult.guarantees.filter(({ verdict }) => verdict.verdict === 'violated').map(({ name }) => name);
+}
+
+function describeChange(system: string): string {
+  return `The run differs from its recording. If that is intended, run \`npm run cases -- ${system}\`. Digest`;
 }
 
 test('every variant has a case, and every case a digest', () => {
@@ -35,15 +40,16 @@ test('no case holds results of a run, which would go stale', () => {
 
 test.each(FAILING)('$name shows its anomaly, in the recorded run', ({ name, content: { plan, expected } }) => {
   expect(expected?.guarantee).toBe(variantNamed(systemNamed(plan.system), plan.variant!).guarantee);
-  const { run, result } = simulatePlan(plan);
-  expect(findAnomaly(result.claimResult, expected!), `the anomaly ${expected!.kind}`).toBeDefined();
-  expect(run.digest, `if the change is intended: npm run cases -- ${plan.system}`).toBe(DIGESTS[name]);
+  expectRun(plan, ({ run, result }) => {
+    expect(findAnomaly(result.claimResult, expected!), `the anomaly ${expected!.kind}`).toBeDefined();
+    expect(run.digest, describeChange(plan.system)).toBe(DIGESTS[name]);
+  });
 });
 
 test.each(FAILING.filter(({ name }) => !name.startsWith('incidents/')))(
   'the correct system passes the plan of $name',
   ({ content: { plan } }) => {
-    expect(violatedIn(simulatePlan({ ...plan, variant: null }))).toEqual([]);
+    expectRun({ ...plan, variant: null }, (checked) => expect(violatedIn(checked)).toEqual([]));
   },
 );
 
@@ -52,8 +58,9 @@ test.each(CASES.filter(({ content }) => content.plan.variant === null))(
   ({ name, content: { plan } }) => {
     const incident = FAILING.find((failing) => name.startsWith(`${failing.name}-with-`));
     expect({ ...incident?.content.plan, variant: null }).toEqual(plan);
-    const checked = simulatePlan(plan);
-    expect(violatedIn(checked)).toEqual([]);
-    expect(checked.run.digest, `if the change is intended: npm run cases -- ${plan.system}`).toBe(DIGESTS[name]);
+    expectRun(plan, (checked) => {
+      expect(violatedIn(checked)).toEqual([]);
+      expect(checked.run.digest, describeChange(plan.system)).toBe(DIGESTS[name]);
+    });
   },
 );

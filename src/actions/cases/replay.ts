@@ -1,6 +1,6 @@
+import { join } from 'node:path';
 import { type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Run } from '../../definition/run.ts';
-import { isExact } from '../../definition/systems/look-up.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand } from '../../report/command-line.ts';
@@ -14,11 +14,9 @@ import { paintVerdict } from '../../report/reporters/text/words.ts';
 import { type Terminal, EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf } from '../../report/terminal.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { countMarks } from '../../search/campaign/mark-counts.ts';
-import { caseOf, writeCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { keepsOriginal } from '../../search/cases/confirm-failure.ts';
 import { canExplain } from '../../search/cases/recorded-case.ts';
-import { saveRun } from '../../search/cases/saved-run.ts';
+import { saveCase } from '../../search/cases/saved-run.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
@@ -55,20 +53,25 @@ export async function replayAndReport(
   if (replayed === undefined) return EXIT_INTERRUPTED;
   const { shown } = replayed;
   const { expected, shrunk } = opened?.recorded ?? {};
-  if (options.case !== undefined && isExact(system) && !keepsOriginal(system))
-    writeCase(options.case, { ...caseOf(system, shown), ...(shrunk && { shrunk }) });
-  else if (options.case !== undefined) await saveRun(system, options.case, shown, shrunk);
+  if (options.case !== undefined) await saveCase(system, options.case, shown, shrunk);
   if (options.history !== undefined) await writeHistory(options.history, shown.run.history);
   if (options.trace !== undefined) writeTrace(options.trace, shown.run);
   if (replayed.code === EXIT_INTERNAL) return replayed.code;
   if (expected !== undefined && findAnomaly(shown.result.claimResult, expected) === undefined)
     terminal.err(`The case no longer reproduces its anomaly (${expected.kind} of ${expected.guarantee}).\n`);
   const score = scoreRuns(replayed.runs);
-  const failure = failureOf(subject, shown);
+  const givenCase = options.case ?? opened?.path;
+  const caseFile = givenCase ?? join(pages ?? '', caseName(shown.result));
+  const failure = failureOf(subject, shown, caseFile);
+  const writePage = async (directory: string): Promise<string> => {
+    // The page of a failing seed suggests commands that need its case.
+    if (givenCase === undefined && isViolated(shown.result)) await saveCase(system, caseFile, shown);
+    return writeReportPage(directory, failure, system);
+  };
   const page =
     pages === undefined
       ? undefined
-      : ((await keepingViolation(score.verdict, terminal, () => writeReportPage(pages, failure, system))) ?? undefined);
+      : ((await keepingViolation(score.verdict, terminal, () => writePage(pages))) ?? undefined);
   if (options.json === true) terminal.out(formatDocument(subject, replayed, score, page));
   else {
     const { schedule } = shown.run.plan;
@@ -78,7 +81,7 @@ export async function replayAndReport(
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
       `page: ${page ?? 'not written'}`,
-      ...suggestNext(subject, shown, options.case),
+      ...suggestNext(subject, shown, page === undefined ? givenCase : caseFile),
     ];
     terminal.out(`${lines.join('\n')}\n`);
   }
@@ -90,11 +93,11 @@ function writeTrace(path: string, { trace }: Run): void {
   writeAtomically(path, trace.messages.map((message) => `${JSON.stringify(message)}\n`).join(''));
 }
 
-function failureOf({ system, opened, request }: Subject, shown: CheckedRun): FailureCase {
+function failureOf({ system, opened, request }: Subject, shown: CheckedRun, caseFile: string): FailureCase {
   if (opened !== undefined) return failureOfCase(opened, shown, explanationBeside(opened.path).explanation);
   return {
     ...shown,
-    caseFile: caseName(shown.result),
+    caseFile,
     command: replayCommand(system, request!),
     codeVersion: codeVersion(system),
   };
@@ -114,9 +117,8 @@ function describeVerdict({ result }: FailureCase, { verdict, guarantees }: Score
 function suggestNext(
   { system, opened }: Subject,
   { run, result }: CheckedRun,
-  written: string | undefined,
+  caseFile: string | undefined,
 ): readonly string[] {
-  const caseFile = written ?? opened?.path;
   const next =
     opened?.recorded.shrunk?.end !== 'minimal' && !capabilitiesOf(system).runsExperiments ? 'shrink' : 'explain';
   const hasNext = isViolated(result) && caseFile !== undefined && (next === 'shrink' || canExplain(system, run));

@@ -13,12 +13,12 @@ import type { Catalog } from '../../runners/catalog.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
 import { absorb, explains, type FailureGroup } from '../../search/campaign/failure-groups.ts';
 import type { KeptGroup } from '../../search/campaign/summary.ts';
-import { caseOf, readCaseFile, writeCase } from '../../search/cases/case-file.ts';
+import { readCaseFile, writeCase } from '../../search/cases/case-file.ts';
 import { causeFile } from '../../search/cases/cause-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { confirmFailure, keepsOriginal, unpackRun } from '../../search/cases/confirm-failure.ts';
+import { confirmFailure, unpackRun } from '../../search/cases/confirm-failure.ts';
 import { findDivergence } from '../../search/cases/replay.ts';
-import { CASE_FILE, readSavedRun, removeRun, saveRun } from '../../search/cases/saved-run.ts';
+import { CASE_FILE, readSavedRun, removeRun, saveCase, saveRun } from '../../search/cases/saved-run.ts';
 import type { BrokenRun, SeedResult } from '../../search/engine/run-batch.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
@@ -239,8 +239,7 @@ export async function keepCase(system: System, directory: string, checked: Check
   const suffix = run.unreplayable === undefined ? '' : `-${run.digest}`;
   const caseFile = join(directory, 'cases', caseName(result).replace(/\.json$/, `${suffix}.json`));
   makeFolderFor(caseFile);
-  if (keepsOriginal(system)) await saveRun(system, caseFile, checked);
-  else writeCase(caseFile, caseOf(system, checked));
+  await saveCase(system, caseFile, checked);
   return caseFile;
 }
 

@@ -59,7 +59,8 @@ export async function runWithProgress(
     if ((isStopped && !isFailure && results instanceof ResultsFile) || !results.append(outcome)) return;
     if (isFailure) failures++;
     progress.advance(1, isFailure ? 1 : 0);
-    if (failures >= bail || (limits.stopsIfBroken === true && 'broken' in outcome)) bailing.abort();
+    const isFatal = 'broken' in outcome && (limits.stopsIfBroken === true || outcome.broken.isStuck === true);
+    if (failures >= bail || isFatal) bailing.abort();
     const runMillis = ((Date.now() - startedAt) * engine.width) / (results.count - countAtStart);
     const reserveMillis = Math.min(failures * RESERVED_RUNS * runMillis, MAX_RESERVED_SHARE * (deadline - startedAt));
     if (hasPassed(deadline - Math.max(0, reserveMillis))) timeLimit.abort();

@@ -1,18 +1,26 @@
 import { describeUncalled } from '../../checkers/core/claims/claim-result.ts';
 import type { Plan } from '../../definition/plan.ts';
+import type { RunOutput } from '../../definition/run.ts';
 import { withOverrides } from '../../definition/systems/overrides.ts';
-import type { Runner } from '../../definition/systems/system.ts';
+import type { RunContext, Runner } from '../../definition/systems/system.ts';
 import { supportsInSimulation } from '../../nemesis/faults/catalogue.ts';
 import { withGuards } from '../../simulation/guards.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import { NO_TIMEOUT, type StepTimeout, withStepTimeout } from '../../support/endless-loops/step-timeout.ts';
+import { StuckError } from '../../support/endless-loops/stuck-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
-import { runPhases } from '../run-phases.ts';
-import { withTimeLimit } from './time-limit.ts';
+import { type Batches, runPhases } from '../run-phases.ts';
 
 const STEPS_PER_OPERATION = 5_000;
 const STEPS_PER_SECOND = 100_000;
 const MIN_STEPS = 1_000_000;
+const SLICES_PER_TIMEOUT = 10;
+/** The time limit of a whole run of `MIN_STEPS`, as a multiple of the step timeout. */
+const TIMEOUTS_PER_RUN = 60;
+
+/** Saved here because the real clock is forbidden during a run. */
+const realMillis = Date.now;
 
 function defaultMaxSteps({ operations, durationMicros = 0 }: Plan): number {
   const seconds = Math.ceil(durationMicros / MICROS_PER_SECOND);
@@ -33,28 +41,50 @@ export const MODEL_RUNNER: Runner = {
   replay: 'exact',
   capabilities: { usesKernelNetwork: true, canInspect: true },
   supports: supportsInSimulation,
-  run: (plan, context) => {
-    let uncalledOverrides: readonly string[] = [];
-    const maxSteps = context.system.maxSteps ?? defaultMaxSteps(plan);
-    const timeFactor = context.breakpoint === undefined ? Math.max(1, maxSteps / MIN_STEPS) : Infinity;
-    const output = runPhases(plan, context, (simulation, phases) => {
-      const run = (): void => {
-        simulation.kernel.tally.maxSteps = maxSteps;
-        simulation.swapsCode = context.system.upgrade?.by === 'hot-swap';
-        context.system.build(simulation, plan);
-        checkClients(plan, simulation);
-        phases({ renewsTimeLimit: true });
-      };
-      const overrides = context.system.overridesOf?.(plan.variant) ?? [];
-      withOverrides(overrides, (uncalled) => {
-        withGuards(
-          () => withTimeLimit(run, timeFactor),
-          () => simulation.kernel.digest.events,
-        );
-        uncalledOverrides = [...uncalled];
-      });
-    });
-    if (uncalledOverrides.length === 0) return output;
-    return { ...output, uncalledOverrides, whyUntested: describeUncalled(uncalledOverrides) };
-  },
+  run: (plan, context) =>
+    context.breakpoint === undefined
+      ? withStepTimeout(plan.operations.length, (timeout) => runModel(plan, context, timeout))
+      : runModel(plan, context, NO_TIMEOUT),
 };
+
+function runModel(plan: Plan, context: RunContext, timeout: StepTimeout): RunOutput {
+  const { system } = context;
+  let uncalledOverrides: readonly string[] = [];
+  const maxSteps = system.maxSteps ?? defaultMaxSteps(plan);
+  const output = runPhases(plan, context, (simulation, phases) => {
+    const run = (): void => {
+      simulation.kernel.tally.maxSteps = maxSteps;
+      simulation.swapsCode = system.upgrade?.by === 'hot-swap';
+      timeout.run(() => system.build(simulation, plan));
+      checkClients(plan, simulation);
+      phases({ renewsTimeLimit: true, drive: (batches) => runInSlices(batches, timeout, maxSteps) });
+    };
+    withOverrides(system.overridesOf?.(plan.variant) ?? [], (uncalled) => {
+      withGuards(run, () => simulation.kernel.digest.events);
+      uncalledOverrides = [...uncalled];
+    });
+  });
+  if (uncalledOverrides.length === 0) return output;
+  return { ...output, uncalledOverrides, whyUntested: describeUncalled(uncalledOverrides) };
+}
+
+/**
+ * Restarts the timeout as long as events complete. A timeout for each event would cost more than the event.
+ *
+ * @throws StuckError also for a livelock whose events become so slow that it does not reach `maxSteps`
+ */
+function runInSlices(batches: Batches, timeout: StepTimeout, maxSteps: number): void {
+  const sliceMillis = timeout.millis / SLICES_PER_TIMEOUT;
+  const limitMillis = Math.ceil(Math.max(1, maxSteps / MIN_STEPS) * TIMEOUTS_PER_RUN * timeout.millis);
+  const runSlice = (): boolean => {
+    const end = realMillis() + sliceMillis;
+    while (batches.next().done !== true) if (realMillis() > end) return false;
+    return true;
+  };
+  for (let slices = 1; !timeout.run(runSlice); slices++) {
+    if (slices * sliceMillis > limitMillis)
+      throw new StuckError(
+        `timeout: the run took more than ${limitMillis / 1000} s. Look for an endless retry, or raise CAPCHECK_MAX_STEP_SECONDS.`,
+      );
+  }
+}

@@ -45,8 +45,8 @@ function endFor(start: string): string {
 /** The outcome of a line. */
 export function outcomeOf(line: ResultLine | BrokenLine): RunOutcome {
   if (line.kind === 'broken') {
-    const { request, message, isInvalidTest } = line;
-    return { broken: { request, message, ...(isInvalidTest && { isInvalidTest }) } };
+    const { request, message, isInvalidTest, isStuck } = line;
+    return { broken: { request, message, ...(isInvalidTest && { isInvalidTest }), ...(isStuck && { isStuck }) } };
   }
   const { kind: _, checksum: __, ...result } = line;
   return { result };

@@ -1,4 +1,4 @@
-import { setMaxListeners } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { completeRequest, type PartialRequest, type PlanRequest } from '../../definition/plan.ts';
 import { type Engine, LostBatchError } from '../engine/engine.ts';
 import type { RunOutcome } from '../engine/run-batch.ts';
@@ -14,19 +14,24 @@ export interface CampaignOptions {
 
 /**
  * Runs requests on an engine, with enough concurrent batches to keep it busy, until all are done or the signal is
- * aborted.
+ * aborted. A stuck run ends the campaign at once, since the batches in progress are probably stuck too.
  */
 export async function runCampaign(requests: Iterable<PartialRequest>, options: CampaignOptions): Promise<void> {
   const { engine, signal = new AbortController().signal } = options;
   const batches = cutIntoBatches(requests, engine.batchRuns);
   const fault = new AbortController();
-  const either = AbortSignal.any([signal, fault.signal]);
+  const stuck = new AbortController();
+  const stop = AbortSignal.any([signal, fault.signal, stuck.signal]);
+  const onOutcome = (outcome: RunOutcome): void => {
+    if (!stuck.signal.aborted) options.onOutcome(outcome);
+    if ('broken' in outcome && outcome.broken.isStuck === true) stuck.abort();
+  };
   // Each lane may add a listener.
-  setMaxListeners(0, either);
+  setMaxListeners(0, stop);
   const drain = async (): Promise<void> => {
     for (const batch of batches) {
-      await performBatch(batch, { ...options, signal: either });
-      if (either.aborted) return;
+      await performBatch(batch, { engine, signal: stop, onOutcome });
+      if (stop.aborted) return;
     }
   };
   const lanes = Array.from({ length: engine.width }, () =>
@@ -34,7 +39,7 @@ export async function runCampaign(requests: Iterable<PartialRequest>, options: C
       fault.abort(error);
     }),
   );
-  await Promise.all(lanes);
+  await Promise.race([Promise.all(lanes), once(stuck.signal, 'abort')]);
   if (fault.signal.aborted) throw fault.signal.reason;
 }
 

@@ -195,6 +195,17 @@ export async function saveRun(
   if (checked.run.plan.experiments === undefined) writeCauses(caseFile, checked);
 }
 
+/** Writes the case of a run, and also the run itself unless the case is certain to reproduce it. */
+export async function saveCase(
+  system: System,
+  caseFile: string,
+  checked: CheckedRun,
+  shrunk?: ShrunkFrom,
+): Promise<void> {
+  if (!isExact(system) || keepsOriginal(system)) await saveRun(system, caseFile, checked, shrunk);
+  else writeCase(caseFile, { ...caseOf(system, checked), ...(shrunk && { shrunk }) });
+}
+
 /** Removes the files of `saveRun`. */
 export function removeRun(caseFile: string): void {
   for (const file of [caseFile, fileBeside(caseFile, 'history.jsonl'), fileBeside(caseFile, 'run.json')])

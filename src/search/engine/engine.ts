@@ -23,6 +23,7 @@ export interface Engine {
    * @throws LostBatchError when the thread or process that ran the batch died; any other error ends the campaign
    */
   perform(batch: readonly PlanRequest[], signal: AbortSignal): Promise<readonly RunOutcome[]>;
+  /** Releases the engine, and abandons any batch that is still running. */
   close(): Promise<void>;
 }
 
@@ -100,6 +101,7 @@ export function threadEngine(
   const data = { modules, deadline };
   const pool = startPool(worker, data, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
+  let isClosed = false;
   return {
     width: threads * BATCHES_A_THREAD,
     batchRuns: 1,
@@ -107,6 +109,7 @@ export function threadEngine(
       try {
         return await pool.run(batch);
       } catch {
+        if (isClosed) return [];
         // A concurrent batch may have killed the thread, so this one runs again alone.
         solitary ??= startPool(worker, data, 1, 1);
         return performAlone(solitary, batch);
@@ -114,7 +117,10 @@ export function threadEngine(
     },
     recall: (task, signal) => (pool as Piscina).run(task, { name: 'recall', signal: signal ?? null }),
     close: async () => {
-      await Promise.all([pool.close(), solitary?.close()]);
+      isClosed = true;
+      // Piscina emits an error if the result of an abandoned batch arrives while its thread is being stopped.
+      const pools = solitary === undefined ? [pool] : [pool, solitary];
+      await Promise.all(pools.map((one) => one.on('error', () => undefined).destroy()));
     },
   };
 }

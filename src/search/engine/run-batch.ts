@@ -3,6 +3,7 @@ import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
 import { type PlanRequest, requestOf } from '../../definition/plan.ts';
 import { isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { isStuck } from '../../support/endless-loops/stuck-error.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
@@ -27,6 +28,8 @@ export interface BrokenRun {
   readonly message: string;
   /** Set if the test itself does not work. */
   readonly isInvalidTest?: true;
+  /** Set if the model would never have finished. Such a run ends its batch and its campaign. */
+  readonly isStuck?: true;
 }
 
 /** The outcome of one request. */
@@ -69,9 +72,9 @@ export async function runBatch(
       });
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error);
-      outcomes.push({
-        broken: { request, message, ...(error instanceof InvalidTestError && { isInvalidTest: true }) },
-      });
+      const broken: BrokenRun = { request, message, ...(error instanceof InvalidTestError && { isInvalidTest: true }) };
+      if (isStuck(error)) return [...outcomes, { broken: { ...broken, isStuck: true } }];
+      outcomes.push({ broken });
     }
   return outcomes;
 }

@@ -26,6 +26,7 @@ import { capabilitiesOf } from '../../runners/runner-of.ts';
 import type { PriorityChange, PriorityPlan } from '../../simulation/link-priorities.ts';
 import type { Phases } from '../../simulation/phases.ts';
 import type { Topology } from '../../simulation/topology.ts';
+import { withStepTimeout } from '../../support/endless-loops/step-timeout.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { scheduleBursts } from '../../workloads/bursts.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
@@ -51,8 +52,14 @@ export type DrawOptions = Omit<PartialRequest, 'system'>;
  *   that is impossible in this cluster
  */
 export function drawPlan(system: System, given: DrawOptions): Plan {
-  const { options = {}, runner: { name: runner } = {} } = system;
   const request = completeRequest({ ...given, system: system.name });
+  // Other runners may start real servers to measure them, which can take minutes.
+  if (system.runner !== undefined) return draw(system, request);
+  return withStepTimeout(request.operations, (timeout) => timeout.run(() => draw(system, request)));
+}
+
+function draw(system: System, request: PlanRequest): Plan {
+  const { options = {}, runner: { name: runner } = {} } = system;
   if (request.variant !== null) variantNamed(system, request.variant);
   const random = new Random(`${system.name}/${request.seed}`);
   const topology = system.drawTopology(random.stream('topology'));

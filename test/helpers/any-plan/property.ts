@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import type { ClaimResult } from '../../../src/checkers/core/claims/claim-result.ts';
 import type { System } from '../../../src/definition/systems/system.ts';
 import { simulatePlan } from '../../../src/search/plans/run-plan.ts';
+import { keepsClaim } from '../expect-run.ts';
 import { buildPlan } from './build-plan.ts';
 import { type Outline, outlineOf } from './outline.ts';
 
@@ -11,12 +12,8 @@ export function holdsUnderAnyPlan(
   onPass?: (result: ClaimResult, outline: Outline) => void,
 ): fc.IProperty<[Outline]> {
   return fc.property(fc.noBias(outlineOf(system)), (outline) => {
-    const { claimResult } = simulatePlan(system, buildPlan(system, outline)).result;
-    const problems = claimResult.guarantees.flatMap(({ name, verdict }) => {
-      if (verdict.verdict === 'violated') return `${name} is violated (${verdict.anomalies[0].kind})`;
-      return verdict.verdict === 'unknown' ? `${name} is unknown` : [];
-    });
-    if (problems.length > 0) throw new Error(problems.join(', '));
-    onPass?.(claimResult, outline);
+    const checked = simulatePlan(system, buildPlan(system, outline));
+    keepsClaim(checked);
+    onPass?.(checked.result.claimResult, outline);
   });
 }

@@ -45,7 +45,7 @@ function sendMarkers() {
     end = () => host.spawn('end', coordinator.end({ id: -1, epoch: 0, isCommit: true } as EndTransaction));
     return { start: () => void host.spawn('watch', coordinator.watch()), receive: () => undefined };
   });
-  const settle = (): void => simulation.kernel.runUntil(simulation.kernel.nowMicros + SECOND);
+  const settle = (): void => void simulation.kernel.runUntil(simulation.kernel.nowMicros + SECOND);
   simulation.start();
   settle();
   return {

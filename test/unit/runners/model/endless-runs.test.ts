@@ -17,7 +17,7 @@ function* waitForNothing(host: Host): Task<void> {
   for (;;) yield* host.wait(done, Infinity, 'nothing');
 }
 
-function spin(): void {
+function spin(): never {
   for (;;);
 }
 
@@ -26,14 +26,19 @@ afterEach(() => void vi.unstubAllEnvs());
 test.each<[string, ProgramFactory]>([
   ['messages', (host) => ({ receive: () => host.send(host.name, { kind: 'again' }) })],
   ['waits that never block', (host) => ({ receive: () => void host.spawn('loop', waitForNothing(host)) })],
-])('endless %s fail the run', (_, server) => {
-  expect(() => run(server)).toThrow('livelock: the run took more than 1000 steps');
+])('endless %s fail the run, at their line', (_, server) => {
+  expect(() => run(server)).toThrow(/livelock: the run took more than 1000 steps.*\n {2}at .*endless-runs\.test\.ts/);
 });
 
 test('a loop without waits fails the run, and the guards are removed', () => {
   vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.05');
-  expect(() => run(() => ({ receive: spin }))).toThrow('timeout: the run took more than 0.05 s');
+  expect(() => run(() => ({ receive: spin }))).toThrow('timeout: the model is stuck');
   expect(() => Date.now()).not.toThrow();
+});
+
+test('a loop in the workload generator is stopped too', () => {
+  vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.05');
+  expect(() => drawPlan({ ...SYNOD, drawOperations: spin }, { seed: 1 })).toThrow('timeout: the model is stuck');
 });
 
 test('an invalid limit is refused', () => {

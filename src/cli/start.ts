@@ -1,0 +1,17 @@
+import { guardExitCode } from '../actions/guard-exit-code.ts';
+import { processTerminal } from '../report/terminal.ts';
+import { entryFile } from '../support/package-files.ts';
+import { onSlowStep } from '../support/slow-steps.ts';
+
+// This applies to the modules that are loaded later, such as the models. For the shared chunk too, which takes longer than
+// a small check, run Node with --enable-source-maps.
+process.setSourceMapsEnabled(true);
+
+const argv = process.argv.slice(2);
+const terminal = processTerminal();
+onSlowStep((line) => terminal.err(`${line}\n`));
+await guardExitCode(terminal, argv, async () => {
+  // Imported here, so that the guard also covers errors of loading.
+  const { runCli } = await import('./run-cli.ts');
+  return runCli(argv, terminal, entryFile('models/index'));
+});

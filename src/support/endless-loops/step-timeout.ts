@@ -1,0 +1,75 @@
+// Ends loops that never return control to the kernel, and that its step count therefore cannot reveal.
+// The playground bundles this file, so it cannot import Node's modules.
+import { maxStepMillis } from '../step-limit.ts';
+import { StackSampler } from './stack-sampler.ts';
+import { StuckError } from './stuck-error.ts';
+
+/** A model handles an event in microseconds, so this is generous even on a busy machine. */
+const DEFAULT_SECONDS = 5;
+/** Some steps, such as drawing the workload, take longer in a larger run. */
+const OPERATIONS_PER_TIMEOUT = 10_000;
+const MAX_TIMEOUT_MILLIS = 2 ** 32 - 1;
+
+/** Runs one step of a computation under a timeout. */
+export interface StepTimeout {
+  readonly millis: number;
+  run<T>(step: () => T): T;
+}
+
+/**
+ * Runs a deterministic computation whose steps should each be short. If a step times out, the computation is repeated
+ * with a stack sampler. The repetition locates the loop, and it succeeds if the process had only been suspended.
+ * There is no timeout in a browser or under a debugger.
+ *
+ * @param operations the size of the run
+ * @throws StuckError from `timeout.run`, with the model's stack in the message
+ */
+export function withStepTimeout<T>(operations: number, compute: (timeout: StepTimeout) => T): T {
+  if (typeof process === 'undefined' || process.getBuiltinModule('node:inspector').url() !== undefined)
+    return compute(NO_TIMEOUT);
+  const factor = Math.max(1, Math.ceil(operations / OPERATIONS_PER_TIMEOUT));
+  const millis = Math.min(factor * maxStepMillis(DEFAULT_SECONDS), MAX_TIMEOUT_MILLIS);
+  try {
+    return compute({ millis, run: (step) => runAsScript(step, millis) });
+  } catch (error) {
+    if (!isTimeout(error)) throw error;
+  }
+  return repeatWithSampler(millis, compute);
+}
+
+export const NO_TIMEOUT: StepTimeout = { millis: Infinity, run: (step) => step() };
+
+function repeatWithSampler<T>(millis: number, compute: (timeout: StepTimeout) => T): T {
+  const sampler = new StackSampler(millis / 4);
+  function run<R>(step: () => R): R {
+    sampler.beginStep();
+    try {
+      return runAsScript(step, millis);
+    } catch (error) {
+      if (!isTimeout(error)) throw error;
+      const advice = 'Look for an endless loop. If the code is only slow, raise CAPCHECK_MAX_STEP_SECONDS.';
+      const summary = `timeout: the model is stuck; it computed for ${millis / 1000} s without waiting. ${advice}`;
+      throw new StuckError(summary, sampler.sample);
+    }
+  }
+  try {
+    return compute({ millis, run });
+  } finally {
+    sampler.stop();
+  }
+}
+
+/** The scripts share a context, since a new one is costly. */
+let context: object | undefined;
+
+/** In Node, only a script can have a timeout. */
+function runAsScript<T>(step: () => T, timeout: number): T {
+  const vm = process.getBuiltinModule('node:vm');
+  context ??= vm.createContext();
+  return vm.runInContext('step()', Object.assign(context, { step }), { timeout, displayErrors: false }) as T;
+}
+
+function isTimeout(error: unknown): boolean {
+  const { code, cause } = (error ?? {}) as NodeJS.ErrnoException;
+  return code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' || (cause !== undefined && isTimeout(cause));
+}
