@@ -5,10 +5,10 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type CaseFile, writeCase } from '../../src/search/cases/case-file.ts';
-import { findAnomaly } from '../../src/search/shrink/signature.ts';
+import { findAnomaly, isExampleOf } from '../../src/search/shrink/signature.ts';
 import { packageFile } from '../../src/support/package-files.ts';
 import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
-import { ALL_SYSTEMS, readCase, simulatePlan, SYSTEMS } from '../../test/helpers/bundled.ts';
+import { ALL_SYSTEMS, readCase, simulatePlan, systemNamed, SYSTEMS } from '../../test/helpers/bundled.ts';
 import { findIncidentCase, INCIDENTS } from './incidents.ts';
 import { findVariantCase, hasSpareParts } from './variants.ts';
 
@@ -52,6 +52,8 @@ async function validCase(name: string): Promise<CaseFile | undefined> {
   const { plan, expected, shrunk } = stored;
   const checked = simulatePlan(plan);
   if (expected === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  if (!name.startsWith('incidents/') && !isExampleOf(systemNamed(plan.system), plan.variant, expected))
+    return undefined;
   if (simulatePlan({ ...plan, variant: null }).result.claimResult.verdict === 'violated') return undefined;
   const mayHaveSpareParts = shrunk?.end === 'minimal' && checked.run.digest !== digests.get(name);
   return mayHaveSpareParts && (await hasSpareParts(checked, expected)) ? undefined : stored;

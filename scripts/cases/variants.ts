@@ -7,7 +7,7 @@ import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import { evidenceOf, probe } from '../../src/search/shrink/probe.ts';
 import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
 import { type Shrunk, type ShrunkFrom, shrunkFrom } from '../../src/search/shrink/shrunk-from.ts';
-import { findAnomaly, type Signature, signatureOf } from '../../src/search/shrink/signature.ts';
+import { findAnomaly, isExampleOf, type Signature, signatureOf } from '../../src/search/shrink/signature.ts';
 import { drawPlan, simulatePlan, systemNamed } from '../../test/helpers/bundled.ts';
 
 const OPERATIONS = 200;
@@ -24,7 +24,7 @@ async function shrinkSeed(system: System, { name: variant, preset, guarantee }: 
   const request = { system: system.name, variant, seed, preset, outsideFaultModel: null, operations: OPERATIONS };
   const plan: Plan = drawPlan(request);
   const signature = signatureOf(simulatePlan(plan).result.claimResult, system, variant, guarantee);
-  if (signature === undefined) return undefined;
+  if (signature === undefined || !isExampleOf(system, variant, signature)) return undefined;
   const shrunk = await shrinkPlan(system, plan, { signature, budget: BUDGET });
   return shrunk === undefined ? undefined : { ...shrunk, how: shrunkFrom(plan, shrunk, signature) };
 }

@@ -26,7 +26,7 @@ import { runPlan } from '../../search/plans/run-plan.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { withSkippedFaults } from '../../search/plans/skipped-faults.ts';
 import { shrunkFile } from '../../search/shrink/shrunk-run.ts';
-import { findAnomaly } from '../../search/shrink/signature.ts';
+import { findAnomaly, isExampleOf } from '../../search/shrink/signature.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
@@ -105,11 +105,12 @@ export async function keepFailures(
   return { groups: groups.flatMap((group) => kept.get(group) ?? []), shown, broken };
 }
 
-/** The main violations of their runs come first, and among them the most frequent. */
+/** A variant's own anomaly comes first, then the main violations of other runs, and among them the most frequent. */
 function byImportance(system: System, groups: readonly FailureGroup[]): readonly FailureGroup[] {
-  const isMain = ({ fastest, signature }: FailureGroup): number =>
-    Number(witnessOf({ result: fastest }, system)?.guarantee === signature.guarantee);
-  return groups.toSorted((a, b) => isMain(b) - isMain(a) || b.runs - a.runs);
+  const rank = ({ fastest, signature }: FailureGroup): number =>
+    Number(witnessOf({ result: fastest }, system)?.guarantee === signature.guarantee) +
+    Number(isExampleOf(system, signature.variant, { ...signature, kind: signature.anomaly }));
+  return groups.toSorted((a, b) => rank(b) - rank(a) || b.runs - a.runs);
 }
 
 function describeSaved(system: System, { caseFile, shown }: SavedCase, group: FailureGroup): KeptGroup {

@@ -5,7 +5,7 @@ import type { Score } from '../../checkers/core/claims/scorecard.ts';
 import type { CapChoice } from '../../checkers/core/claims/vocabulary.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { countOf, listText } from '../../history/text/plain-text.ts';
+import { countOf } from '../../history/text/plain-text.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { commandLine } from '../../report/command-line.ts';
 import { formatTable } from '../../report/reporters/text/table.ts';
@@ -69,18 +69,26 @@ export function describeSystems(catalog: Catalog, summary: CampaignSummary): str
     .join('\n');
 }
 
+const CHOICES_WIDTH = 96;
+
 function describeChoices(scored: readonly Scored[]): readonly string[] {
   const rows = scored.flatMap(({ system: { name, claim, original }, score }) => {
     if (claim.cap === undefined) return [];
     const { measures, verdict } = checkChoice(claim, score);
-    return [[name, `${claim.cap} ${original?.choice ?? ''}`, paintVerdict(verdict), measures[0]?.text ?? '']];
+    const only = claim.capOnlyFor === undefined ? '' : ` (only ${claim.capOnlyFor})`;
+    const measure = `${measures[0]?.text ?? ''}${only}`;
+    return [[name, original?.company ?? '', `${claim.cap} ${original?.choice ?? ''}`, paintVerdict(verdict), measure]];
   });
   if (rows.length === 0) return [];
   return [
     'In a partition, a CP system refuses the requests that need a majority; an AP system answers, possibly with outdated data. ' +
       'A choice is stated in the case study of a system, or inferred from its design.',
     '',
-    ...formatTable([['system', 'CAP choice', 'verdict', 'requests that the choice covers'], ...rows], '  '),
+    ...formatTable(
+      [['system', 'company', 'CAP choice', 'verdict', 'requests that the choice covers'], ...rows],
+      '  ',
+      CHOICES_WIDTH,
+    ),
   ];
 }
 
@@ -123,27 +131,24 @@ function costOfAnswers({ claim }: System, split: Score, undisturbed: Score): rea
 }
 
 function describeProperties(scored: readonly Scored[]): readonly string[] {
-  const effects: string[] = [];
   const scopes: string[] = [];
-  const rows = scored.map(({ system: { name, claim, original }, score }) => {
+  const rows = scored.map(({ system: { name, claim }, score }) => {
     const cells = PROPERTIES.map((property) => {
       const result = checkProperty(property, claim, score);
       if (result === undefined) return '-';
-      if (property.name === 'exactly-once') effects.push(`${name} (${result.of})`);
       if (property.name === 'linearizability' && claim.cap === 'AP')
         scopes.push(`${name} is AP, and linearizable only for ${result.of}.`);
       return result.verdict === undefined ? 'not run' : paintVerdict(result.verdict);
     });
-    return [name, original?.company ?? '', ...cells];
+    return [name, ...cells];
   });
   // With one word of each title in a line, the table fits 80 columns.
-  const titles = ['system', 'company', ...PROPERTIES.map(({ title }) => title)];
-  const head = [-2, -1].map((word) => titles.map((title) => title.split(' ').at(word) ?? ''));
+  const titles = ['system', ...PROPERTIES.map(({ title }) => title)];
+  const head = [-3, -2, -1].map((word) => titles.map((title) => title.split(/ |(?<=-)/).at(word) ?? ''));
   return [
-    'The four checks; a dash marks a property that a system does not claim:',
+    'The checks; a dash marks a property that a system does not claim:',
     '',
     ...formatTable([...head, ...rows], ' '),
-    ...(effects.length === 0 ? [] : ['', `Exactly-once covers the effects of each system: ${listText(effects)}.`]),
     ...scopes,
   ];
 }

@@ -25,7 +25,7 @@ const EFFORT = {
   operations: DEFAULT_OPERATIONS,
   cleanSeeds: 0,
   shrinkBudget: 1000,
-  onlyRemoves: true,
+  isExample: true,
 };
 
 /** Finds the bugs of the systems' `tourVariants`, property by property, and writes each page at once. */
@@ -62,7 +62,7 @@ export async function findInjectedBugs(
   return found;
 }
 
-/** @param property undefined for the variants that violate none of the four */
+/** @param property undefined for the variants that violate none of the properties */
 function variantsFor(property: Property | undefined, system: System): readonly Variant[] {
   const shown = system.tourVariants?.map((name) => variantNamed(system, name)) ?? system.variants.slice(0, 1);
   return shown.filter(({ guarantee }) => findGuarantee(guarantee, system.claim)?.property?.name === property?.name);

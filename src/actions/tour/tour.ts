@@ -12,7 +12,7 @@ import { runWithProgress } from '../run/run-with-progress.ts';
 import { chooseTourSettings, describeSystems } from './correct-systems.ts';
 import { findInjectedBugs } from './injected-bugs.ts';
 
-/** The four properties that the tour demonstrates, as a phrase. */
+/** The properties that the tour demonstrates, as a phrase. */
 export const CHECKS: string = listText(PROPERTIES.map(({ title }) => title));
 
 interface TourOptions {

@@ -48,9 +48,11 @@ export interface Guarantee {
   readonly isRequired?: true;
   /** Set if it checks what a system does when it must choose between consistency and availability. */
   readonly choice?: ChoiceTest;
-  /** Set if it is an instance of one of the four properties by which reports compare systems. */
+  /** Set if it is an instance of one of the properties by which reports compare systems. */
   readonly property?: {
-    readonly name: 'linearizability' | 'external-consistency' | 'exactly-once' | 'convergence';
+    /** `exactly-once-charging` is for effects that move money, and `exactly-once` for all others. */
+    readonly name:
+      'linearizability' | 'external-consistency' | 'exactly-once-charging' | 'exactly-once' | 'convergence';
     /** The subject of the property, in a few words, such as `charges`. */
     readonly of: string;
   };

@@ -1,6 +1,7 @@
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isInvocation, withEvidence } from '../core/evidence.ts';
 import { resultOf } from '../core/operations/values.ts';
+import type { Anomaly } from '../core/verdict.ts';
 import { belongsIn, type Request } from './effect-requests.ts';
 import { type Attempt, type EffectWords, endOf, type Sighting, startOf } from './effects.ts';
 
@@ -84,16 +85,17 @@ export class EffectSentences {
   }
 
   /** @param sightings one for each copy */
-  duplicate(id: unknown, sightings: readonly Sighting[], request: Request | undefined): Sentence {
-    const seen = this.#seen(
-      id,
-      [...new Set(sightings)],
-      sightings.length === 2 ? sentence` twice` : sentence` ${cite.count(sightings.length, 'time')}`,
-    );
+  duplicate(id: unknown, sightings: readonly Sighting[], request: Request | undefined): Omit<Anomaly, 'kind'> {
+    const times = sightings.length === 2 ? sentence` twice` : sentence` ${cite.count(sightings.length, 'time')}`;
+    const seen = this.#seen(id, [...new Set(sightings)], times);
     if (request === undefined) return sentence`${seen}.`;
+    const { verb } = this.#words;
     const [first, ...retries] = request.attempts.map(({ operation }) => operation);
     const retried = retries.length === 0 ? sentence`` : sentence` and retried by ${cite.list(retries)}`;
-    return sentence`${seen}. It was requested by ${first!}${retried}.`;
+    return {
+      ...sentence`${seen}. It was requested by ${first!}${retried}.`,
+      ...(verb !== undefined && { headline: sentence`${this.#name(id)} was ${verb}${times}.` }),
+    };
   }
 
   /** `overtaking` was seen first, although `overtaken` had to precede it. */

@@ -5,6 +5,7 @@ import { checkFloor, findFloors } from './floors.ts';
 import { UnknownCommits } from './key-state.ts';
 import { externalLevel, parseTimestampLevel, type TimestampLevel } from './level.ts';
 import { isPlainlyConsistent, TimestampedBuilder, type TimestampedColumns } from './plain-order.ts';
+import { findStaleReads } from './stale-reads.ts';
 import { compareEvents, listEvents, Sweep, type TimestampEvent } from './sweep.ts';
 import { readTimestamped, Writers } from './timestamped.ts';
 
@@ -72,7 +73,7 @@ function findAnomalies(history: History, level: TimestampLevel): readonly Anomal
   // Only the sweep shows which commits each read saw, so the floors are checked after it.
   if (level.name === 'external-consistency') floors = findFloors(operations, level.order, newestSeen);
   for (const event of events) checkFloor(event, floors[event.operation.number], level.order, findings);
-  return findings.all();
+  return [...(level.name === 'external-consistency' ? findStaleReads(operations) : []), ...findings.all()];
 }
 
 function buildVerdict(

@@ -9,6 +9,8 @@ export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
     'Commit timestamps agree with real time, and every read sees exactly the transactions committed up to its own timestamp.',
   evidence: 'white-box',
   anomalies: {
+    'stale-read': 'A client read stale data after another client’s commit was acknowledged.',
+    'missed-own-write': 'A client read stale data after its own commit was acknowledged.',
     'stale-order':
       'A transaction began after another had completed, but its timestamp does not place it after that one.',
     'missing-commit': 'A read missed a write that was committed before the read timestamp.',

@@ -37,7 +37,8 @@ const SYSTEM = keysOf<SystemDefinition<object> | DefinedSystem>()([
   ...(['definition', 'mechanismsOf', 'overridesOf'] as const),
 ]);
 const CLAIM = keysOf<ClaimDefinition>()([
-  ...(['cap', 'scope', 'statement', 'caveats', 'guarantees', 'tradeoffs', 'faultModel', 'outsideFaultModel'] as const),
+  ...(['cap', 'capOnlyFor', 'scope', 'statement'] as const),
+  ...(['caveats', 'guarantees', 'tradeoffs', 'faultModel', 'outsideFaultModel'] as const),
   ...(['recoveryMicros', 'operations', 'observations', 'units'] as const),
 ]);
 const FAULT_MODEL = keysOf<NonNullable<ClaimDefinition['faultModel']>>()([
@@ -99,6 +100,6 @@ function checkOriginal(system: string, original: Original): void {
   requireFields(system, 'original', original, { company: 'string', choice: 'string', exaggerations: 'array' });
   const choices = ['stated', 'inferred'];
   if (!choices.includes(original.choice)) throw new UnknownNameError('original.choice', original.choice, choices);
-  const fields = keysOf<Exaggeration>()(['setting', 'value', 'real', 'reason', 'appliesTo']);
+  const fields = keysOf<Exaggeration>()(['setting', 'value', 'real', 'reason', 'appliesTo', 'without']);
   for (const exaggeration of original.exaggerations) checkOptionNames('an exaggeration', exaggeration, fields);
 }

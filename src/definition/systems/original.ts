@@ -21,4 +21,6 @@ export interface Exaggeration {
   readonly reason: string;
   /** Set if only some plans have it. The page of a run leaves it out if this returns false. */
   appliesTo?(plan: { readonly settings: Settings; readonly operations: readonly PlannedOperation[] }): boolean;
+  /** The settings that remove it from a plan. Shrinking tries them, so a case keeps it only if the failure needs it. */
+  readonly without?: Settings;
 }

@@ -44,7 +44,10 @@ export interface Variant {
   readonly name: string;
   /** The bug, in a sentence. */
   readonly bug: string;
-  /** The anomaly that clients observe, by its name in the literature. */
+  /**
+   * The anomaly that clients observe, by its name in the literature. If this is exactly one of the guarantee's anomaly
+   * kinds, such as `stale-read`, then `run` and the tour choose a failure of that kind as their example.
+   */
   readonly anomaly: string;
   /** The guarantee whose checker must report it. */
   readonly guarantee: string;

@@ -27,6 +27,7 @@ import { VOCABULARY } from './operations.ts';
 /** DynamoDB's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
+  capOnlyFor: 'eventually consistent reads',
   scope: 'AP across regions, and for eventually consistent reads. Within a region, writes and consistent reads are CP.',
   statement:
     'Any server that a client can reach answers reads, which may be stale. Each region keeps accepting writes ' +

@@ -19,12 +19,14 @@ export const ORIGINAL: Original = {
       value: '30 ms or 2 s, in two of three runs',
       reason: 'A later write can have an earlier timestamp.',
       appliesTo: ({ settings }) => Number(settings['clockGapMicros']) > 0,
+      without: { clockGapMicros: 0 },
     },
     {
       setting: 'resolution of timestamps',
       value: '500 ms, in half of the runs',
       reason: 'Writes of different regions tie.',
       appliesTo: ({ settings }) => Number(settings['stampTickMicros']) > 1,
+      without: { stampTickMicros: 1 },
     },
     {
       setting: 'write limit of a partition',
@@ -66,6 +68,7 @@ export const ORIGINAL: Original = {
       real: '500',
       reason: 'A run can use it up.',
       appliesTo: ({ settings }) => settings['retryQuota'] === 40,
+      without: { retryQuota: 500 },
     },
     {
       setting: 'work of the control plane',

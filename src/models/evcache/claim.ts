@@ -12,6 +12,7 @@ import { VOCABULARY } from './operations.ts';
 /** The cache's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
+  capOnlyFor: 'reads',
   scope: 'Reads, within and across regions. A write fails if it reaches too few copies.',
   statement:
     'Reads are answered as long as one server is reachable. A replaced or deleted value may be served for at ' +

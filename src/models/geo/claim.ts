@@ -22,6 +22,7 @@ const GEOMETRY = { toleranceMeters: 1 };
 
 export const CLAIM: Claim = {
   cap: 'AP',
+  capOnlyFor: 'requests within a region',
   scope: 'Locations, searches and trips within a region. A trip into an unreachable region is refused.',
   statement:
     'Any server that a client can reach accepts locations, answers searches and books trips within a region, ' +

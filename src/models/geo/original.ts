@@ -29,6 +29,7 @@ export const ORIGINAL: Original = {
       value: '40 % of those published',
       reason: 'Most runs test their validation.',
       appliesTo: ({ settings }) => Number(settings['malformedPercent']) > 0,
+      without: { malformedPercent: 0 },
     },
   ],
 };

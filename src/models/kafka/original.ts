@@ -47,13 +47,15 @@ export const ORIGINAL: Original = {
       value: '6 to 14 records, in two of five runs',
       real: '7 days by default',
       reason: 'Retention overtakes consumers and followers.',
-      appliesTo: ({ settings }) => settings['retainedRecords'] !== undefined,
+      appliesTo: ({ settings }) => Number(settings['retainedRecords']) < 1_000,
+      without: { retainedRecords: 1_000 },
     },
     {
       setting: 'size of a fetch',
       value: '4 records, in a third of the runs',
       reason: 'Followers catch up in several steps.',
       appliesTo: ({ settings }) => settings['fetchRecords'] === 4,
+      without: { fetchRecords: 200 },
     },
   ],
 };

@@ -27,6 +27,7 @@ export const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros:
 /** Netflix's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
+  capOnlyFor: 'browsing and playing',
   scope: 'Browsing and playing, within and across regions.',
   statement:
     'A client that can reach a gateway in any region can browse and play, whatever else is down. Every view is ' +

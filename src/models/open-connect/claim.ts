@@ -9,6 +9,7 @@ import { VOCABULARY } from './operations.ts';
 /** The claim of the content delivery network, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
+  capOnlyFor: 'playback',
   scope: 'Playback, from any appliance. Publishing a title needs the origin.',
   statement:
     'Playback continues, if necessary at a lower quality, as long as one appliance is reachable. A stream never has ' +

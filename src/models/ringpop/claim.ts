@@ -15,6 +15,7 @@ import { VOCABULARY } from './operations.ts';
 
 export const CLAIM: Claim = {
   cap: 'AP',
+  capOnlyFor: 'locations and searches',
   scope: 'AP for locations and searches, within and across regions. Trips are CP.',
   statement:
     'Any node that a client can reach accepts driver locations and finds nearby drivers, under any partition. ' +

@@ -11,12 +11,13 @@ export const ORIGINAL: Original = {
   exaggerations: [
     {
       setting: 'clock uncertainty',
-      value: '120 ms more on two servers, in about a fifth of the runs',
+      value: '120 ms more on two servers, in most runs that move a replica (a fifth of all runs)',
       real: '1 to 7 ms',
       reason:
         'After a replica has moved, a new leader finds timestamps that have not passed. It also makes a missing commit wait easier to see.',
       appliesTo: ({ settings, operations }) =>
         Number(settings['clockMarginMicros']) > 0 && operations.some(({ f }) => f === 'move'),
+      without: { clockMarginMicros: 0 },
     },
     {
       setting: 'TrueTime’s polls and assumed drift',
@@ -35,6 +36,7 @@ export const ORIGINAL: Original = {
       value: '15 versions, in half of the runs',
       reason: 'Tablets split and merge while transactions run.',
       appliesTo: ({ settings }) => settings['splitsBySize'] === true,
+      without: { splitsBySize: false },
     },
     {
       setting: 'time for which an old version counts toward that size',
@@ -42,6 +44,7 @@ export const ORIGINAL: Original = {
       real: '1 h',
       reason: 'Tablets shrink again within a run.',
       appliesTo: ({ settings }) => settings['splitsBySize'] === true,
+      without: { splitsBySize: false },
     },
     {
       setting: 'log entries between snapshots',

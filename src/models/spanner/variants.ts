@@ -20,9 +20,9 @@ export const VARIANTS: readonly VariantDefinition<TimeConfig>[] = [
   {
     name: 'no-commit-wait',
     bug: 'A commit is acknowledged without waiting until its timestamp is in the past on every clock.',
-    anomaly: 'stale-order: a transaction that starts later gets an earlier timestamp',
+    anomaly: 'stale-read',
     guarantee: 'external-consistency',
-    preset: 'everything',
+    preset: 'none',
     overrides: [
       class extends TabletReplica {
         override *commitWait(): Task<void> {}

@@ -42,7 +42,7 @@ export const STRIPE: DefinedSystem<Config> = defineSystem({
   claim: CLAIM,
   mechanisms: CONFIG,
   variants: VARIANTS,
-  tourVariants: ['check-then-set-key', 'booking-write-skew'],
+  tourVariants: ['check-then-set-key'],
   incidents: [PARTITION_2016],
   phases: PHASES,
   faultTargets(kind, topology) {

@@ -17,6 +17,7 @@ export const ORIGINAL: Original = {
       real: '800 tweets',
       reason: 'Timelines overflow.',
       appliesTo: ({ settings }) => Number(settings['timelineLength']) < 800,
+      without: { timelineLength: 800 },
     },
     {
       setting: 'time to copy a tweet into a timeline',

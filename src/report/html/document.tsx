@@ -91,18 +91,16 @@ export function CapMark({ system }: { readonly system: SystemFacts | undefined }
   );
 }
 
-/** Counters of a check, such as `412 concurrent reads`, without zeros. */
+/** A check's main counter, such as `412 reads`. The others need knowledge of the checker, so they are folded. */
 export function ExercisedList({ exercised }: { readonly exercised: Exercised }): VNode {
-  const entries = Object.entries(exercised).filter(([, count]) => count > 0);
-  if (entries.length === 0) return <span class="quiet">nothing</span>;
+  const [main, ...others] = Object.entries(exercised)
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `${countText(count)} ${countedWords(count, name)}`);
+  if (others.length === 0) return <span>{main ?? 'nothing'}</span>;
   return (
-    <ul class="inline">
-      {entries.map(([name, count]) => (
-        <li key={name}>
-          <b>{countText(count)}</b> {countedWords(count, name)}
-        </li>
-      ))}
-    </ul>
+    <details class="value">
+      <summary>{main}</summary> {others.join(', ')}
+    </details>
   );
 }
 

@@ -177,8 +177,6 @@ th.wide { min-width: 15rem; max-width: 24rem; }
 td:has(ul.inline) { min-width: 13rem; }
 ul.inline { list-style: none; margin: 0; padding: 0; max-width: none; }
 table ul.inline li { display: inline-block; margin-right: .9em; white-space: nowrap; }
-.strength ul.inline li { display: block; margin: 0; white-space: normal; }
-ul.inline b { font-weight: 600; color: var(--ink); font-variant-numeric: tabular-nums; }
 .operations { font-size: .85rem; }
 .operations th, .operations td { padding-right: .8rem; }
 .operations tbody th { white-space: nowrap; font-variant-numeric: tabular-nums; font-weight: 400; }
@@ -316,6 +314,7 @@ const PLOTS = `
 .chart svg { width: 100%; height: auto; display: block; }
 .chart .grid { stroke: var(--rule); }
 .chart .tick { fill: var(--quiet); }
+.chart .idle { fill: var(--strong-rule); }
 .fault-band { fill: currentColor; fill-opacity: .08; }
 .fault-band.network { color: var(--network); }
 .fault-band.process { color: var(--process); }

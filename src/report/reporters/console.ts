@@ -4,6 +4,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { clipped, partOf } from '../../history/text/plain-text.ts';
 import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../../search/campaign/summary.ts';
 import type { PlanSize } from '../../search/shrink/shrunk-from.ts';
+import { isExampleOf } from '../../search/shrink/signature.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { casePageName } from '../html/page-names.ts';
 import { describeGroup } from './text/group-text.ts';
@@ -38,7 +39,9 @@ export function reportOnConsole(
   const isSingle = systems.length === 1;
   const overview = systems.flatMap((system, i) => [...summarize(system, summary), ...(isSingle ? [] : notes[i]!)]);
   const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
-  const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary, isSingle ? notes[0]! : []);
+  const details = isVerbose
+    ? [...scorecards, ...everyRun]
+    : describeExamples(summary, known, isSingle ? notes[0]! : []);
   const lines = [
     ...listCauses(failures),
     ...(failures.length === 0 ? [...scorecards, ...explainVacuous(systems)] : [...overview, '', ...details]),
@@ -120,11 +123,17 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
   return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
 }
 
-/** For each system, its most frequent kind of failure among those that have a page of their own; or all its causes. */
-function describeExamples({ systems, failures, report }: CampaignSummary, notes: readonly string[]): readonly string[] {
+/** For each system, its variant's anomaly or else its most frequent failure with a page of its own; or all its causes. */
+function describeExamples(
+  { systems, failures, report }: CampaignSummary,
+  known: readonly System[],
+  notes: readonly string[],
+): readonly string[] {
   const hasPage = ({ headline, shrunk }: KeptGroup): number =>
     Number(headline !== undefined) + Number(shrunk !== undefined) + Number(shrunk?.end === 'minimal');
-  const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
+  const isExample = ({ signature: { system, variant, guarantee, anomaly: kind } }: KeptGroup): number =>
+    Number(known.some((one) => one.name === system && isExampleOf(one, variant, { guarantee, kind })));
+  const ranked = failures.toSorted((a, b) => isExample(b) - isExample(a) || hasPage(b) - hasPage(a) || b.runs - a.runs);
   const examples = systems.flatMap((system) =>
     ranked
       .filter(({ signature }) => isOf(signature, system))

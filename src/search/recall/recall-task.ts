@@ -9,7 +9,7 @@ import { simulate, simulatePlan } from '../plans/run-plan.ts';
 import { passesWithoutBug } from '../shrink/probe.ts';
 import { shrinkPlan } from '../shrink/shrink-plan.ts';
 import { shrunkFrom, type ShrunkFrom } from '../shrink/shrunk-from.ts';
-import type { Signature } from '../shrink/signature.ts';
+import { isExampleOf, type Signature } from '../shrink/signature.ts';
 
 /** A task for one thread. */
 export type RecallTask = { readonly detect: DetectTask } | { readonly clean: CleanTask };
@@ -41,8 +41,8 @@ export interface DetectTask {
   readonly sample: number;
   /** Maximum number of runs for shrinking the first failing seed; 0 disables shrinking. */
   readonly shrinkBudget: number;
-  /** See `ShrinkOptions`. */
-  readonly onlyRemoves?: boolean;
+  /** Searches on until the anomaly is the one that the variant names, and shrinks only by removing, as `run` does. */
+  readonly isExample?: boolean;
   /** Whether to search the range a second time, with the black-box guarantees alone. */
   readonly blackBox: boolean;
 }
@@ -89,6 +89,7 @@ async function detect(system: System, task: DetectTask): Promise<Detection> {
     const verdict = expected.check(history);
     if (verdict.verdict !== 'violated') continue;
     const signature = { guarantee, kind: verdict.anomalies[0].kind };
+    if (task.isExample === true && !isExampleOf(system, variant, signature)) continue;
     const alsoBroken = others.filter(({ check }) => check(history).verdict === 'violated').map(({ name }) => name);
     const cpuMicros = threadCpuMicros() - begun;
     const shrunk = shrinkBudget === 0 ? null : await shrinkFound(system, plan, signature, task);
@@ -134,7 +135,7 @@ async function shrinkFound(
   system: System,
   plan: Plan,
   signature: Signature,
-  { shrinkBudget: budget, onlyRemoves = false }: DetectTask,
+  { shrinkBudget: budget, isExample: onlyRemoves = false }: DetectTask,
 ): Promise<DetectionShrunk | null> {
   const begun = threadCpuMicros();
   // The correct system nearly always passes, so it runs only the result, unless it fails that.

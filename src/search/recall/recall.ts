@@ -18,8 +18,8 @@ export interface RecallOptions {
   /** Number of seeds of each variant, from 1, on which all detections are counted. Default: 0. */
   readonly sample?: number;
   readonly shrinkBudget: number;
-  /** See `ShrinkOptions`. */
-  readonly onlyRemoves?: boolean;
+  /** See `DetectTask`. */
+  readonly isExample?: boolean;
   /** Whether to measure a second time, with the black-box guarantees alone. Default: false. */
   readonly blackBox?: boolean;
   readonly workers: number;
@@ -86,11 +86,11 @@ export async function recall(systems: readonly System[], options: RecallOptions)
 }
 
 function detectTasksOf(system: System, variant: Variant, options: RecallOptions): readonly DetectTask[] {
-  const { ranges, seeds, operations, shrinkBudget, blackBox = false, sample = 0, onlyRemoves = false } = options;
+  const { ranges, seeds, operations, shrinkBudget, blackBox = false, sample = 0, isExample = false } = options;
   const { name, preset, guarantee } = variant;
   const common = { system: system.name, variant: name, preset, guarantee, seeds, operations, shrinkBudget, blackBox };
   return Array.from({ length: ranges }, (_, range) => {
-    return { ...common, onlyRemoves, firstSeed: 1 + range * SEEDS_BETWEEN_RANGES, sample: range === 0 ? sample : 0 };
+    return { ...common, isExample, firstSeed: 1 + range * SEEDS_BETWEEN_RANGES, sample: range === 0 ? sample : 0 };
   });
 }
 

@@ -14,7 +14,7 @@ import {
 import { dropDelaying, dropShiftingFaults, hasOnlyCause } from './guesses.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
-import type { Best, Pass } from './pass.ts';
+import { type Best, type Pass, tryEach } from './pass.ts';
 import { dropBeginning, dropPriorities, healEarlier, narrowTime, roundTimes, steadyLatency } from './time.ts';
 import { dropEarliest, dropLatest } from './window.ts';
 
@@ -59,7 +59,15 @@ const SERVICE_PASSES: readonly Pass[] = [
 /** See `ShrinkOptions.onlyRemoves`. */
 export function quickPasses({ durationMicros }: Plan, system: System): readonly Pass[] {
   if (durationMicros === undefined)
-    return [dropAllFaults, dropPriorities, dropUnneeded, dropFaults, dropClients, dropOperations];
+    return [
+      dropAllFaults,
+      dropPriorities,
+      dropUnneeded,
+      dropFaults,
+      dropClients,
+      dropOperations,
+      dropExaggerations(system),
+    ];
   return [
     dropShiftingFaults,
     ...[dropLatest, healEarlier, dropEarliest].map((pass) => onlyIf(({ plan }) => isLarge(plan), pass)),
@@ -67,6 +75,14 @@ export function quickPasses({ durationMicros }: Plan, system: System): readonly 
     onlyIf((best) => !(capabilitiesOf(system).isSlow && hasOnlyCause(best)), dropOperations),
     dropDelaying,
   ];
+}
+
+function dropExaggerations({ original }: System): Pass {
+  const moreRealistic = ({ plan }: Best): readonly Plan[] =>
+    (original?.exaggerations ?? [])
+      .filter((one) => one.appliesTo?.(plan) === true)
+      .map(({ without }) => ({ ...plan, settings: { ...plan.settings, ...without } }));
+  return { name: 'exaggerated settings', begin: tryEach(moreRealistic) };
 }
 
 /** A merged fault hits the targets of both at once. */
@@ -87,6 +103,7 @@ export const allPasses = ({ topology, durationMicros }: Plan, system: System): r
   fixFaults,
   mergeIfAllowed(system),
   dropFaultPairs,
+  dropExaggerations(system),
   steadyLatency,
   dropIdleClients,
   dropServers(topology, capabilitiesOf(system).needsConsecutiveServers),

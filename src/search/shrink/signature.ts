@@ -1,4 +1,5 @@
 import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import { findGuarantee } from '../../checkers/core/claims/guarantees.ts';
 import type { Anomaly } from '../../checkers/core/verdict.ts';
 import { variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -37,4 +38,12 @@ export function signaturesOf({ guarantees }: ClaimResult): readonly Signature[] 
   return guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, kind: verdict.anomalies[0].kind }] : [],
   );
+}
+
+/** Whether a failure can serve as the example of a variant: any can, unless the variant names an anomaly kind. */
+export function isExampleOf(system: System, variant: string | null, { guarantee, kind }: Signature): boolean {
+  const bug = system.variants.find(({ name }) => name === variant);
+  if (bug === undefined || findGuarantee(bug.guarantee, system.claim)?.anomalies[bug.anomaly] === undefined)
+    return true;
+  return guarantee === bug.guarantee && kind === bug.anomaly;
 }

@@ -2,6 +2,8 @@ import { type CallRules, validated } from '../../checkers/core/operations/valida
 import { required } from '../../checkers/core/untested.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
+import type { ExactlyOnceOptions } from '../../checkers/exactly-once/options.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { effectF } from '../../history/effects.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
@@ -121,11 +123,11 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
       },
     },
     guarantees: [
-      required(exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } })),
+      required(chargedOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } })),
       idempotentReplies({ ...charging, key: fields.id }),
       ...(provider
         ? [
-            exactlyOnce({
+            chargedOnce({
               name: 'charged-once',
               requests: { ...charging, id: 'amount' },
               deliveries: { f: effectF('charge'), observed: true, id: 'amount' },
@@ -160,4 +162,8 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
 function describeReply(reply: unknown): string {
   if (!isFields(reply)) return found(reply);
   return plainValue({ ...reply, idempotencyKey: null, account: null, amount: null }) || 'the charge';
+}
+
+function chargedOnce(options: ExactlyOnceOptions): Guarantee {
+  return { ...exactlyOnce(options), property: { name: 'exactly-once-charging', of: 'charges' } };
 }

@@ -10,7 +10,7 @@ export interface Property {
   readonly meaning: string;
 }
 
-/** The four properties by which the tour and the report compare systems. */
+/** The properties by which the tour and the report compare systems. Charging and delivery share one check. */
 export const PROPERTIES: readonly Property[] = [
   {
     name: 'linearizability',
@@ -23,9 +23,14 @@ export const PROPERTIES: readonly Property[] = [
     meaning: 'transactions take effect in an order that agrees with real time',
   },
   {
-    name: 'exactly-once',
+    name: 'exactly-once-charging',
     title: 'exactly-once charging',
-    meaning: 'a charge, or another named effect, happens once despite retries',
+    meaning: 'money moves once, however often a payment is retried',
+  },
+  {
+    name: 'exactly-once',
+    title: 'exactly-once delivery',
+    meaning: 'a message or record takes effect once despite retries',
   },
   { name: 'convergence', title: 'convergence', meaning: 'all copies agree after the faults end' },
 ];

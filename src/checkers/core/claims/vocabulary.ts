@@ -12,6 +12,11 @@ export interface HistoryClaim extends Vocabulary {
   readonly cap?: CapChoice;
   /** Where `cap` applies, in a sentence for reports: to which operations, and within or across regions. */
   readonly scope?: string;
+  /**
+   * Set if only some requests keep `cap` in every partition: their name, such as `eventually consistent reads`. Reports
+   * show it beside the verdict.
+   */
+  readonly capOnlyFor?: string;
   readonly statement: string;
   /** Notes that appear with every result, such as a way in which a model is stronger than the real system. */
   readonly caveats?: readonly string[];

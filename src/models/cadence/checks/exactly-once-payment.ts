@@ -13,7 +13,7 @@ import { commandsOf, readFinalWorkflows, runsOf, type WorkflowEvent } from './wo
 
 export const EXACTLY_ONCE_PAYMENT: Guarantee = {
   name: 'exactly-once-payment',
-  property: { name: 'exactly-once', of: 'payments' },
+  property: { name: 'exactly-once-charging', of: 'payments' },
   promise: 'A trip is paid at most once, however often the payment is retried, and is marked as paid only if it was.',
   evidence: 'white-box',
   anomalies: {

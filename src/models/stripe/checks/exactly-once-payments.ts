@@ -2,18 +2,18 @@ import { exactlyOnce, type Fields, type Guarantee, type Sentence, sentence } fro
 import type { NetworkEntry } from './payments.ts';
 
 export const EXACTLY_ONCE_CHARGE: Guarantee = {
-  ...movedOnce(['charge', 'capture'], 'capture', sentence`captured by the card network`),
+  ...movedOnce(['charge', 'capture'], 'capture', sentence`charged`),
   name: 'exactly-once-charge',
-  property: { name: 'exactly-once', of: 'charges' },
+  property: { name: 'exactly-once-charging', of: 'charges' },
   promise:
     'Each idempotency key is charged at most once, and for the requested amount: exactly once if a client saw ' +
     'success, and never if every request was rejected.',
 };
 
 export const EXACTLY_ONCE_REFUND: Guarantee = {
-  ...movedOnce(['refund'], 'refund', sentence`refunded by the card network`),
+  ...movedOnce(['refund'], 'refund', sentence`refunded`),
   name: 'exactly-once-refund',
-  property: { name: 'exactly-once', of: 'refunds' },
+  property: { name: 'exactly-once-charging', of: 'refunds' },
   promise:
     'Each refund is paid at most once, and for the requested amount: exactly once if a client saw success, and ' +
     'never if every request was rejected.',

@@ -30,7 +30,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const standing = standingOf(result, system, view.faults.length > 0);
   const name = result.system;
   const columns = callColumnsOf(view);
-  const exaggerated = exaggerationsOf(system, failure.run.plan).length;
+  const exaggerated = exaggerationsOf(system, failure.run.plan);
   const remarks = (
     <>
       {(witness !== undefined || result.claimResult.verdict === 'holds') && (
@@ -64,10 +64,18 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
           <dd>
             {name} <CapMark system={system} />
           </dd>
-          {exaggerated > 0 && <dt>Settings</dt>}
-          {exaggerated > 0 && (
+          {exaggerated.length > 0 && <dt>Settings</dt>}
+          {exaggerated.length > 0 && (
             <dd>
-              <a href="#exaggerations">{exaggerated} exaggerated</a>
+              <a href="#exaggerations">{exaggerated.length} exaggerated</a>
+              {exaggerated
+                .filter((one) => failure.shrunk !== undefined && one.appliesTo !== undefined)
+
+                .map(({ setting, value }) => (
+                  <span key={setting} class="terms">
+                    {setting}: {value}
+                  </span>
+                ))}
             </dd>
           )}
           {witness !== undefined && <dt>Guarantee</dt>}

@@ -18,6 +18,7 @@ import { Explanation } from './explanation.tsx';
 import { LostChangesSection } from './lost-changes.tsx';
 import { Observations, Operations } from './operations.tsx';
 import { ProgressSection } from './progress-section.tsx';
+import { relevantIntervals } from './relevant.ts';
 import { Story } from './story.tsx';
 import { SpaceTime, Timelines } from './timelines.tsx';
 import { Traffic } from './traffic.tsx';
@@ -81,7 +82,7 @@ function pageOf(
   header: VNode,
   progress?: Progress,
 ): PageContent {
-  const windows = windowsAround(view.citations.cited);
+  const windows = windowsAround(relevantIntervals(view, view.citations.cited));
   const linearization = linearizationOf(view);
   const body = (
     <main id="content">

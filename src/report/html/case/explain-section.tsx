@@ -5,7 +5,8 @@ import { countOf, instantText, shareText } from '../../../history/text/plain-tex
 import type { Explanation, LikelihoodPoint, CausalEvent, NearestPassing } from '../../../search/explain/explanation.ts';
 import type { PlanSize, ShrunkFrom } from '../../../search/shrink/shrunk-from.ts';
 import { ScrollTable, ValueCell } from '../document.tsx';
-import { PLOT, PlotFrame } from '../plots/frame.tsx';
+import { PLOT, PlotFrame, TimeScale } from '../plots/frame.tsx';
+import { activePeriods } from '../timeline/active-periods.ts';
 import { round } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 import { changeClause, droppedText, entrySentence, linkSentence, testedFactors } from './explanation-text.ts';
@@ -141,11 +142,11 @@ function LikelihoodPlot({ view, explanation: { likelihood, jump } }: LikelihoodP
   const [first] = likelihood;
   const last = likelihood.at(-1);
   if (first === undefined || last === undefined || likelihood.length < 2) return null;
-  const x = scaleLinear([0, Math.max(1, last.atMicros * 1.05)], [PLOT.left, PLOT.width - PLOT.right]);
+  const x = new TimeScale(activePeriods({ ...view, endNanos: last.atMicros * 1000 * 1.05 }));
   const y = scaleLinear([0, 1], [PLOT.height - PLOT.bottom, PLOT.top]);
   const share = ({ showing, futures }: LikelihoodPoint): number => (futures === 0 ? 0 : showing / futures);
   const path = line<LikelihoodPoint>(
-    ({ atMicros }) => round(x(atMicros)),
+    ({ atMicros }) => x.at(atMicros * 1000),
     (point) => round(y(share(point))),
   ).curve(curveStepAfter);
   const point = jump === null ? undefined : likelihood[jump];
@@ -169,7 +170,7 @@ function LikelihoodPlot({ view, explanation: { likelihood, jump } }: LikelihoodP
           <circle
             key={i}
             class={i === jump ? 'likelihood jump' : 'likelihood'}
-            cx={round(x(one.atMicros))}
+            cx={x.at(one.atMicros * 1000)}
             cy={round(y(share(one)))}
             r={i === jump ? 5 : 2.5}
           />

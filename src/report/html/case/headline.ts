@@ -1,6 +1,7 @@
 import { anomalySentence } from '../../../checkers/core/claims/guarantees.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
-import { listText, words } from '../../../history/text/plain-text.ts';
+import { countOf, listText, words } from '../../../history/text/plain-text.ts';
+import { exaggerationsOf } from '../exaggerations.tsx';
 import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
@@ -14,7 +15,7 @@ export function failureHeadline(failure: ReportedFailure, system: SystemFacts | 
   const witness = witnessOf(failure, system);
   if (witness === undefined) return 'No guarantee was violated in this run.';
   const what = violationSentence(witness, system?.claim, failure.run.isSimulated);
-  const cause = causeText(failure) ?? incidentText(failure.result, system);
+  const cause = causeText(failure, system) ?? incidentText(failure.result, system);
   return cause === undefined ? what : `${what.replace(/\.$/, '')}; ${cause}.`;
 }
 
@@ -37,7 +38,7 @@ export function violationSentence(
 }
 
 /** Such as `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
-function causeText(failure: ReportedFailure): string | undefined {
+function causeText(failure: ReportedFailure, system: SystemFacts | undefined): string | undefined {
   const {
     run: { plan },
     explanation,
@@ -52,5 +53,10 @@ function causeText(failure: ReportedFailure): string | undefined {
   });
   const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary).map(({ name }) => name);
   const causes = [...faults, ...conditions];
-  return causes.length === 0 ? 'no fault was required' : `triggered by ${listText(causes)}`;
+  if (causes.length > 0) return `triggered by ${listText(causes)}`;
+  // Without this, a reader would conclude that the failure is just as easy to get with realistic settings.
+  const exaggerated = exaggerationsOf(system, plan);
+  if (exaggerated.length === 0) return 'no fault was required';
+  const drawn = exaggerated.filter((one) => one.appliesTo !== undefined).map(({ setting }) => `the ${setting}`);
+  return `no fault was required, but the run exaggerates ${listText(drawn) || countOf(exaggerated.length, 'setting')}`;
 }

@@ -1,23 +1,19 @@
 import { type ComponentChildren, Fragment, type VNode } from 'preact';
 import { findGuarantee } from '../../../checkers/core/claims/guarantees.ts';
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
-import type { Invocation } from '../../../history/history.ts';
 import { extraFields, extraText } from '../../../history/text/operation-text.ts';
 import { formatPart } from '../../../history/text/part.ts';
 import { asSentence, clipped, countOf, durationText, listText, words } from '../../../history/text/plain-text.ts';
-import { isCallFault } from '../../../nemesis/faults/catalogue.ts';
 import type { Explanation } from '../../../search/explain/explanation.ts';
 import { caseCommand } from '../../command-line.ts';
 import { faultText } from '../faults.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
 import { type CaseView, causesOf, isNeeded, momentText } from './case-view.ts';
 import type { Cited } from './citations.ts';
+import { oneOfEach, relatedOperations, requiredFaults, violationEnd } from './relevant.ts';
 
 const TEXT_LENGTH = 260;
 const MAX_STEPS = 26;
-/** Runs up to this size, such as most shrunk ones, are described in full. */
-const FEW_OPERATIONS = 6;
-const MAX_RELATED = 8;
 /** More faults than these are summarized in one step. */
 const MAX_FAULTS = 4;
 
@@ -34,11 +30,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
   if (cited.length === 0) return null;
   const faults = faultSteps(view);
   const alike = groupAlike(view, cited, faults);
-  const steps = [
-    ...faults,
-    ...alike.slice(0, MAX_STEPS).map((group) => citedStep(view, group)),
-    ...otherSteps(view, alike.length),
-  ];
+  const steps = [...faults, ...alike.slice(0, MAX_STEPS).map((group) => citedStep(view, group)), ...otherSteps(view)];
   steps.sort((a, b) => a.atNanos - b.atNanos);
   return (
     <section aria-labelledby="story" class="story">
@@ -82,61 +74,22 @@ function neededConditions({ failure }: CaseView): Explanation['conditions'] {
   return failure?.explanation?.conditions.filter(({ isNecessary }) => isNecessary) ?? [];
 }
 
-/** End of the last cited entry. Later events cannot have caused the violation. */
-function violationEnd({ citations }: CaseView): number {
-  return Math.max(...citations.cited.map(({ first, invocation }) => invocation?.completion?.time ?? first.time));
-}
-
-/**
- * Operations that are not cited, but explain the violation: those that were tested as necessary; otherwise all of a
- * small run; otherwise those in the first sentences; otherwise, if few are cited, the last ones on the keys that the
- * checker names.
- */
-function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
-  const { history, citations, failure } = view;
-  const tried = failure?.explanation?.operations;
-  const isMinimal = failure?.shrunk?.end === 'minimal';
-  // A later operation cannot cause the violation, but it may be needed to show it: a read that reveals the order of
-  // writes.
-  const end = isMinimal || Array.isArray(tried) ? Infinity : violationEnd(view);
-  const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
-  const needed = new Set(tried?.flatMap(({ line, isNecessary }) => (isNecessary ? [line] : [])));
-  const isSmall = history.invocations.length <= FEW_OPERATIONS || isMinimal;
-  const names = namedIn(view);
-  const named = others.filter(({ invoke }) => names.has(invoke.index));
-  const related = isSmall ? others : named.length > 0 ? named : citedCount > 1 ? [] : lastRelated(view, others);
-  const reported =
-    tried === undefined || tried === null ? related : others.filter(({ invoke }) => needed.has(invoke.index));
-  return reported.slice(-MAX_STEPS).map((invocation) => {
-    const { invoke, completion } = invocation;
-    const toNanos = completion?.time ?? view.endNanos;
-    const operation = { first: invoke, invocation, fromNanos: invoke.time, toNanos };
-    const name = transactionName(view, operation);
-    const content = (
-      <Line view={view} atNanos={invoke.time}>
-        {name !== undefined && `${name} by `}
-        <OperationSentence view={view} operation={operation} />
-      </Line>
-    );
-    return { atNanos: invoke.time, content };
-  });
-}
-
-function lastRelated(view: CaseView, others: readonly Invocation[]): readonly Invocation[] {
-  const { wording, isCited } = view;
-  return others
-    .filter((invocation) => invocation.outcome !== 'fail' && wording.keys(invocation).some(isCited))
-    .slice(-MAX_RELATED);
-}
-
-/** Indices of the operations in the sentence below the headline. */
-function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefined> {
-  const parts = witness?.anomaly.parts ?? [];
-  return new Set(
-    parts.flatMap((part) =>
-      part.kind === 'operation' || part.kind === 'transaction' ? [citations.firstIndexOf(part.index)] : [],
-    ),
-  );
+function otherSteps(view: CaseView): readonly StoryEntry[] {
+  return relatedOperations(view)
+    .slice(-MAX_STEPS)
+    .map((invocation) => {
+      const { invoke, completion } = invocation;
+      const toNanos = completion?.time ?? view.endNanos;
+      const operation = { first: invoke, invocation, fromNanos: invoke.time, toNanos };
+      const name = transactionName(view, operation);
+      const content = (
+        <Line view={view} atNanos={invoke.time}>
+          {name !== undefined && `${name} by `}
+          <OperationSentence view={view} operation={operation} />
+        </Line>
+      );
+      return { atNanos: invoke.time, content };
+    });
 }
 
 /** The faults during the cited operations or, without any, the last two before them, unless they have been tested. */
@@ -167,10 +120,8 @@ function UntestedFaults({ view }: { readonly view: CaseView }): VNode | null {
   );
 }
 
-/** The faults that are known to be needed, and began before the end of the violation. */
 function faultSteps(view: CaseView): readonly StoryEntry[] {
-  const end = violationEnd(view);
-  const reported = oneOfEach(view).filter((fault) => fault.fromNanos < end && isNeeded(view, fault));
+  const reported = requiredFaults(view);
   const [first] = reported;
   if (first === undefined) return [];
   if (reported.length <= MAX_FAULTS) return reported.map((fault) => faultStep(view, fault));
@@ -193,18 +144,6 @@ function faultSteps(view: CaseView): readonly StoryEntry[] {
       ),
     },
   ];
-}
-
-/** One interval for each fault, if possible of the planned kind: a restart loop has one for each of its crashes, too. */
-function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
-  const planned = new Map(failure?.run.plan.faults.map(({ id, kind }) => [id, kind]));
-  const chosen = new Map<number | undefined, FaultInterval>();
-  for (const fault of faults) {
-    const known = chosen.get(fault.id);
-    const kind = planned.get(fault.id ?? -1);
-    if (known === undefined || (known.kind !== kind && fault.kind === kind)) chosen.set(fault.id, fault);
-  }
-  return faults.filter((fault) => fault.id === undefined || isCallFault(fault.kind) || chosen.get(fault.id) === fault);
 }
 
 function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {

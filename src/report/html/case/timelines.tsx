@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { countOf, instantText } from '../../../history/text/plain-text.ts';
+import { countOf, instantText, listText } from '../../../history/text/plain-text.ts';
 import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
 import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
 import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
@@ -9,7 +9,7 @@ const ZOOMED: RowSizes = { lane: 40, bar: 11 };
 
 interface TimelinesProps {
   readonly view: CaseView;
-  /** Time windows around the cited operations; empty if there are none. */
+  /** Time windows around the steps of the story; empty if there are none. */
   readonly windows: readonly Window[];
 }
 
@@ -37,7 +37,7 @@ export function Timelines({ view, windows }: TimelinesProps): VNode {
           <figcaption>
             <b>Around the violation</b>
             {view.isTimed
-              ? `, ${windows.map(stretchText).join(' and ')}`
+              ? `, ${listText(windows.map(stretchText))}`
               : '. The history has no times, so entries are evenly spaced'}
             .{view.faults.length > 0 && ' Shaded bands mark faults.'}
           </figcaption>
@@ -90,8 +90,8 @@ export function SpaceTime({ view: { trace } }: { readonly view: CaseView }): VNo
         <h2 id="space-time">Messages between nodes</h2>
         <p class="quiet">
           The time range of the timeline, with one column per node and time running downwards. Messages of the pinned
-          operation are highlighted or, if none is pinned, those of the cited operations (of all, in a small run of
-          services). The blue edge marks where time is stretched to show individual messages.
+          operation are highlighted or, if none is pinned, those of the operations behind the violation (of all, in a
+          small run of services). The blue edge marks where time is stretched to show individual messages.
         </p>
         <div id="space-time-place" class="picture" />
         <ul class="legend">

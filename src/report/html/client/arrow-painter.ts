@@ -1,6 +1,6 @@
 import { clipped } from '../../../history/text/plain-text.ts';
 import { type Labels, LINE } from './labels.ts';
-import type { Scale } from './scale.ts';
+import type { Scale } from '../timeline/scale.ts';
 import type { Arrow } from './space-time-model.ts';
 import type { ColourName, Drawing, Pen } from './drawing.ts';
 

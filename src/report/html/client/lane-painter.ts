@@ -4,7 +4,7 @@ import { clipped } from '../../../history/text/plain-text.ts';
 import type { LaneItem } from '../timeline/layout.ts';
 import { type FastLane, Tally } from './page-model.ts';
 import type { Filter, PageState } from './page-state.ts';
-import type { Scale } from './scale.ts';
+import type { Scale } from '../timeline/scale.ts';
 import { MONO, type Palette } from './drawing.ts';
 import type { Surface } from './surface.ts';
 

@@ -4,9 +4,11 @@ import { valueText } from '../../../history/text/values.ts';
 import type { TracedRun } from '../../../simulation/trace.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
 import { type CaseView, caseViewOf, causesOf } from '../case/case-view.ts';
+import { relevantIntervals } from '../case/relevant.ts';
 import { allRows, type OperationRow } from '../case/rows.ts';
 import type { PageSubject } from '../page-data.ts';
-import { type Lane, type LaneItem, lanesOf, type Window, windowsAround } from '../timeline/layout.ts';
+import { activePeriods } from '../timeline/active-periods.ts';
+import { type Lane, type LaneItem, lanesOf, lengthOf, type Window, windowsAround } from '../timeline/layout.ts';
 
 /** Position of an item: its lane, and its index in the lane. */
 export interface LanePosition {
@@ -23,7 +25,7 @@ export class PageModel {
   readonly lanes: readonly FastLane[];
   readonly rows: readonly OperationRow[];
   readonly whole: Window;
-  /** The initial window: around the violation or, without one, the whole run. */
+  /** The initial window: around the violation or, without one, the longest active period. */
   readonly start: Window;
   readonly trace: TracedRun | undefined;
   /** Linearization points, by the index of the invocation. */
@@ -71,9 +73,9 @@ export class PageModel {
   }
 
   #around(): Window {
-    const windows = windowsAround(causesOf(this.view), 1);
-    const [window] = windows;
-    if (window === undefined) return this.whole;
+    const [around] = windowsAround(relevantIntervals(this.view, causesOf(this.view)), 1);
+    const periods = activePeriods(this.view).toSorted((a, b) => lengthOf(b) - lengthOf(a));
+    const window = around ?? (periods.length > 1 ? periods[0]! : this.whole);
     const { fromNanos, toNanos } = window;
     return { fromNanos, toNanos: Math.min(toNanos, this.whole.toNanos) };
   }

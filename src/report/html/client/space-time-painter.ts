@@ -2,7 +2,7 @@ import { clipped } from '../../../history/text/plain-text.ts';
 import type { ServerState } from '../faults.ts';
 import { overlaps, type Window } from '../timeline/layout.ts';
 import { type Labels, LINE } from './labels.ts';
-import type { Scale } from './scale.ts';
+import type { Scale } from '../timeline/scale.ts';
 import type { Gap, Leadership, NodeMark, SpaceTimeModel } from './space-time-model.ts';
 import { FONT } from './drawing.ts';
 import type { Surface } from './surface.ts';

@@ -4,7 +4,8 @@ import { ArrowPainter } from './arrow-painter.ts';
 import { button, element } from './dom.ts';
 import { Labels, LINE } from './labels.ts';
 import { type PageState, pin, zoomed } from './page-state.ts';
-import { ElasticScale } from './scale.ts';
+import { uncitedCauses } from '../case/relevant.ts';
+import { ElasticScale } from '../timeline/scale.ts';
 import { type Arrow, type Leadership, SpaceTimeModel } from './space-time-model.ts';
 import { drawMarks, drawNodes, LEADERSHIP, leadershipLeft } from './space-time-painter.ts';
 import { FONT } from './drawing.ts';
@@ -130,7 +131,8 @@ class SpaceTimePicture {
     const all = model.arrows.map(({ message }) => message).filter(({ operation }) => operation >= 0);
     const isWhole = all.length <= MAX_WHOLE_RUN && all.some(({ text }) => text !== undefined);
     const cited = state.model.view.citations.cited.map(({ first }) => first.index);
-    this.#unpinned = new Set(isWhole ? all.map(({ operation }) => operation) : cited);
+    const causes = uncitedCauses(state.model.view).map(({ invoke }) => invoke.index);
+    this.#unpinned = new Set(isWhole ? all.map(({ operation }) => operation) : [...cited, ...causes]);
     this.#maxStretched = isWhole ? MAX_WHOLE_RUN : MAX_STRETCHED;
     const own = [...this.#chosen()].flatMap((operation) => model.ofOperation(operation));
     const withContent = own.filter(({ message }) => message.text !== undefined).length;
@@ -180,7 +182,7 @@ class SpaceTimePicture {
     this.#drawHeads(surface);
   }
 
-  /** The selected operations: the pinned one, or else those that the violation cites, or all of a small run. */
+  /** The selected operations: the pinned one, or else those behind the violation, or all of a small run. */
   #chosen(): ReadonlySet<number> {
     const { pinned } = this.#state;
     return pinned === undefined ? this.#unpinned : new Set([pinned]);

@@ -1,7 +1,7 @@
 import { element } from './dom.ts';
 import { COLOUR_NAMES, type ColourName, type Palette } from './drawing.ts';
 import { type PageState, panned, zoomed } from './page-state.ts';
-import type { Scale } from './scale.ts';
+import type { Scale } from '../timeline/scale.ts';
 
 /** A canvas at the resolution of the screen. It is redrawn when its size or the colours change. */
 export class Surface {

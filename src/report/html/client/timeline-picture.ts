@@ -5,7 +5,7 @@ import { packRows, ticksOf } from '../timeline/layout.ts';
 import { LanePainter } from './lane-painter.ts';
 import type { PageModel, LanePosition } from './page-model.ts';
 import type { PageState } from './page-state.ts';
-import { Scale } from './scale.ts';
+import { Scale } from '../timeline/scale.ts';
 import { type ColourName, FONT } from './drawing.ts';
 import type { Surface } from './surface.ts';
 

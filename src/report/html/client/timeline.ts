@@ -3,7 +3,8 @@ import { isSmallRun, momentText } from '../case/case-view.ts';
 import { button, element } from './dom.ts';
 import { type PageModel, rowText } from './page-model.ts';
 import { centred, type PageState, pin, zoomed } from './page-state.ts';
-import { Scale } from './scale.ts';
+import { activePeriods } from '../timeline/active-periods.ts';
+import { ElasticScale, type Scale } from '../timeline/scale.ts';
 import { listen, Scroller, Surface } from './surface.ts';
 import { arrangeFaults, drawFaults, FaultBands, TimelinePicture } from './timeline-picture.ts';
 
@@ -113,13 +114,14 @@ const COLUMN = 3;
 function drawOverview(host: HTMLElement, state: PageState): void {
   const { model } = state;
   const faults = arrangeFaults(model.view.faults).faults.map((fault) => ({ ...fault, row: -9 }));
+  const periods = activePeriods(model.view);
   const bands = new FaultBands();
   // The counts depend only on the width, so panning doesn't recompute them.
   let counts = new Float64Array(0);
   const draw = (): void => {
     surface.resize(HEIGHT);
     const { context, palette, width } = surface;
-    const scale = new Scale(model.whole, 0, width);
+    const scale = new ElasticScale(model.whole, 0, width, periods);
     drawFaults(surface, bands, { faults, rows: 0 }, scale, 0, HEIGHT);
     const columns = Math.max(1, Math.ceil(width / COLUMN));
     if (counts.length !== columns) counts = countsOf(model, scale, columns);
@@ -150,7 +152,7 @@ function drawOverview(host: HTMLElement, state: PageState): void {
   surface.canvas.tabIndex = -1;
   surface.canvas.setAttribute('role', 'img');
   const move = (event: PointerEvent): void => {
-    const nanos = new Scale(model.whole, 0, surface.width).nanosAt(event.offsetX);
+    const nanos = new ElasticScale(model.whole, 0, surface.width, periods).nanosAt(event.offsetX);
     state.change({ window: centred(state.window, nanos, model.whole) });
   };
   surface.canvas.addEventListener('pointerdown', (event) => {

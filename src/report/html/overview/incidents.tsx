@@ -5,7 +5,7 @@ import { listText, words } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
 import { VerdictMark } from '../document.tsx';
-import { timeScaleUntil } from '../plots/frame.tsx';
+import { TimeScale } from '../plots/frame.tsx';
 import { GoodputPlot, isScripted } from '../plots/goodput-plot.tsx';
 import type { CaseLink, ReportView } from '../report-view.ts';
 
@@ -46,7 +46,7 @@ function Incident({ view, buggy, fixed }: IncidentProps): VNode {
     shown: caseViewOf(failure, view.factsOf(system)),
   }));
   const both = sides.map(({ shown }) => shown);
-  const x = timeScaleUntil(Math.max(...both.map(endOfLoad)));
+  const x = new TimeScale([{ fromNanos: 0, toNanos: Math.max(1, ...both.map(endOfLoad)) }]);
   return (
     <>
       <h3>

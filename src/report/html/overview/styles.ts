@@ -1,21 +1,23 @@
 /** The index and the pages of systems. */
 export const OVERVIEW = `
-main.index { padding-top: 0; }
+main.index { padding-top: 0; max-width: 84rem; }
 .index h1 { margin-bottom: .3rem; max-width: none; }
 .index .lead { margin: 0; max-width: none; }
 .toolbar { display: flex; flex-wrap: wrap; justify-content: space-between; align-items: center; gap: 0 2rem; }
 .toolbar ul { display: flex; flex-wrap: wrap; gap: .3rem 1.5rem; padding: 0; list-style: none; }
 .toolbar .filters { margin: 0; }
 .toolbar .filters label { display: flex; flex-flow: row wrap; align-items: center; gap: 0 .5rem; }
-.systems thead th { color: var(--ink); font-size: .9rem; font-weight: 600; vertical-align: top; min-width: 8rem; }
+.systems thead th { color: var(--ink); font-size: .9rem; font-weight: 600; vertical-align: top; }
+.systems thead th:nth-child(2) { width: 19%; }
 .systems small { color: var(--quiet); font-size: .78rem; font-weight: 400; }
 .systems .cap { border: 0; padding: 0; vertical-align: baseline; color: var(--ink); }
-.systems .example { font-size: .78rem; margin-left: .4rem; white-space: nowrap; }
+.systems .example { font-size: .78rem; white-space: nowrap; }
 .systems a { display: inline-block; min-height: 1.5rem; }
 @media (min-width: 48.01rem) {
-  .systems tbody th, .systems td { padding: .05rem .6rem .05rem 0; white-space: nowrap; }
+  .systems tbody th, .systems td { padding: .05rem .6rem .05rem 0; }
+  .systems tbody th { white-space: nowrap; }
   .systems small { display: block; }
-  .systems tbody small { margin-top: -.4rem; }
+  .systems tbody small { margin-top: -.25rem; line-height: 1.25; }
 }
 th[scope="rowgroup"] { padding-top: 1rem; color: var(--quiet); font-size: .8rem; letter-spacing: .04em; text-transform: uppercase; }
 td .cases, td .cases li { margin: 0; }

@@ -4,14 +4,13 @@ import { checkProperty, instancesOf, PROPERTIES, type Property } from '../../../
 import { partialScore, type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../../checkers/core/verdict.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
-import { violationsOf } from '../../../search/plans/run-result.ts';
 import { witnessOf } from '../case/case-view.ts';
 import { CapMark, ScrollTable, VerdictMark } from '../document.tsx';
 import { systemPageName } from '../page-names.ts';
 import type { CaseLink, ReportView } from '../report-view.ts';
 import { heldText, notesOn } from './guarantees.tsx';
 
-/** A row for each system, with its verdicts on its CAP choice, the four properties, and all its guarantees. */
+/** A row for each system, with its verdicts on its CAP choice, the properties, and all its guarantees. */
 export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   const systems = view.names.flatMap((name) => view.factsOf(name) ?? []);
   const hasChoices = systems.some(({ claim }) => claim.cap !== undefined);
@@ -93,9 +92,10 @@ function ChoiceCell({ view, name, score }: Row): VNode | null {
   return (
     <>
       <Evidence name={name} section="choices" verdict={verdict} />{' '}
-      <small>
+      <span class="example">
         <CapMark system={system} />
-      </small>
+      </span>{' '}
+      {system.claim.capOnlyFor !== undefined && <small>only for {system.claim.capOnlyFor}</small>}
     </>
   );
 }
@@ -105,13 +105,16 @@ function PropertyCell({ view, name, score, property }: Row & { readonly property
   if (system === undefined) return null;
   const result = checkProperty(property, system.claim, score);
   if (result === undefined) return <span class="quiet">not claimed</span>;
-  const example = chooseExample(caughtBy(view, property), name, result.verdict);
+  const wantsInjected = result.verdict !== 'violated';
+  const example = caughtBy(view, property).find(
+    (link) => link.failure.result.system === name && isInjected(link) === wantsInjected,
+  );
   return (
     <>
       <Evidence name={name} section={property.name} verdict={result.verdict} />{' '}
       {example !== undefined && (
         <a class="example" href={example.page}>
-          {example.label}
+          {wantsInjected ? 'injected bug' : 'anomaly'}
         </a>
       )}{' '}
       <small>for {result.of}</small>
@@ -151,36 +154,18 @@ function Evidence({ name, section, verdict }: EvidenceProps): VNode {
   );
 }
 
-/** The cases within the fault model that violate a property; first those whose page is about that violation. */
+/** The cases within the fault model whose page is about a violation of the property. */
 function caughtBy({ cases, factsOf }: ReportView, property: Property): readonly CaseLink[] {
-  const isInstance = (system: string, guarantee: string | undefined): boolean =>
-    instancesOf(property, factsOf(system)?.claim).some(({ name }) => name === guarantee);
-  const isAboutIt = ({ failure: { result } }: CaseLink): boolean =>
-    isInstance(result.system, witnessOf({ result }, factsOf(result.system))?.guarantee);
-  return cases
-    .filter(({ failure: { result } }) => result.outsideFaultModel === null)
-    .filter(({ failure: { result } }) =>
-      violationsOf(result).some(({ guarantee }) => isInstance(result.system, guarantee)),
-    )
-    .toSorted((a, b) => Number(isAboutIt(b)) - Number(isAboutIt(a)));
+  return cases.filter(({ failure }) => {
+    const system = factsOf(failure.result.system);
+    const shown = witnessOf(failure, system)?.guarantee;
+    return (
+      failure.result.outsideFaultModel === null &&
+      instancesOf(property, system?.claim).some(({ name }) => name === shown)
+    );
+  });
 }
 
 function isInjected({ failure }: CaseLink): boolean {
   return failure.result.variant !== null;
-}
-
-/** For a violation, its own page. Otherwise an injected bug, of the same system if there is one. */
-function chooseExample(
-  cases: readonly CaseLink[],
-  system: string,
-  verdict: VerdictKind | undefined,
-): { readonly page: string; readonly label: string } | undefined {
-  const isOwn = ({ failure }: CaseLink): boolean => failure.result.system === system;
-  if (verdict === 'violated') {
-    const failing = cases.find((link) => isOwn(link) && !isInjected(link));
-    return failing && { page: failing.page, label: 'anomaly' };
-  }
-  const injected = cases.filter(isInjected);
-  const link = injected.find(isOwn) ?? injected[0];
-  return link && { page: link.page, label: isOwn(link) ? 'injected bug' : `example: ${link.failure.result.system}` };
 }

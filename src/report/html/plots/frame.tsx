@@ -1,24 +1,41 @@
-import { type ScaleContinuousNumeric, type ScaleLinear, scaleLinear } from 'd3-scale';
+import type { ScaleContinuousNumeric } from 'd3-scale';
 import type { ComponentChildren, VNode } from 'preact';
-import { MICROS_PER_SECOND } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { faultGroupOf } from '../faults.ts';
-import { round } from '../timeline/layout.ts';
+import { round, ticksOf, type Window } from '../timeline/layout.ts';
+import { ElasticScale } from '../timeline/scale.ts';
 
 export const PLOT = { width: 560, height: 190, left: 58, right: 8, top: 8, bottom: 24 } as const;
 
-export type TimeScale = ScaleLinear<number, number>;
+/** The time axis of a plot. It compresses the idle time between the given periods. */
+export class TimeScale extends ElasticScale {
+  readonly periods: readonly Window[];
 
-export function timeScaleUntil(endNanos: number): TimeScale {
-  return scaleLinear([0, Math.max(1, endNanos / 1000)], [PLOT.left, PLOT.width - PLOT.right]);
+  constructor(periods: readonly Window[]) {
+    super({ fromNanos: 0, toNanos: periods.at(-1)!.toNanos }, PLOT.left, PLOT.width - PLOT.right - PLOT.left, periods);
+    this.periods = periods;
+  }
+
+  override at(nanos: number): number {
+    return round(super.at(Math.min(nanos, this.window.toNanos)));
+  }
+
+  /** An SVG path with a horizontal step for each bin, which is interrupted where bins are not adjacent. */
+  steps<Bin extends Window>(bins: readonly Bin[], y: (bin: Bin) => number): string {
+    const step = (bin: Bin, i: number): string =>
+      `${bins[i - 1]?.toNanos === bin.fromNanos ? 'L' : 'M'}${this.at(bin.fromNanos)},${round(y(bin))}H${this.at(bin.toNanos)}`;
+    return bins.map(step).join('');
+  }
 }
+
+/** The least distance between two labels of the time axis, in pixels. */
+const LABEL_WIDTH = 56;
 
 interface FrameProps {
   readonly view: CaseView;
   readonly title: string;
   /** The plot in one sentence, also used as text alternative. */
   readonly summary: string;
-  /** Scale of microseconds. */
   readonly x: TimeScale;
   readonly y: ScaleContinuousNumeric<number, number>;
   readonly marks: readonly number[];
@@ -29,6 +46,12 @@ interface FrameProps {
 /** Axes, grid and fault bands of all plots. */
 export function PlotFrame({ view, title, summary, x, y, marks, format, children }: FrameProps): VNode {
   const bottom = PLOT.height - PLOT.bottom;
+  const idle = x.segments.filter(({ isStretched }) => !isStretched);
+  const ticks = x
+    .parts()
+    .filter((part) => !idle.includes(part) && part.length >= LABEL_WIDTH)
+    .flatMap((part) => ticksOf({ ...part, left: part.start, width: part.length }, true, LABEL_WIDTH))
+    .filter(({ nanos }, i, all) => i === 0 || x.at(nanos) - x.at(all[i - 1]!.nanos) > LABEL_WIDTH - 1);
   return (
     <figure class="chart">
       <figcaption>
@@ -36,14 +59,14 @@ export function PlotFrame({ view, title, summary, x, y, marks, format, children 
       </figcaption>
       <svg viewBox={`0 0 ${PLOT.width} ${PLOT.height}`} role="img" aria-label={`${title}: ${summary}`}>
         {view.faults.map(({ number, kind, fromNanos, toNanos }) => {
-          const left = round(x(fromNanos / 1000));
+          const left = x.at(fromNanos);
           return (
             <rect
               key={number}
               class={`fault-band ${faultGroupOf(kind)}`}
               x={left}
               y={PLOT.top}
-              width={round(Math.max(1, x(toNanos / 1000) - left))}
+              width={round(Math.max(1, x.at(toNanos) - left))}
               height={bottom - PLOT.top}
             />
           );
@@ -56,9 +79,12 @@ export function PlotFrame({ view, title, summary, x, y, marks, format, children 
             </text>
           </g>
         ))}
-        {x.ticks(6).map((micros) => (
-          <text key={micros} class="tick" x={round(x(micros))} y={PLOT.height - 6} text-anchor="middle">
-            {micros / MICROS_PER_SECOND} s
+        {idle.map(({ start, length }) => (
+          <rect key={start} class="idle" x={round(start)} y={bottom + 1} width={round(length)} height={6} />
+        ))}
+        {ticks.map(({ nanos, label }) => (
+          <text key={nanos} class="tick" x={x.at(nanos)} y={PLOT.height - 6} text-anchor="middle">
+            {label}
           </text>
         ))}
         {children}

@@ -1,5 +1,4 @@
 import { scaleLinear } from 'd3-scale';
-import { curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
 import { isServedWell } from '../../../checkers/availability/answers.ts';
 import type { Plan } from '../../../definition/plan.ts';
@@ -8,7 +7,8 @@ import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { History } from '../../../history/history.ts';
 import { durationText } from '../../../history/text/plain-text.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { round } from '../timeline/layout.ts';
+import { lengthOf, totalLength, type Window } from '../timeline/layout.ts';
+import { binAt, binsOf } from './bins.ts';
 import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
 
 /** Built-in scenarios are named after the incident and its year. */
@@ -29,9 +29,7 @@ export function GoodputPlot({ view, x, beside = [] }: GoodputPlotProps): VNode |
   const incidents = isScripted(view.failure?.run.plan)
     ? view.faults
     : view.faults.filter(({ kind }) => OVERLOADS.has(kind));
-  const [goodput, ...others] = [view, ...beside].map(({ history }) =>
-    goodputOf(history, incidents, x.domain()[1] ?? 1),
-  );
+  const [goodput, ...others] = [view, ...beside].map(({ history }) => goodputOf(history, incidents, x.periods));
   if (goodput === undefined) return null;
   const { bins, widthMicros, before, during } = goodput;
   const scaled = [...bins, ...others.flatMap((other) => other?.bins ?? [])];
@@ -40,11 +38,7 @@ export function GoodputPlot({ view, x, beside = [] }: GoodputPlotProps): VNode |
     [0, Math.max(1, ...scaled.map(({ invoked, done }) => rate(Math.max(invoked, done))))],
     [PLOT.height - PLOT.bottom, PLOT.top],
   );
-  const path = (field: 'invoked' | 'done'): string =>
-    line<(typeof bins)[number]>(
-      (_, i) => round(x(i * widthMicros)),
-      (bin) => round(y(rate(bin[field]))),
-    ).curve(curveStepAfter)([...bins, ...bins.slice(-1)]) ?? '';
+  const path = (field: 'invoked' | 'done'): string => x.steps(bins, (bin) => y(rate(bin[field])));
   return (
     <PlotFrame
       view={view}
@@ -91,12 +85,12 @@ const OVERLOADS: ReadonlySet<string> = new Set([
 
 const MAX_BINS = 60;
 /** Narrower bins would show single requests instead of rates. */
-const MIN_BIN_MICROS = 500_000;
+const MIN_BIN_NANOS = 500_000_000;
 /** Share of the earlier goodput that counts as recovery. */
 const RECOVERED = 0.9;
 
 /** Numbers of begun and completed requests in one bin. */
-interface GoodputBin {
+interface GoodputBin extends Window {
   invoked: number;
   done: number;
 }
@@ -118,41 +112,33 @@ export interface Goodput {
 export function goodputOf(
   history: History,
   incidents: readonly FaultInterval[],
-  endMicros: number,
+  periods: readonly Window[],
 ): Goodput | undefined {
   if (incidents.length === 0 || declarationsOf(history) === undefined) return undefined;
-  const length = Math.max(1, Math.min(MAX_BINS, Math.floor(endMicros / MIN_BIN_MICROS)));
-  const widthMicros = endMicros / length;
-  const bins = Array.from({ length }, (): GoodputBin => ({ invoked: 0, done: 0 }));
-  const binAt = (nanos: number): GoodputBin | undefined =>
-    nanos / 1000 > endMicros ? undefined : bins[Math.min(length - 1, Math.floor(nanos / 1000 / widthMicros))];
+  const count = Math.max(1, Math.min(MAX_BINS, Math.floor(totalLength(periods) / MIN_BIN_NANOS)));
+  const bins = binsOf(periods, count, { invoked: 0, done: 0 });
+  const widthMicros = lengthOf(bins[0]!) / 1000;
   for (const invocation of history.invocations) {
     const { invoke, completion } = invocation;
-    const begun = binAt(invoke.time);
+    const begun = binAt(bins, invoke.time);
     if (begun !== undefined) begun.invoked++;
-    const ended = isServedWell(history, invocation) && completion !== undefined ? binAt(completion.time) : undefined;
+    const ended =
+      isServedWell(history, invocation) && completion !== undefined ? binAt(bins, completion.time) : undefined;
     if (ended !== undefined) ended.done++;
   }
-  const first = Math.min(...incidents.map(({ fromNanos }) => fromNanos)) / 1000;
-  const last = Math.max(...incidents.map(({ toNanos }) => toNanos)) / 1000;
-  const nths = bins.map((_, i) => i);
-  const isDuring = (i: number): boolean =>
-    incidents.some(
-      ({ fromNanos, toNanos }) => fromNanos / 1000 < (i + 1) * widthMicros && toNanos / 1000 > i * widthMicros,
-    );
-  const rateOf = (chosen: readonly number[]): number =>
-    chosen.length === 0
-      ? 0
-      : (chosen.reduce((sum, i) => sum + (bins[i]?.done ?? 0), 0) * 1e6) / (chosen.length * widthMicros);
-  const before = rateOf(nths.filter((i) => (i + 1) * widthMicros <= first));
-  const again = nths.find(
-    (i) => i * widthMicros >= last && ((bins[i]?.done ?? 0) * 1e6) / widthMicros >= RECOVERED * before,
-  );
+  const first = Math.min(...incidents.map(({ fromNanos }) => fromNanos));
+  const last = Math.max(...incidents.map(({ toNanos }) => toNanos));
+  const isDuring = (bin: Window): boolean =>
+    incidents.some(({ fromNanos, toNanos }) => fromNanos < bin.toNanos && toNanos > bin.fromNanos);
+  const rateOf = (chosen: readonly GoodputBin[]): number =>
+    chosen.length === 0 ? 0 : (chosen.reduce((sum, { done }) => sum + done, 0) * 1e6) / (chosen.length * widthMicros);
+  const before = rateOf(bins.filter(({ toNanos }) => toNanos <= first));
+  const again = bins.find((bin) => bin.fromNanos >= last && rateOf([bin]) >= RECOVERED * before);
   return {
     bins,
     widthMicros,
     before,
-    during: rateOf(nths.filter(isDuring)),
-    recoveryMicros: again === undefined || before === 0 ? undefined : again * widthMicros - last,
+    during: rateOf(bins.filter(isDuring)),
+    recoveryMicros: again === undefined || before === 0 ? undefined : (again.fromNanos - last) / 1000,
   };
 }

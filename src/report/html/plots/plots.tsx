@@ -1,5 +1,5 @@
 import { scaleLinear, scaleLog } from 'd3-scale';
-import { area, curveStepAfter, line } from 'd3-shape';
+import { line } from 'd3-shape';
 import type { VNode } from 'preact';
 import { isAnswered, requestsOf } from '../../../checkers/availability/answers.ts';
 import { MinoritySide } from '../../../checkers/availability/minority-side.ts';
@@ -8,8 +8,10 @@ import { declarationsOf } from '../../../history/declarations.ts';
 import type { Outcome } from '../../../history/history.ts';
 import { countOf, countText, durationText, shareText } from '../../../history/text/plain-text.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { round } from '../timeline/layout.ts';
-import { PLOT, PlotFrame, type TimeScale, timeScaleUntil } from './frame.tsx';
+import { activePeriods } from '../timeline/active-periods.ts';
+import { lengthOf, round, totalLength, type Window } from '../timeline/layout.ts';
+import { binAt, binsOf } from './bins.ts';
+import { PLOT, PlotFrame, TimeScale } from './frame.tsx';
 import { GoodputPlot } from './goodput-plot.tsx';
 import { StalenessPlot } from './staleness-plot.tsx';
 
@@ -21,11 +23,16 @@ export function Plots({ view }: { readonly view: CaseView }): VNode | null {
   const isLong = view.isTimed && view.history.invocations.length >= MIN_OPERATIONS;
   const hasClocks = view.trace?.annotations.some(({ name }) => name === 'clock') === true;
   if (!isLong && !hasClocks) return null;
-  const x = timeScaleUntil(view.endNanos);
+  const x = new TimeScale(activePeriods(view));
+  const idleMicros = Math.round((view.endNanos - totalLength(x.periods)) / 1000);
   return (
     <section aria-labelledby="plots">
       <h2 id="plots">Metrics</h2>
-      <p class="quiet">Shaded bands mark faults.</p>
+      <p class="quiet">
+        Shaded bands mark faults.
+        {x.periods.length > 1 &&
+          ` Grey bars on the time axis mark idle periods, which are compressed: ${durationText(idleMicros)} in total.`}
+      </p>
       <div class="charts">
         {isLong && <LatencyPlot view={view} x={x} />}
         {isLong && <ThroughputPlot view={view} x={x} />}
@@ -43,39 +50,37 @@ const OUTCOMES: readonly Outcome[] = ['ok', 'fail', 'info'];
 
 /** Number of completed operations over time, stacked by outcome. */
 function ThroughputPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
-  const [, endMicros = 1] = x.domain();
-  const width = endMicros / THROUGHPUT_BINS;
-  const counts = Array.from({ length: THROUGHPUT_BINS + 1 }, () => ({ ok: 0, fail: 0, info: 0 }));
+  const counts = binsOf(x.periods, THROUGHPUT_BINS, { ok: 0, fail: 0, info: 0 });
   for (const { invoke, completion, outcome } of view.history.invocations) {
-    const bin = counts[Math.min(THROUGHPUT_BINS, Math.floor((completion ?? invoke).time / 1000 / width))];
+    const bin = binAt(counts, (completion ?? invoke).time);
     if (bin !== undefined) bin[outcome]++;
   }
   const max = Math.max(...counts.map(({ ok, fail, info }) => ok + fail + info));
   if (max === 0) return null;
   const y = scaleLinear([0, max], [PLOT.height - PLOT.bottom, PLOT.top]);
-  const layerOf = (outcome: Outcome): string | null => {
+  const layerOf = (outcome: Outcome): string => {
     const below = OUTCOMES.slice(0, OUTCOMES.indexOf(outcome));
-    const baseOf = (bin: Readonly<Record<Outcome, number>>): number =>
-      below.reduce((sum, other) => sum + bin[other], 0);
-    return area<Readonly<Record<Outcome, number>>>(
-      (_, i) => round(x(Math.min(endMicros, i * width))),
-      (bin) => round(y(baseOf(bin))),
-      (bin) => round(y(baseOf(bin) + bin[outcome])),
-    ).curve(curveStepAfter)(counts);
+    const bars = counts
+      .filter((bin) => bin[outcome] > 0)
+      .map((bin) => {
+        const base = below.reduce((sum, other) => sum + bin[other], 0);
+        return `${x.steps([bin], () => y(base + bin[outcome]))}V${round(y(base))}H${x.at(bin.fromNanos)}z`;
+      });
+    return bars.join('');
   };
   const total = (outcome: Outcome): number => counts.reduce((sum, bin) => sum + bin[outcome], 0);
   return (
     <PlotFrame
       view={view}
       title="Throughput"
-      summary={`${countText(total('ok'))} ok, ${countText(total('fail'))} failed, ${countText(total('info'))} unknown; at most ${max} completed per ${(width / 1e6).toFixed(2)} s.`}
+      summary={`${countText(total('ok'))} ok, ${countText(total('fail'))} failed, ${countText(total('info'))} unknown; at most ${max} completed per ${(lengthOf(counts[0]!) / 1e9).toFixed(2)} s.`}
       x={x}
       y={y}
       marks={y.ticks(4).filter(Number.isInteger)}
       format={String}
     >
       {OUTCOMES.map((outcome) => (
-        <path key={outcome} class={`layer ${outcome}`} d={layerOf(outcome) ?? ''} />
+        <path key={outcome} class={`layer ${outcome}`} d={layerOf(outcome)} />
       ))}
     </PlotFrame>
   );
@@ -96,7 +101,7 @@ function LatencyPlot({ view, x }: { readonly view: CaseView; readonly x: TimeSca
   const all = view.history.invocations.flatMap(({ invoke, completion, outcome }): readonly Dot[] =>
     completion === undefined
       ? []
-      : [{ at: invoke.time / 1000, took: Math.max(1, (completion.time - invoke.time) / 1000), outcome }],
+      : [{ at: invoke.time, took: Math.max(1, (completion.time - invoke.time) / 1000), outcome }],
   );
   if (all.length === 0) return null;
   const sorted = all.map(({ took }) => took).sort((a, b) => a - b);
@@ -122,7 +127,7 @@ function LatencyPlot({ view, x }: { readonly view: CaseView; readonly x: TimeSca
           class={`dots ${outcome}`}
           d={dots
             .filter((dot) => dot.outcome === outcome)
-            .map((dot) => SHAPES[outcome](round(x(dot.at)), round(y(dot.took))))
+            .map((dot) => SHAPES[outcome](x.at(dot.at), round(y(dot.took))))
             .join('')}
         />
       ))}
@@ -139,8 +144,7 @@ const SHAPES: Readonly<Record<Outcome, (x: number, y: number) => string>> = {
 
 const AVAILABILITY_BINS = 40;
 
-interface Bin {
-  readonly index: number;
+interface Bin extends Window {
   invoked: number;
   ok: number;
 }
@@ -149,9 +153,7 @@ interface Bin {
 function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
   const cluster = Cluster.of(view.history);
   if (cluster === undefined || declarationsOf(view.history) === undefined) return null;
-  const [, endMicros = 1] = x.domain();
-  const width = endMicros / AVAILABILITY_BINS;
-  const makeBins = (): Bin[] => Array.from({ length: AVAILABILITY_BINS }, (_, index) => ({ index, invoked: 0, ok: 0 }));
+  const makeBins = (): readonly Bin[] => binsOf(x.periods, AVAILABILITY_BINS, { invoked: 0, ok: 0 });
   const sides = { majority: makeBins(), minority: makeBins() };
   // Without voters there is no majority from which a client could be cut off.
   const minority = cluster.topology.servers.some(({ votes }) => votes)
@@ -159,18 +161,13 @@ function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: Ti
     : undefined;
   for (const invocation of requestsOf(view.history)) {
     const side = minority?.has(invocation, 0) === true ? sides.minority : sides.majority;
-    const bin = side[Math.min(AVAILABILITY_BINS - 1, Math.floor(invocation.invoke.time / 1000 / width))];
+    const bin = binAt(side, invocation.invoke.time);
     if (bin === undefined) continue;
     bin.invoked++;
     if (isAnswered(view.history, invocation)) bin.ok++;
   }
   const y = scaleLinear([0, 1], [PLOT.height - PLOT.bottom, PLOT.top]);
-  const path = line<Bin>(
-    ({ index }) => round(x(index * width)),
-    ({ invoked, ok }) => round(y(ok / invoked)),
-  )
-    .defined(({ invoked }) => invoked > 0)
-    .curve(curveStepAfter);
+  const majority = sides.majority.filter(({ invoked }) => invoked > 0);
   const words = (bins: readonly Bin[]): string => {
     const invoked = bins.reduce((sum, bin) => sum + bin.invoked, 0);
     return invoked === 0
@@ -194,14 +191,14 @@ function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: Ti
       marks={[0, 0.5, 1]}
       format={(share) => `${share * 100} %`}
     >
-      <path class="side majority" d={path(sides.majority) ?? ''} />
+      <path class="side majority" d={x.steps(majority, ({ invoked, ok }) => y(ok / invoked))} />
       {sides.minority
         .filter(({ invoked }) => invoked > 0)
-        .map(({ index, invoked, ok }) => (
+        .map(({ fromNanos, toNanos, invoked, ok }) => (
           <circle
-            key={index}
+            key={fromNanos}
             class="side minority"
-            cx={round(x((index + 0.5) * width))}
+            cx={x.at((fromNanos + toNanos) / 2)}
             cy={round(y(ok / invoked))}
             r={3}
           />
@@ -230,7 +227,7 @@ function ClockPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale
   const wrong = beliefs.filter(({ earliest, latest }) => earliest > 0 || latest < 0).length;
   const nodes = [...new Set(beliefs.map(({ node }) => node))];
   const path = line<Belief>(
-    ({ micros }) => round(x(micros)),
+    ({ micros }) => x.at(micros * 1000),
     ({ earliest, latest }) => round(y((earliest + latest) / 2)),
   );
   return (
@@ -251,8 +248,8 @@ function ClockPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale
         <line
           key={`${node} ${micros}`}
           class={earliest > 0 || latest < 0 ? 'interval wrong' : 'interval'}
-          x1={round(x(micros))}
-          x2={round(x(micros))}
+          x1={x.at(micros * 1000)}
+          x2={x.at(micros * 1000)}
           y1={round(y(earliest))}
           y2={round(y(latest))}
         />

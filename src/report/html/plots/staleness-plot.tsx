@@ -44,7 +44,7 @@ export function StalenessPlot({ view, x }: { readonly view: CaseView; readonly x
         <circle
           key={i}
           class={staleNanos > 0 ? 'read stale' : 'read'}
-          cx={round(x(atNanos / 1000))}
+          cx={x.at(atNanos)}
           cy={round(y(staleNanos / 1000))}
           r={staleNanos > 0 ? 2.5 : 1.5}
         />

@@ -108,14 +108,17 @@ export function windowsAround(cited: readonly Window[], max = 4): readonly Windo
       toNanos: toNanos + padding,
     }))
     .sort((a, b) => a.fromNanos - b.fromNanos);
-  const shown = padded.reduce((sum, window) => sum + lengthOf(window), 0);
-  let windows = mergeCloserThan(padded, shown * SHOWN_PAUSE_SHARE);
+  let windows = mergeCloserThan(padded, totalLength(padded) * SHOWN_PAUSE_SHARE);
   while (windows.length > max) windows = mergeCloserThan(windows, smallestPause(windows));
   return windows;
 }
 
 export function lengthOf({ fromNanos, toNanos }: Window): number {
   return toNanos - fromNanos;
+}
+
+export function totalLength(windows: readonly Window[]): number {
+  return windows.reduce((sum, window) => sum + lengthOf(window), 0);
 }
 
 export function overlaps(a: Window, b: Window): boolean {
@@ -143,13 +146,21 @@ export interface Panel extends Window {
   readonly width: number;
 }
 
-/** Arranges windows side by side with one common scale, and gaps of `gap` pixels. */
+/** A window that is shorter than this share of the longest one is magnified, since it would be too narrow to read. */
+const MIN_PANEL_SHARE = 0.3;
+
+/** Arranges windows side by side, with gaps of `gap` pixels. All but the magnified ones have a common scale. */
 export function panelsOf(windows: readonly Window[], width: number, gap: number): readonly Panel[] {
-  const total = windows.reduce((sum, window) => sum + Math.max(1, lengthOf(window)), 0);
+  const shortest = Math.max(1, ...windows.map((window) => lengthOf(window) * MIN_PANEL_SHARE));
+  const total = windows.reduce((sum, window) => sum + Math.max(shortest, lengthOf(window)), 0);
   const available = width - gap * (windows.length - 1);
   let left = 0;
   return windows.map((window) => {
-    const panel = { ...window, left: round(left), width: round((available * Math.max(1, lengthOf(window))) / total) };
+    const panel = {
+      ...window,
+      left: round(left),
+      width: round((available * Math.max(shortest, lengthOf(window))) / total),
+    };
     left += panel.width + gap;
     return panel;
   });
@@ -174,9 +185,9 @@ interface Tick {
   readonly label: string;
 }
 
-/** Marks at round times, at least 96 pixels apart. Without times, the marks are positions in the history. */
-export function ticksOf(panel: Panel, isTimed = true): readonly Tick[] {
-  const step = roundStep(Math.max(isTimed ? 0 : NANOS_PER_LINE, (lengthOf(panel) * MIN_DISTANCE) / panel.width));
+/** Marks at round times, at least `distance` pixels apart. Without times, the marks are positions in the history. */
+export function ticksOf(panel: Panel, isTimed = true, distance: number = MIN_DISTANCE): readonly Tick[] {
+  const step = roundStep(Math.max(isTimed ? 0 : NANOS_PER_LINE, (lengthOf(panel) * distance) / panel.width));
   const ticks: Tick[] = [];
   for (let i = Math.ceil(panel.fromNanos / step); i * step <= panel.toNanos; i++)
     ticks.push({

@@ -9,10 +9,13 @@ export function paintVerdict(verdict: VerdictKind): string {
   return pc.isColorSupported ? paint(colours[verdict], verdict) : verdict;
 }
 
+/** These say how a checker reached its verdict, not what was tested. JSON results and pages have them. */
+const INTERNAL_COUNTERS: readonly string[] = ['polynomialKeys', 'searchedKeys', 'searchSteps'];
+
 /** Such as `1234 reads, 56 writes`: how often a guarantee was exercised, in the checker's order and without zeros. */
 export function describeExercised(exercised: Exercised): string {
   return Object.entries(exercised)
-    .filter(([, times]) => times > 0)
+    .filter(([what, times]) => times > 0 && !INTERNAL_COUNTERS.includes(what))
     .map(([what, times]) => `${times} ${countedWords(times, what)}`)
     .join(', ');
 }

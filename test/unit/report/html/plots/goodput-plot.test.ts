@@ -16,7 +16,7 @@ function goodput(kind: string, answeredIn: (second: number) => number): Goodput 
     for (let i = 0; i < 10; i++)
       builder.operation(1000 * second + 50 * i, 1, i, 'read', ['x', null], i < answeredIn(second) ? 'ok' : 'fail');
   const history = declared(builder.build());
-  return goodputOf(history, faultIntervals(history), 60_000_000);
+  return goodputOf(history, faultIntervals(history), [{ fromNanos: 0, toNanos: 60e9 }]);
 }
 
 test('measures goodput before, during and after an incident', () => {
@@ -36,5 +36,7 @@ test('requests after the end of the plot are in no bin', () => {
   const builder = new HistoryBuilder().fault(1, 'clog', 100, 200, { targets: ['n1'] });
   for (const millis of [700, 5_000]) builder.operation(millis, 1, 0, 'read', ['x', null], 'ok');
   const history = declared(builder.build());
-  expect(goodputOf(history, faultIntervals(history), 1_000_000)?.bins.map(({ done }) => done)).toEqual([0, 1]);
+  expect(
+    goodputOf(history, faultIntervals(history), [{ fromNanos: 0, toNanos: 1e9 }])?.bins.map(({ done }) => done),
+  ).toEqual([0, 1]);
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ElasticScale } from '../../../../../src/report/html/client/scale.ts';
+import { ElasticScale } from '../../../../../src/report/html/timeline/scale.ts';
 
 const WINDOW = { fromNanos: 1000, toNanos: 11_000 };
 const stretch = fc

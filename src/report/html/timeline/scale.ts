@@ -1,4 +1,4 @@
-import { lengthOf, type Window } from '../timeline/layout.ts';
+import { lengthOf, totalLength, type Window } from './layout.ts';
 
 /** A linear scale from times to pixels. The window begins at `start` and takes `length` pixels. */
 export class Scale {
@@ -68,7 +68,7 @@ export class ElasticScale extends Scale {
 
 function segmentsOf(window: Window, start: number, length: number, stretches: readonly Window[]): readonly Segment[] {
   const inside = mergedInside(window, stretches);
-  const stretchedNanos = inside.reduce((sum, stretch) => sum + lengthOf(stretch), 0);
+  const stretchedNanos = totalLength(inside);
   const share = stretchedNanos / lengthOf(window);
   if (inside.length === 0 || share >= STRETCHED_SHARE) return [];
   const pixelsPerNano = (length * STRETCHED_SHARE) / stretchedNanos;

@@ -1,0 +1,46 @@
+import { identityOf } from '../../history/canonical.ts';
+import { cite, sentence } from '../../history/text/sentence.ts';
+import { Findings } from '../core/findings.ts';
+import type { Anomaly } from '../core/verdict.ts';
+import { describeGap } from '../isolation/describe.ts';
+import { type Access, introduce, type TimestampedOperation } from './timestamped.ts';
+
+/**
+ * Reports the strong reads in which a client could notice that timestamps contradict real time: the read's timestamp is
+ * below an acknowledged commit on the same key, and its result lacks that write. Each is also a `stale-order`, so this
+ * changes no verdict, but it is the more convincing witness. O(n log n).
+ *
+ * @param operations in the order of their invocations
+ */
+export function findStaleReads(operations: readonly TimestampedOperation[]): readonly Anomaly[] {
+  const findings = new Findings();
+  const completed = operations.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completedAt - b.completedAt);
+  const newest = new Map<unknown, { readonly by: TimestampedOperation; readonly write: Access }>();
+  let next = 0;
+  for (const reader of operations.filter(({ kind }) => kind === 'strong-read')) {
+    while (completed[next]!.completedAt < reader.invokedAt) {
+      const by = completed[next++]!;
+      for (const write of by.kind === 'read-write' ? by.accesses : []) {
+        const key = identityOf(write[1]);
+        const highest = newest.get(key)?.by.timestamp ?? -Infinity;
+        if (write[0] !== 'r' && by.timestamp >= highest) newest.set(key, { by, write });
+      }
+    }
+    for (const [, key, value] of reader.accesses) {
+      const missed = newest.get(identityOf(key));
+      if (missed === undefined || missed.by.timestamp <= reader.timestamp || shows(value, missed.write)) continue;
+      const { by, write } = missed;
+      findings.add(by.invoke.process === reader.invoke.process ? 'missed-own-write' : 'stale-read', () => {
+        const verb = write[0] === 'append' ? sentence`appended` : sentence`wrote`;
+        return sentence`${introduce(by)} ${verb} ${cite.literal(write[2])} to key ${cite.key(key)}, and was acknowledged${describeGap(by.completion!, reader.invoke)} before ${introduce(reader)} began, which still read ${cite.literal(value)}`;
+      });
+    }
+  }
+  // Seeing other clients' commits is what external consistency adds to session guarantees, so that kind comes first.
+  return findings.all().toSorted((a, b) => Number(b.kind === 'stale-read') - Number(a.kind === 'stale-read'));
+}
+
+function shows(result: unknown, [f, , written]: Access): boolean {
+  const values: readonly unknown[] = f === 'append' && Array.isArray(result) ? result : [result];
+  return values.some((value) => identityOf(value) === identityOf(written));
+}
