@@ -5,6 +5,8 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type CaseFile, writeCase } from '../../src/search/cases/case-file.ts';
+import { explainPlan } from '../../src/search/explain/explain-plan.ts';
+import { explanationPath } from '../../src/search/explain/explanation.ts';
 import { findAnomaly, isExampleOf } from '../../src/search/shrink/signature.ts';
 import { packageFile } from '../../src/support/package-files.ts';
 import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
@@ -77,6 +79,19 @@ function record(name: string, content: CaseFile): void {
   digests.set(name, digest);
 }
 
+/** A stored explanation cites the entries of one run, so it is renewed with its case. */
+async function renewExplanation(name: string, { plan, expected, shrunk }: CaseFile): Promise<void> {
+  const path = explanationPath(pathOf(name));
+  if (expected === undefined || !existsSync(path)) return;
+  const explanation = await explainPlan(systemNamed(plan.system), plan, {
+    signature: expected,
+    shrunk,
+    futures: 16,
+    steps: 24,
+  });
+  writeFileSync(path, `${JSON.stringify(explanation, undefined, 1)}\n`);
+}
+
 function fail(message: string): void {
   console.error(message);
   process.exitCode = 1;
@@ -91,6 +106,7 @@ async function update({ name, fixed, find }: Subject, isRestarted: boolean): Pro
   if (simulatePlan(plan).result.claimResult.verdict === 'violated')
     return fail(`${name}: the correct system also fails this plan (seed ${plan.seed}); the case was not recorded`);
   record(name, content);
+  await renewExplanation(name, content);
   if (fixed !== undefined) record(fixed, { format: content.format, plan });
 }
 

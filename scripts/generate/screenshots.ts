@@ -1,35 +1,52 @@
-import { mkdirSync, statSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+// Writes the screenshots in README.md and docs/reference/report.md. Needs Chromium and a current build.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
-import { makeSampleReport } from '../../test/helpers/report/sample-report.ts';
+import { packageFile } from '../../src/support/package-files.ts';
 
-// Writes docs/images: the screenshots of sample pages in README.md and docs/reference/report.md. Needs Chromium.
+const pathOf = (file: string): string => fileURLToPath(packageFile(file));
+const MAX_BYTES = 250_000;
 
-const IMAGES = fileURLToPath(new URL('../../docs/images/', import.meta.url));
-const MAX_BYTES = 200_000;
-
+/** Each image shows a page that the command wrote, from the top of one element to the bottom of another. */
 const SHOTS = [
-  { image: 'case', page: 'case-spanner-no-read-locks', at: 'main', height: 860 },
-  { image: 'order', page: 'case-synod', at: 'section[aria-labelledby=linearization]', height: 560 },
-  { image: 'messages', page: 'case-spanner-no-read-locks', at: 'section[aria-labelledby=space-time]', height: 760 },
+  { image: 'index', page: /^index/, from: 'header', to: 'table.systems' },
+  { image: 'case', page: /^case-spanner-/, from: '.opening', to: '[aria-labelledby=timeline]' },
+  { image: 'messages', page: /^case-spanner-/, from: '#space-time', to: '[aria-labelledby=space-time]' },
+  { image: 'order', page: /case-synod-.*html$/, from: '#linearization', to: '[aria-labelledby=linearization]' },
 ] as const;
+const VIEWPORT = { width: 1280, height: 900 };
+const MARGIN = 10;
 
-mkdirSync(IMAGES, { recursive: true });
-const { pages } = await makeSampleReport();
+const cwd = mkdtempSync(join(tmpdir(), 'capcheck-screenshots-'));
+const reports = join(cwd, 'reports');
 const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] });
 try {
-  for (const { image, page: name, at, height } of SHOTS) {
-    const html = pages.find(({ file }) => file.startsWith(name))?.html ?? '';
-    const page = await browser.newPage({ viewport: { width: 1100, height }, colorScheme: 'light' });
-    page.setDefaultTimeout(120_000);
-    await page.setContent(html);
-    await page.waitForSelector('html.ready');
-    await page.locator(at).evaluate((element) => element.scrollIntoView());
-    const path = `${IMAGES}${image}.png`;
-    await page.screenshot({ path });
+  execFileSync(process.execPath, [pathOf('dist/cli/main.js'), 'tour', '--workers', '1'], { cwd });
+  // The tour's stale read is too simple to have several partial orders.
+  spawnSync(
+    process.execPath,
+    [pathOf('dist/cli/main.js'), 'replay', pathOf('histories/synod/ignores-accepted.case.json')],
+    { cwd },
+  );
+  for (const { image, page: pattern, from, to } of SHOTS) {
+    const file = readdirSync(reports, { recursive: true, encoding: 'utf8' }).find((name) => pattern.test(name));
+    if (file === undefined) throw new Error(`no page matches ${pattern}`);
+    const page = await browser.newPage({ viewport: VIEWPORT, colorScheme: 'light' });
+    await page.goto(pathToFileURL(join(reports, file)).href, { waitUntil: 'networkidle' });
+    if (file.includes('case-')) await page.waitForSelector('html.ready');
+    const first = (await page.locator(from).boundingBox())!;
+    const last = (await page.locator(to).boundingBox())!;
+    const y = Math.max(0, first.y - MARGIN);
+    const clip = { x: last.x - MARGIN, y, width: last.width + 2 * MARGIN, height: last.y + last.height + MARGIN - y };
+    const path = pathOf(`docs/images/${image}.png`);
+    await page.screenshot({ path, clip, fullPage: true });
     await page.close();
     if (statSync(path).size > MAX_BYTES) throw new Error(`${path} is larger than ${MAX_BYTES} bytes`);
   }
 } finally {
   await browser.close();
+  rmSync(cwd, { recursive: true });
 }

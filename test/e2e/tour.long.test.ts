@@ -18,10 +18,21 @@ describe('capcheck tour', () => {
   test('is ordered by the four checks', () => {
     const sections = toured.out.split(/^== /m).slice(1);
     expect(sections[0]).toMatch(/^linearizability: .*dynamodb --variant/s);
-    expect(sections[1]).toMatch(/^external consistency: .*spanner --variant/s);
-    expect(sections[2]).toMatch(/^exactly-once charging: .*stripe --variant/s);
-    expect(sections[3]).toMatch(/^convergence: .*dynamo --variant/s);
+    expect(sections[1]).toMatch(/^external consistency: .*\n\n +spanner .*\n.*stale data after another client/);
+    expect(sections[2]).toMatch(/^exactly-once charging: .*order-\d+ was charged twice/s);
+    expect(sections[2]).not.toMatch(/kafka|whatsapp|netflix/);
+    expect(sections[3]).toMatch(/^exactly-once delivery: .*kafka --variant/s);
+    expect(sections[4]).toMatch(/^convergence: .*dynamo --variant/s);
     expect(toured.out).not.toContain('NOT FOUND');
+  });
+
+  test('names an exaggerated setting only if the case needs it', () => {
+    expect(toured.out).toMatch(/stale data.*exaggerates the clock uncertainty/);
+    expect(toured.out).not.toContain('clock difference between regions');
+  });
+
+  test('says which requests of dynamodb are available', () => {
+    expect(toured.out).toMatch(/dynamodb .* all answered\s+\(only\s+eventually consistent reads\)/);
   });
 
   test('has Porcupine confirm the stale read', () => {
@@ -36,12 +47,15 @@ describe('capcheck tour', () => {
     );
   });
 
-  test('each claimed property holds in the first table of the report, and links an anomaly', () => {
+  test('each claimed property holds in the first table of the report, and links only bugs of its system', () => {
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     const rows = rowsOf(between(index, '<table', '</table>')).slice(1);
     expect(rows).toHaveLength(SYSTEMS.length);
-    for (const cell of rows.flatMap((row) => row.slice(2, 6)))
-      expect(cell).toMatch(/^not claimed$|^✓ holds (injected bug|example: )/);
+    for (const cell of rows.flatMap((row) => row.slice(2, 7)))
+      expect(cell).toMatch(/^not claimed$|^✓ holds (injected bug )?for /);
+    for (const row of between(index, '<tbody', '</tbody>').split('</tr>'))
+      for (const [link] of row.matchAll(/href="case-[^"]*/g))
+        expect(link).toContain(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}-`);
   });
 
   test('finds a bug in every system, and writes its page, which the index links', () => {
@@ -65,7 +79,9 @@ describe('capcheck tour', () => {
     for (const [, headline = '', name, command = ''] of found) {
       const { plan, shrunk } = readCase(join(cwd, `reports/cases/${name}.json`));
       expect(shrunk?.end).toBe('minimal');
-      expect(headline).toMatch(plan.faults.length === 0 ? /; no fault was required\.$/ : /; triggered by .*\.$/);
+      expect(headline).toMatch(
+        plan.faults.length === 0 ? /; no fault was required, but the run exaggerates .*\.$/ : /; triggered by .*\.$/,
+      );
       expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
       expect((await runCliIn(cwd, command.split(' '))).out).toContain(headline);
     }
@@ -74,7 +90,7 @@ describe('capcheck tour', () => {
   test('ends with the correct systems, whose guarantees all hold', () => {
     expect(toured.code).toBe(0);
     for (const { name, claim } of SYSTEMS)
-      expect(toured.out).toMatch(new RegExp(` ${name} +${claim.cap} (stated|inferred) +holds `));
+      expect(toured.out).toMatch(new RegExp(` ${name} +\\w+ +${claim.cap} (stated|inferred) +holds `));
     expect(toured.out).toContain('No guarantee was violated in ');
   });
 

@@ -9,7 +9,7 @@ test.each([
   ['external-consistency', 'spanner', 'no-commit-wait'],
   ['exactly-once-charge', 'stripe', 'check-then-set-key'],
   ['convergence', 'dynamo', 'no-anti-entropy'],
-])('%s catches the bug %s/%s under random faults, and holds without it', (guarantee, system, bug) => {
+])('%s catches the bug %s/%s in random runs, and holds without it', (guarantee, system, bug) => {
   const { preset } = variantNamed(systemNamed(system), bug);
   const verdictOf = (variant: string | null, seed: number): string | undefined => {
     const plan = drawPlan({ system, variant, seed, preset, outsideFaultModel: null, operations: 200 });

@@ -3,7 +3,7 @@ import { cite, sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import { describeGap } from '../isolation/describe.ts';
-import { type Access, introduce, type TimestampedOperation } from './timestamped.ts';
+import { type Access, introduce, name, type TimestampedOperation } from './timestamped.ts';
 
 /**
  * Reports the strong reads in which a client could notice that timestamps contradict real time: the read's timestamp is
@@ -32,7 +32,7 @@ export function findStaleReads(operations: readonly TimestampedOperation[]): rea
       const { by, write } = missed;
       findings.add(by.invoke.process === reader.invoke.process ? 'missed-own-write' : 'stale-read', () => {
         const verb = write[0] === 'append' ? sentence`appended` : sentence`wrote`;
-        return sentence`${introduce(by)} ${verb} ${cite.literal(write[2])} to key ${cite.key(key)}, and was acknowledged${describeGap(by.completion!, reader.invoke)} before ${introduce(reader)} began, which still read ${cite.literal(value)}`;
+        return sentence`${introduce(by)} ${verb} ${cite.literal(write[2])} to key ${cite.key(key)}, and was acknowledged${describeGap(by.completion!, reader.invoke)} before ${introduce(reader)} began. Yet ${name(reader)} read key ${cite.key(key)} as ${cite.literal(value)}`;
       });
     }
   }

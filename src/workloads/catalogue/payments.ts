@@ -1,9 +1,9 @@
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { type CallRules, validated } from '../../checkers/core/operations/validated.ts';
 import { required } from '../../checkers/core/untested.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import type { ExactlyOnceOptions } from '../../checkers/exactly-once/options.ts';
-import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { effectF } from '../../history/effects.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';

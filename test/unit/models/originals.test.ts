@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { declarationsFor } from '../../../src/checkers/core/claims/declare.ts';
 import { defineSystem } from '../../../src/definition/systems/define-system.ts';
 import { DYNAMO } from '../../../src/models/dynamo/system.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
@@ -17,6 +18,25 @@ test.each(SYSTEMS)('each exaggerated setting of $name applies to some plan', (sy
   );
   expect(unused).toEqual([]);
 });
+
+test.each(SYSTEMS)('shrinking can remove each exaggerated setting that only some plans of $name have', (system) => {
+  for (const one of system.original!.exaggerations.filter((row) => row.appliesTo !== undefined)) {
+    const plan = drawPlan(system, { seed: 1, preset: 'none' });
+    expect(one.without, one.setting).toBeDefined();
+    expect(one.appliesTo?.({ ...plan, settings: { ...plan.settings, ...one.without } }), one.setting).toBe(false);
+  }
+});
+
+test.each(SYSTEMS.filter(({ claim }) => claim.cap === 'AP'))(
+  '$name says so if only some requests are available',
+  ({ claim }) => {
+    const choice = claim.guarantees.find((one) => one.choice?.cap === 'AP')!.choice!;
+    const coversAll = Object.entries(declarationsFor(claim)).every(
+      ([f, declared]) => declared.access === 'local' || choice.covers(declared, f),
+    );
+    expect(coversAll || claim.capOnlyFor !== undefined).toBe(true);
+  },
+);
 
 test.each([
   ['no-such-variant', { tourVariants: ['no-such-variant'] }],

@@ -51,7 +51,22 @@ describe('checkExternalConsistency', () => {
 
     it('lets a strong read have the same timestamp, but no lower one', () => {
       expect(kinds(first, strongRead(1, 3, 4, 1000, ['r', 'x', [1]]))).toEqual(['holds']);
-      expect(kinds(first, strongRead(1, 3, 4, 999, ['r', 'x', []]))).toEqual(['stale-order']);
+      expect(kinds(first, strongRead(1, 3, 4, 999, ['r', 'y', []]))).toEqual(['stale-order']);
+    });
+
+    it('leads with a read that lacks an acknowledged write, preferably of another client', () => {
+      const own = strongRead(0, 3, 4, 999, ['r', 'x', []]);
+      expect(kinds(first, own)).toEqual(['missed-own-write', 'stale-order']);
+      expect(kinds(first, own, strongRead(1, 5, 6, 999, ['r', 'x', []]))[0]).toBe('stale-read');
+      const write = commit(0, 0, 2, 1000, ['w', 'x', 1]);
+      const unrelated = commit(2, 0, 2, 2000, ['w', 'y', 1]);
+      expect(kinds(write, unrelated, strongRead(1, 3, 4, 999, ['r', 'x', null]))[0]).toBe('stale-read');
+    });
+
+    it('does not call a read stale if it overlaps the write, or returns it', () => {
+      const misordered = commit(2, 3, 4, 900, ['append', 'y', 1]);
+      expect(kinds(first, misordered, strongRead(1, 1, 4, 999, ['r', 'x', []]))).toEqual(['stale-order']);
+      expect(kinds(first, strongRead(1, 3, 4, 999, ['r', 'x', [1]]))).not.toContain('stale-read');
     });
 
     it('exempts stale reads', () => {

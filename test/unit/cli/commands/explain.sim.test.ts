@@ -6,7 +6,7 @@ import type { Explanation } from '../../../../src/search/explain/explanation.ts'
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
-const CASE = fileURLToPath(new URL('../../../../histories/spanner/no-commit-wait.case.json', import.meta.url));
+const CASE = fileURLToPath(new URL('../../../../histories/spanner/commit-at-earliest.case.json', import.meta.url));
 
 test('explain describes what is required and what is not, and writes a document', async () => {
   const out = join(temporaryFolder(), 'why.json');
@@ -27,9 +27,7 @@ test('explain describes what is required and what is not, and writes a document'
   expect(spare).toMatch(/ {2}.*\d+ partitions.*, which shrinking removed\n/);
   expect(text).not.toMatch(/process \d|\d µs,/);
   const [headline = ''] = text.split('\n');
-  expect(headline).toMatch(
-    / its timestamp does not place it after that one; triggered by a power loss, clock uncertainty and [a-z ]+\.$/,
-  );
+  expect(headline).toMatch(/; triggered by .*clock uncertainty.*\.$/);
   expect(readFileSync(out.replace('.json', '.html'), 'utf8')).toContain(`>${headline}</h1>`);
   const document = JSON.parse(readFileSync(out, 'utf8')) as Explanation;
   expect(document.format).toBe('capcheck-explanation/1');

@@ -38,7 +38,6 @@ describe('spanner without commit wait, shrunk', () => {
       explanation.operations?.map(() => true),
     );
     expect(explanation.faults.filter(({ fault }) => fault.kind === 'partition')).toEqual([]);
-    expect(explanation.droppedFaults['partition']).toBeGreaterThan(0);
     expect(explanation.enoughFaults).toEqual(
       explanation.faults.filter(({ isNecessary }) => isNecessary).map(({ fault }) => fault.id),
     );

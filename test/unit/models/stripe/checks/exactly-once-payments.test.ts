@@ -18,7 +18,10 @@ test('two captures for one order', () => {
   const recording = capture(capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a'), 1, 'a');
   const verdict = EXACTLY_ONCE_CHARGE.check(recording.complete(0, 'ok', answer('a')).history());
   expect(summaryOf(verdict)).toBe('violated duplicate');
-  expect(messageOf(verdict)).toMatch(/^payment a was captured by the card network twice \(observations 2 and 3\)/);
+  expect(messageOf(verdict)).toMatch(/^payment a was charged twice \(observations 2 and 3\)/);
+  expect(verdict).toMatchObject({
+    anomalies: [{ headline: { message: expect.stringMatching(/^payment a was charged twice\.?$/) } }],
+  });
 });
 
 test('a network entry that is reported twice is one capture', () => {
@@ -31,7 +34,7 @@ test('a success without a capture, or before it', () => {
   expect(summaryOf(EXACTLY_ONCE_CHARGE.check(none.history()))).toBe('violated lost');
   const late = capture(new Recording().perform(0, 'charge', order('a'), answer('a')), 0, 'a');
   expect(messageOf(EXACTLY_ONCE_CHARGE.check(late.history()))).toMatch(
-    /acknowledged .* before payment a was captured by the card network \(observation 3\)/,
+    /acknowledged .* before payment a was charged \(observation 3\)/,
   );
 });
 

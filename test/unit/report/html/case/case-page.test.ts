@@ -164,7 +164,7 @@ test('the headline of an incident says what happened, until the necessary faults
     const shrunk = shrunkFrom(drawn, { plan, runs: 1, end: 'budget', needed }, { guarantee: '', kind: '' });
     return failureHeadline({ ...failure, run: { plan, isSimulated: true }, shrunk }, system);
   };
-  expect(afterBudget([], [])).toBe(`${what}; no fault was required.`);
+  expect(afterBudget([], [])).toContain(`${what}; no fault was required`);
   expect(afterBudget([partition], [partition.id])).toBe(`${what}; triggered by a partition.`);
   expect(afterBudget([partition], [])).toBe(failureHeadline(failure, system));
 });
@@ -186,4 +186,20 @@ test("an anomaly's own headline replaces the description of its kind", () => {
   const anomaly = { kind: 'stale-read', ...sentence`Details.`, headline: sentence`the write of ${41} was lost` };
   const failure = caseOf(result, run.history, 'linearizable-registers', [anomaly], caseFile);
   expect(failureHeadline(failure, SPANNER)).toBe('The write of 41 was lost.');
+});
+
+const LEASE = { setting: 'lease', value: '1 s', reason: 'More failovers.' };
+
+test.each([
+  ['', []],
+  [', but the run exaggerates 1 setting', [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => false }]],
+  [', but the run exaggerates the cache size', [LEASE, { ...LEASE, setting: 'cache size', appliesTo: () => true }]],
+])('a headline ends with "no fault was required%s"', (ending, exaggerations) => {
+  const failure = staleReadCase();
+  const plan = { ...failure.run.plan, faults: [] };
+  const shrunk = shrunkFrom(plan, { plan, runs: 1, end: 'minimal' }, { guarantee: '', kind: '' });
+  const system = { ...SPANNER!, original: { company: 'Acme', choice: 'stated' as const, exaggerations } };
+  expect(failureHeadline({ ...failure, run: { plan, isSimulated: true }, shrunk }, system)).toContain(
+    `; no fault was required${ending}.`,
+  );
 });

@@ -57,7 +57,7 @@ function textOf(markup: string): string {
 
 /** The causes at the end of a headline, in the singular: `…; triggered by 2 crashes and a power loss.` */
 function causesIn(headline: string): ReadonlySet<string> {
-  const [, causes] = /; (?:no fault was required|triggered by (.*))\.$/.exec(headline) ?? ['', 'none is told'];
+  const [, causes] = /; (?:no fault was required.*|triggered by (.*))\.$/.exec(headline) ?? ['', 'none is told'];
   const singular = new Map(FAULTS.map(({ nouns: [one, several] }) => [several, one]));
   const names = causes?.split(/, | and /).map((cause) => cause.replace(/^(?:an?|\d+) /, '')) ?? [];
   return new Set(names.map((name) => singular.get(name) ?? name));
@@ -153,6 +153,15 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
     const steps = operations.length === 1 && faults.length === 0 ? 1 : 2;
     expect(story.split('class="when"').length).toBeGreaterThanOrEqual(1 + steps + 1);
     expect(story).toMatch(/class="letter" href="#near-\d+"/);
+  });
+
+  test('has a timeline with the faults of its story, and with a client operation if there is one', () => {
+    const story = between(html, '<ol class="story-steps">', '</ol>');
+    const timeline = between(html, 'aria-label="Operations around the violation, by client"', '</figure>');
+    const faultsIn = (markup: string): string[] => [...everyMatch(markup, /href="#fault-(\d+)"/g)];
+    expect(faultsIn(timeline)).toEqual(expect.arrayContaining(faultsIn(story)));
+    if (shrunk?.end === 'minimal' && run.history.invocations.length > 0)
+      expect(timeline).toMatch(/class="[^"]*\b(ok|fail|info)\b/);
   });
 
   test('names exactly what the failure requires, as shown by runs without each part', async ({ skip }) => {

@@ -60,7 +60,7 @@ test('nothing holds in an incomplete report, or for variants alone', () => {
   expect(tableOf([SYSTEM], [sampleResult({ variant: 'unsafe-snapshot' })], [])).not.toContain('holds');
 });
 
-test('a cell links a bug that its check caught, and names the system if that is another', () => {
+test('a cell links a bug that its check caught, but never that of another system', () => {
   const results = [sampleResult(), sampleResult({ system: 'twin' })];
   const table = tableOf([SYSTEM, { ...SYSTEM, name: 'twin' }], results, [staleReadCase()]);
   expect(
@@ -69,9 +69,31 @@ test('a cell links a bug that its check caught, and names the system if that is 
       .map((row) => row.slice(2, 4)),
   ).toEqual([
     ['✓ holds injected bug for single keys', '✓ holds for transactions'],
-    ['✓ holds example: spanner for single keys', '✓ holds for transactions'],
+    ['✓ holds for single keys', '✓ holds for transactions'],
   ]);
   expect(table).toContain('href="case-spanner-unsafe-snapshot-split-brain-17.html">injected bug');
+});
+
+test('a cell does not link a page that is about another guarantee of the same run', () => {
+  const failure = staleReadCase();
+  const { claimResult } = failure.result;
+  const { verdict } = claimResult.guarantees.find(({ name }) => name === 'linearizable-registers')!;
+  const guarantees = ['linearizable-registers', 'external-consistency'].map((name) => ({ name, verdict }));
+  const both = { ...failure, result: { ...failure.result, claimResult: { ...claimResult, guarantees } } };
+  const [, row] = rowsOf(tableOf([SYSTEM], [sampleResult()], [both]));
+  expect(row?.filter((cell) => cell.includes('injected bug'))).toHaveLength(1);
+});
+
+test('a choice that covers only some requests names them', () => {
+  const claim = { ...SYSTEM.claim, capOnlyFor: 'writes' };
+  expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [sampleResult()], []))[1]?.[1]).toContain('only for writes');
+});
+
+test('the page of a system folds all counters but the first', () => {
+  const result = resultWith({ 'linearizable-registers': { ...HOLDS, exercised: { reads: 9, polynomialKeys: 56 } } });
+  expect(renderReport([SYSTEM], [result], [])[0]?.html).toContain(
+    '<summary>9 reads</summary> 56 polynomial keys</details>',
+  );
 });
 
 test('a violated cell links its own anomaly, not an injected bug', () => {

@@ -25,7 +25,7 @@ test('measures goodput before, during and after an incident', () => {
   expect(found?.during).toBeCloseTo(2);
   // Nine tenths of 8 are reached in the second that begins 5 s after the end.
   expect(found?.recoveryMicros).toBeCloseTo(5_000_000);
-  expect(found?.bins[25]).toEqual({ invoked: 10, done: 2 });
+  expect(found?.bins[25]).toMatchObject({ invoked: 10, done: 2 });
 });
 
 test('a system that stays down after the incident has no time of recovery', () => {
