@@ -8,12 +8,12 @@ import { chromium } from 'playwright-core';
 import { packageFile } from '../../src/support/package-files.ts';
 
 const pathOf = (file: string): string => fileURLToPath(packageFile(file));
-const MAX_BYTES = 250_000;
+const MAX_BYTES = 300_000;
 
 /** Each image shows a page that the command wrote, from the top of one element to the bottom of another. */
 const SHOTS = [
   { image: 'index', page: /^index/, from: 'header', to: 'table.systems' },
-  { image: 'case', page: /^case-spanner-/, from: '.opening', to: '[aria-labelledby=timeline]' },
+  { image: 'case', page: /^case-spanner-/, from: '.opening .card', to: '[aria-labelledby=timeline]' },
   { image: 'messages', page: /^case-spanner-/, from: '#space-time', to: '[aria-labelledby=space-time]' },
   { image: 'order', page: /case-synod-.*html$/, from: '#linearization', to: '[aria-labelledby=linearization]' },
 ] as const;
@@ -22,10 +22,13 @@ const MARGIN = 10;
 
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-screenshots-'));
 const reports = join(cwd, 'reports');
-const browser = await chromium.launch({ executablePath: '/usr/bin/chromium', args: ['--no-sandbox'] });
+const browser = await chromium.launch({
+  executablePath: '/usr/bin/chromium',
+  args: ['--no-sandbox'],
+});
 try {
   execFileSync(process.execPath, [pathOf('dist/cli/main.js'), 'tour', '--workers', '1'], { cwd });
-  // The tour's stale read is too simple to have several partial orders.
+  // No page of the tour has a proof that no linearization exists.
   spawnSync(
     process.execPath,
     [pathOf('dist/cli/main.js'), 'replay', pathOf('histories/synod/ignores-accepted.case.json')],

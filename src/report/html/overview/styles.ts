@@ -17,8 +17,9 @@ main.index { padding-top: 0; max-width: 84rem; }
   .systems tbody th, .systems td { padding: .05rem .6rem .05rem 0; }
   .systems tbody th { white-space: nowrap; }
   .systems small { display: block; }
-  .systems tbody small { margin-top: -.25rem; line-height: 1.25; }
+  .systems tbody small { margin-top: -.25rem; line-height: 1.25; white-space: normal; }
 }
+@media (min-width: 78rem) { .systems td { white-space: nowrap; } }
 th[scope="rowgroup"] { padding-top: 1rem; color: var(--quiet); font-size: .8rem; letter-spacing: .04em; text-transform: uppercase; }
 td .cases, td .cases li { margin: 0; }
 #notes p { white-space: pre-line; }

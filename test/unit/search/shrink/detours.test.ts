@@ -41,14 +41,14 @@ function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<Shr
 const fourForEachFollower = ({ settings }: Plan): number => 4 * Number(settings['celebrityFollowers']);
 const fewWithFault = ({ faults }: Plan): number => (faults.length > 0 ? 2 : 15);
 
-test('lowers a threshold to the other value that the system draws, and no other setting', async () => {
+test('lowers a threshold to the other value that the system draws, and removes a needless exaggeration', async () => {
   const shrunk = await shrink(PLAN, fourForEachFollower);
-  expect(shrunk?.plan.settings).toEqual({ ...PLAN.settings, celebrityFollowers: 2 });
+  expect(shrunk?.plan.settings).toEqual({ ...PLAN.settings, celebrityFollowers: 2, timelineLength: 800 });
   expect(shrunk?.plan.operations).toHaveLength(4 * 2);
 });
 
 test('keeps a setting that the system never draws', async () => {
-  const settings = { ...PLAN.settings, celebrityFollowers: 5 };
+  const settings = { ...PLAN.settings, celebrityFollowers: 5, timelineLength: 800 };
   expect((await shrink({ ...PLAN, settings }, fourForEachFollower))?.plan.settings).toEqual(settings);
 });
 
