@@ -40,10 +40,9 @@ export function signaturesOf({ guarantees }: ClaimResult): readonly Signature[] 
   );
 }
 
-/** Whether a failure can serve as the example of a variant: any can, unless the variant names an anomaly kind. */
+/** Whether a failure is typical of a variant: it violates the variant's guarantee, with its anomaly kind if it names one. */
 export function isExampleOf(system: System, variant: string | null, { guarantee, kind }: Signature): boolean {
   const bug = system.variants.find(({ name }) => name === variant);
-  if (bug === undefined || findGuarantee(bug.guarantee, system.claim)?.anomalies[bug.anomaly] === undefined)
-    return true;
-  return guarantee === bug.guarantee && kind === bug.anomaly;
+  if (bug?.guarantee !== guarantee) return false;
+  return kind === bug.anomaly || findGuarantee(guarantee, system.claim)?.anomalies[bug.anomaly] === undefined;
 }

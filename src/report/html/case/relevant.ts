@@ -8,7 +8,7 @@ import { type CaseView, isNeeded } from './case-view.ts';
 const FEW_OPERATIONS = 6;
 const MAX_RELATED = 8;
 
-/** What a timeline opens on: the cited entries, the operations that explain them, and the start of each required fault. */
+/** A timeline opens on the cited entries, the operations that explain them, and the start of each required fault. */
 export function relevantIntervals(view: CaseView, cited: readonly Window[]): readonly Window[] {
   if (cited.length === 0) return [];
   return [
