@@ -46,7 +46,7 @@ export const VARIANTS: readonly VariantDefinition<TimeConfig>[] = [
   {
     name: 'ignores-accepted',
     bug: 'A new leader proposes its own commands in slots where a majority may have accepted others.',
-    anomaly: 'lost-commit',
+    anomaly: 'lost commit',
     guarantee: 'no-lost-commit',
     preset: 'power-flicker',
     overrides: [
@@ -78,7 +78,7 @@ export const VARIANTS: readonly VariantDefinition<TimeConfig>[] = [
   {
     name: 'forgets-accepted',
     bug: 'A restarted acceptor remembers what it promised but not what it accepted.',
-    anomaly: 'lost-commit',
+    anomaly: 'lost commit',
     guarantee: 'no-lost-commit',
     preset: 'power-flicker',
     overrides: [
@@ -92,7 +92,7 @@ export const VARIANTS: readonly VariantDefinition<TimeConfig>[] = [
   {
     name: 'leads-without-snapshot',
     bug: 'A replica becomes leader although it lacks commands that the others have already truncated, and treats those slots as empty.',
-    anomaly: 'lost-commit',
+    anomaly: 'lost commit',
     guarantee: 'no-lost-commit',
     preset: 'loose-cables',
     overrides: [
