@@ -5,10 +5,12 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { type CaseFile, writeCase } from '../../src/search/cases/case-file.ts';
-import { findAnomaly } from '../../src/search/shrink/signature.ts';
+import { explainPlan } from '../../src/search/explain/explain-plan.ts';
+import { explanationPath } from '../../src/search/explain/explanation.ts';
+import { findAnomaly, isExampleOf } from '../../src/search/shrink/signature.ts';
 import { packageFile } from '../../src/support/package-files.ts';
 import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
-import { ALL_SYSTEMS, readCase, simulatePlan, SYSTEMS } from '../../test/helpers/bundled.ts';
+import { ALL_SYSTEMS, readCase, simulatePlan, systemNamed, SYSTEMS } from '../../test/helpers/bundled.ts';
 import { findIncidentCase, INCIDENTS } from './incidents.ts';
 import { findVariantCase, hasSpareParts } from './variants.ts';
 
@@ -52,6 +54,8 @@ async function validCase(name: string): Promise<CaseFile | undefined> {
   const { plan, expected, shrunk } = stored;
   const checked = simulatePlan(plan);
   if (expected === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  if (!name.startsWith('incidents/') && !isExampleOf(systemNamed(plan.system), plan.variant, expected))
+    return undefined;
   if (simulatePlan({ ...plan, variant: null }).result.claimResult.verdict === 'violated') return undefined;
   const mayHaveSpareParts = shrunk?.end === 'minimal' && checked.run.digest !== digests.get(name);
   return mayHaveSpareParts && (await hasSpareParts(checked, expected)) ? undefined : stored;
@@ -75,6 +79,19 @@ function record(name: string, content: CaseFile): void {
   digests.set(name, digest);
 }
 
+/** A stored explanation cites the entries of one run, so it is renewed with its case. */
+async function renewExplanation(name: string, { plan, expected, shrunk }: CaseFile): Promise<void> {
+  const path = explanationPath(pathOf(name));
+  if (expected === undefined || !existsSync(path)) return;
+  const explanation = await explainPlan(systemNamed(plan.system), plan, {
+    signature: expected,
+    shrunk,
+    futures: 16,
+    steps: 24,
+  });
+  writeFileSync(path, `${JSON.stringify(explanation, undefined, 1)}\n`);
+}
+
 function fail(message: string): void {
   console.error(message);
   process.exitCode = 1;
@@ -89,6 +106,7 @@ async function update({ name, fixed, find }: Subject, isRestarted: boolean): Pro
   if (simulatePlan(plan).result.claimResult.verdict === 'violated')
     return fail(`${name}: the correct system also fails this plan (seed ${plan.seed}); the case was not recorded`);
   record(name, content);
+  await renewExplanation(name, content);
   if (fixed !== undefined) record(fixed, { format: content.format, plan });
 }
 
