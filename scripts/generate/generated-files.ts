@@ -6,8 +6,10 @@ import { formatMeasurements } from '../../bench/real-software/tables.ts';
 import { checkProperty, PROPERTIES } from '../../src/checkers/core/claims/properties.ts';
 import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
 import { LIMITS } from '../../src/definition/limits/limits.ts';
+import { durationText } from '../../src/api/unstable/checkers.ts';
 import { systems } from '../../src/models/index.ts';
 import type { FaultFields } from '../../src/nemesis/fault-definition.ts';
+import type { FaultModel } from '../../src/nemesis/fault-model.ts';
 import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
 import { SCOPES } from '../../src/nemesis/targets.ts';
@@ -27,6 +29,12 @@ export const GENERATED: readonly GeneratedFile[] = [
   { path: 'docs/reference/limits.md', generate: generateLimits },
   { path: 'docs/systems/README.md', generate: generateSystemTable },
   { path: 'docs/systems/exaggerations.md', generate: generateExaggerations },
+  ...systems
+    .filter(({ original }) => original !== undefined)
+    .map(({ name, claim }) => {
+      const path = `docs/systems/${name}.md`;
+      return { path, generate: () => generateFaultLimits(path, claim.faultModel) };
+    }),
   { path: 'docs/explanation/real-software.md', generate: generateBugTables },
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
@@ -156,6 +164,25 @@ async function generateExaggerations(): Promise<string> {
     );
   });
   return formatted(path, [introduction, ...sections].join('\n\n'));
+}
+
+/** A system's page, which ends with the limits of its fault model. */
+async function generateFaultLimits(path: string, model: FaultModel): Promise<string> {
+  const heading = '## Fault limits';
+  const [text] = (await readFile(locationOf(path), 'utf8')).split(heading);
+  const { clockOffsetMicros, clockDriftPpm, accumulatedDriftMicros, disksLost, powerLossesAtOnce } = model;
+  const limits = [
+    clockOffsetMicros > 0 && `Clock offset: ${durationText(clockOffsetMicros)}`,
+    `Clock drift: ${clockDriftPpm} ppm`,
+    accumulatedDriftMicros !== undefined &&
+      `Clock error that drift adds in one run: ${durationText(accumulatedDriftMicros)}`,
+    `Lost disks: ${disksLost}`,
+    powerLossesAtOnce !== undefined && `Power losses within ${durationText(model.settleMicros)}: ${powerLossesAtOnce}`,
+  ];
+  const introduction =
+    'The claim holds under delays and message loss of [any amount](../reference/nemesis.md#amounts), and up to these limits:';
+  const list = limits.flatMap((limit) => (limit === false ? [] : `- ${limit}`)).join('\n');
+  return formatted(path, [text, heading, introduction, list].join('\n\n'));
 }
 
 /** The page with the recorded results of the benchmark between its markers. */

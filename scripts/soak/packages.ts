@@ -110,7 +110,13 @@ function faultsOf(seed: number, hosts: readonly string[]): Fault[] {
     const targets = [random.pick(servers)];
     if (random.percent(50)) return { ...timing, targets, kind: random.pick(['crash', 'power-loss', 'pause'] as const) };
     const kind = random.pick(['loss', 'duplication', 'reordering', 'reset', 'lost-reply'] as const);
-    return { ...timing, targets, kind, perMillion: 300_000, micros: 20_000 };
+    return {
+      ...timing,
+      targets,
+      kind,
+      perMillion: kind === 'reset' ? 1_000_000 : 300_000,
+      micros: kind === 'reordering' ? 20_000 : 0,
+    };
   });
 }
 

@@ -118,6 +118,10 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly takesEffect?: { readonly mark: string; readonly otherwise: string };
   /** Its fields in a plan, in addition to those of `Interval`. */
   readonly fields: F;
+  /** Fields that this kind shares with others but cannot vary, each with the only value that it accepts. */
+  readonly fixed?: Readonly<Record<string, number>>;
+  /** For a kind that repeats: the field with its period, and the number of rounds that a run can afford. */
+  readonly repeats?: { readonly period: string; readonly maxRounds: number };
   draw(draw: Draw): Values<F>;
   begin(simulation: Simulation, fault: PlannedFault<Kind, F>): Effect;
   /** One sentence for reports, without the time. */

@@ -8,7 +8,7 @@ import { separate } from './faults/partition.ts';
 import { CLIENTS } from './partition-shapes.ts';
 import type { Step } from './scenario.generated.ts';
 import { drawTargets, type Scope, type Targets } from './targets.ts';
-import { whyNoRollback } from './upgrade.ts';
+import { whyInvalid } from './invalid-faults.ts';
 
 const MILLION = 1_000_000;
 const IDS_A_STEP = 1_000;
@@ -38,7 +38,7 @@ export function followScript(random: Random, steps: readonly Step[], field: Faul
       const fault = drawStep(random.stream(`${i}/${time}`), step, interval, field, inStep);
       checkTargets(fault, field, inStep);
       const given = withAmounts(fault, step.with ?? {}, inStep);
-      const problem = whyNoRollback([given], field.upgrade);
+      const problem = whyInvalid([given], field.upgrade);
       if (problem !== undefined) throw inStep('with', problem);
       return given;
     });

@@ -1,5 +1,5 @@
 import type { Random } from '../workloads/random.ts';
-import type { Fault, FaultOf } from './faults/catalogue.ts';
+import type { FaultOf } from './faults/catalogue.ts';
 
 /** The second version of a simulated system, which the fault `rolling-upgrade` deploys. Programs read `Host.version`. */
 export interface Upgrade {
@@ -31,10 +31,4 @@ export function drawUpgrade(
   const fault = { kind: 'rolling-upgrade', ...interval, targets: random.shuffle(servers), micros } as const;
   const isRolledBack = upgrade.canRollBack === true && random.percent(50);
   return isRolledBack ? { ...fault, rollbackAfter: random.between(1, servers.length) } : fault;
-}
-
-/** Why a rollback among these faults is impossible; undefined if there is none, or it is possible. */
-export function whyNoRollback(faults: readonly Fault[], upgrade: Upgrade | undefined): string | undefined {
-  if (upgrade?.canRollBack === true || !faults.some((fault) => 'rollbackAfter' in fault)) return undefined;
-  return 'cannot roll back an upgrade: only a simulated system with `upgrade.canRollBack` can. Remove "rollbackAfter".';
 }

@@ -66,7 +66,6 @@ export function runPhases(
   // If a run changed its plan, the next run of this plan would differ.
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
-  kernel.network.releaseMicros = phases.quietMicros;
   let { reseed } = plan;
   const applyReseed = (): void => {
     kernel.random.reseed(reseed!.salt);

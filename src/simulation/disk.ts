@@ -65,6 +65,7 @@ export class Disk {
   isCrashDue = false;
   /** Extra latency of each sync, set by faults. */
   slowMicros = 0;
+  readonly #slowed = new Set<() => void>();
   /** Number of active faults that make syncs report success without making anything durable. */
   lyingSyncFaults = 0;
   /** Called for each rejected record. The disk is full, and rejects all records, while there is a listener. */
@@ -162,8 +163,20 @@ export class Disk {
       if (!isLie) reached.forEach(markDurable);
       done.resolve(true);
     };
-    this.#kernel.scheduleAction(latency, label, finish);
+    const isSlowed = this.slowMicros > 0;
+    if (isSlowed) this.#slowed.add(finish);
+    this.#kernel.scheduleAction(latency, label, () => {
+      if (!isSlowed || this.#slowed.delete(finish)) finish();
+    });
     return done;
+  }
+
+  /** Takes back some of `slowMicros`, and completes the slow syncs, which would otherwise outlast their fault. */
+  endSlowdown(micros: number): void {
+    this.slowMicros -= micros;
+    const slowed = [...this.#slowed];
+    this.#slowed.clear();
+    for (const finish of slowed) finish();
   }
 
   /**

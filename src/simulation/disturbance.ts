@@ -43,6 +43,8 @@ export interface Disturbance {
    */
   readonly occupiesMicros?: number;
   readonly freeAtMicros?: Map<string, number>;
+  /** The time at which it releases all messages and copies that it still holds back. Default: never. */
+  readonly releaseMicros?: number;
 }
 
 /** A message on a disturbed link. `undisturbedMicros` is its normal delay. */
@@ -51,38 +53,42 @@ export interface DisturbedMessage {
   readonly label: number;
   readonly kind: string;
   readonly isReply: boolean;
+  /** Whether its sender is handling a request that has arrived more than once. */
+  readonly isEcho: boolean;
   readonly nowMicros: number;
   readonly undisturbedMicros: number;
-  /** Time beyond which neither a stretch nor a queue holds the message. */
-  readonly releaseMicros: number;
 }
 
 /** Delays after which the copies of a message arrive, in microseconds; empty if the message is lost. */
 export function disturbedArrivals(
   random: KeyedRandom,
   disturbances: readonly Disturbance[],
-  { link, label, kind, isReply, nowMicros, undisturbedMicros, releaseMicros }: DisturbedMessage,
+  { link, label, kind, isReply, isEcho, nowMicros, undisturbedMicros }: DisturbedMessage,
 ): readonly number[] {
   let delay = undisturbedMicros;
+  let maxDelay = undisturbedMicros;
   const copyDelays: number[] = [];
   for (const disturbance of disturbances) {
     if (disturbance.hitsRepliesOnly === true && !isReply) continue;
     if (disturbance.selects?.(kind, isReply) === false) continue;
     const { lossPerMillion = 0, duplicatePerMillion = 0, reorderPerMillion = 0, stretchPerMillion = 0 } = disturbance;
     const { reorderMicros = 0, delayMicros = 0, stretchFactor = 1, occupiesMicros = 0 } = disturbance;
-    const { copies = 1, copyMicros = 10 * undisturbedMicros } = disturbance;
+    const { copies = 1, copyMicros = 10 * undisturbedMicros, releaseMicros = Infinity } = disturbance;
     const own = mix(label, disturbance.key);
     if (random.chance(lossPerMillion, own, LOSS)) return [];
-    if (delayMicros > 0) delay += random.exponential(delayMicros, own, EXTRA_DELAY);
-    if (random.chance(reorderPerMillion, own, REORDER)) delay += random.exponential(reorderMicros, own, REORDER_DELAY);
-    let held = random.chance(stretchPerMillion, own, STRETCH) ? (stretchFactor - 1) * undisturbedMicros : 0;
+    let held = delayMicros > 0 ? random.exponential(delayMicros, own, EXTRA_DELAY) : 0;
+    if (random.chance(reorderPerMillion, own, REORDER)) held += random.exponential(reorderMicros, own, REORDER_DELAY);
+    if (random.chance(stretchPerMillion, own, STRETCH)) held += (stretchFactor - 1) * undisturbedMicros;
     if (occupiesMicros > 0) held += queueFor(disturbance, link, nowMicros, occupiesMicros);
     delay += Math.min(held, Math.max(0, releaseMicros - nowMicros - delay));
+    maxDelay = Math.max(maxDelay, releaseMicros - nowMicros);
+    // A storm that copied the effects of its own copies would grow exponentially along a chain of calls.
+    if (isEcho && copies > 1) continue;
     if (random.chance(duplicatePerMillion, own, DUPLICATE))
       for (let copy = 0; copy < copies; copy++)
         copyDelays.push((copyDelays.at(-1) ?? 0) + random.exponential(copyMicros, own, DUPLICATE_DELAY + copy));
   }
-  return copyDelays.length === 0 ? [delay] : [delay, ...copyDelays.map((after) => delay + after)];
+  return copyDelays.length === 0 ? [delay] : [delay, ...copyDelays.map((after) => Math.min(delay + after, maxDelay))];
 }
 
 /** Time until the link has transmitted all earlier messages and this one. */

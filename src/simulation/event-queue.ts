@@ -63,6 +63,16 @@ export class EventQueue<T> {
     return this.#take(slot);
   }
 
+  /** Removes and returns the matching payloads, the earliest first. */
+  extract(matches: (payload: T) => boolean): readonly T[] {
+    this.#dropSpentRoot();
+    const timeOf = (slot: number): number => this.#times[this.#positions[slot]!]!;
+    return [...this.#slots.subarray(0, this.#length)]
+      .filter((slot) => matches(this.#payloads[slot]!))
+      .sort((a, b) => timeOf(a) - timeOf(b))
+      .map((slot) => this.remove(slot));
+  }
+
   /** Makes all payloads due earlier by the same duration. */
   advance(micros: number): void {
     this.#times = this.#times.map((time) => time - micros);

@@ -212,6 +212,15 @@ export class Kernel implements Scheduler {
     return missed;
   }
 
+  /** Lets a node's processor work off its queue at its present speed. */
+  requeueWork(node: Node): void {
+    node.busyUntilMicros = 0;
+    for (const event of this.#queue.extract((queued) => queued.node === node && queued.isProcessed)) {
+      event.isProcessed = false;
+      this.schedule(0, event);
+    }
+  }
+
   /** All scheduled events, in no particular order. */
   scheduledEvents(): readonly QueuedEvent[] {
     return this.#queue.payloads();

@@ -1,4 +1,4 @@
-import type { Call } from './call.ts';
+import { Call } from './call.ts';
 import { type Disturbance, disturbedArrivals } from './disturbance.ts';
 import { mix } from './hash.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
@@ -14,6 +14,7 @@ interface NetworkKernel {
   readonly nowMicros: number;
   readonly random: KeyedRandom;
   readonly trace: Trace | undefined;
+  readonly serving: unknown;
   share<T>(value: T): T;
   nextLabel(): number;
   schedule(delayMicros: number, event: QueuedEvent): void;
@@ -102,12 +103,6 @@ export class Network {
   isOrdered = false;
   /** Set while links have different priorities. */
   priorities: LinkPriorities | undefined = undefined;
-  /**
-   * Time at which heavy-tail and bandwidth faults release the messages that they still hold. Such delays can outlast
-   * their fault by many seconds, and a request that arrives during the recovery period would leave the system too
-   * little time.
-   */
-  releaseMicros: number = Infinity;
   /** Called at each `reset`, for connections that are kept outside the network. Returns whether it broke any. */
   onReset: ((isOnLink: (from: string, to: string) => boolean) => boolean) | undefined = undefined;
   model: NetworkModel | undefined = undefined;
@@ -192,8 +187,9 @@ export class Network {
     let delay = this.model?.latencyMicros(from, to, label) ?? this.#drawLatency(latency, label);
     if (this.priorities !== undefined) delay += this.priorities.delayMicros(from, to, nowMicros);
     if (link.disturbances.length > 0) {
-      const { releaseMicros } = this;
-      const message = { link: link.name, label, kind, isReply, nowMicros, undisturbedMicros: delay, releaseMicros };
+      const { serving } = this.#kernel;
+      const isEcho = serving instanceof Call && serving.deliveries > 1;
+      const message = { link: link.name, label, kind, isReply, isEcho, nowMicros, undisturbedMicros: delay };
       return this.#inOrder(link, nowMicros, disturbedArrivals(random, link.disturbances, message), delay);
     }
     if (this.isOrdered) return this.#inOrder(link, nowMicros, [delay], delay);

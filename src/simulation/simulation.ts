@@ -174,6 +174,7 @@ export class Simulation {
   endSlowdown(node: Node, micros: number): void {
     node.slowMicros -= micros;
     node.delayingFaults--;
+    this.kernel.requeueWork(node);
   }
 
   /** Makes every running program record what it knows as observations. If `core` is given, only its servers do. */

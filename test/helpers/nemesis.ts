@@ -2,6 +2,7 @@ import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import type { Host } from '../../src/simulation/host.ts';
+import { phasesOf } from '../../src/simulation/phases.ts';
 import type { Message } from '../../src/simulation/request.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import type { Task } from '../../src/simulation/task.ts';
@@ -21,6 +22,7 @@ export interface Field {
 export interface FieldOptions {
   readonly servers?: number;
   readonly seed?: number;
+  readonly healMicros?: number;
   isPrimary?(name: string): boolean;
   /** Called for every message that reaches a node. */
   onReceive?(name: string): void;
@@ -30,8 +32,12 @@ const ANSWER_MICROS = 100_000;
 
 /** A started cluster under the given faults. */
 export function fieldUnder(faults: readonly Fault[], options: FieldOptions = {}): Field {
-  const { servers = 5, seed = 1 } = options;
-  const simulation = new Simulation(seed);
+  const { servers = 5, seed = 1, healMicros: faultsMicros } = options;
+  const phases =
+    faultsMicros === undefined
+      ? undefined
+      : phasesOf({ faultsMicros, loadAfterHealMicros: 500_000, recoveryMicros: 0 });
+  const simulation = new Simulation(seed, phases && { phases });
   const topology = topologyOf(servers);
   const hosts = new Map<string, Host<Message>>();
   for (const { name, votes: _, ...place } of topology.servers)

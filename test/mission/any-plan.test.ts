@@ -35,6 +35,8 @@ test('the plans range from one operation to thousands, and from a millisecond to
   const operations = outlines.map((outline) => outline.operations);
   const periods = outlines.flatMap((outline) => outline.periods);
   const durations = periods.flatMap(({ faults }) => faults.map(({ durationMicros }) => durationMicros));
+  const amounts = periods.flatMap(({ faults }) => faults.flatMap((fault) => fault.amounts?.micros ?? []));
+  expect(Math.max(...amounts) / Math.min(...amounts)).toBeGreaterThan(100_000);
   expect(Math.min(...operations)).toBe(1);
   expect(Math.max(...operations)).toBeGreaterThan(5_000);
   expect(Math.min(...durations)).toBeLessThan(2_000);

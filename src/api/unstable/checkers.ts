@@ -41,15 +41,22 @@ export { timelyEvacuation } from '../../checkers/availability/timely-evacuation.
 export {
   AVAILABLE_READS,
   TOTAL_AVAILABILITY,
-  totalAvailabilityExcept,
+  totalAvailabilityWhere,
 } from '../../checkers/availability/total-availability.ts';
 export { checkBank, type BankOptions } from '../../checkers/bank/check-bank.ts';
 export { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
 export { Cluster } from '../../checkers/core/cluster/cluster.ts';
 export { readCore } from '../../checkers/core/cluster/core.ts';
-export { readFaultIntervals, statesDuring } from '../../checkers/core/cluster/fault-states.ts';
+export {
+  affects,
+  disruptionsBetween,
+  disruptionsDuring,
+  isUndisturbed,
+} from '../../checkers/core/cluster/fault-spans.ts';
+export { type FaultState, statesDuring } from '../../checkers/core/cluster/fault-states.ts';
 export { finalInvocations, finalPhaseStart } from '../../checkers/core/cluster/final-phase.ts';
-export { firstDisruption, isUndisturbed } from '../../checkers/core/cluster/first-disruption.ts';
+export { firstDisruption } from '../../checkers/core/cluster/first-disruption.ts';
+export { type Impairment, isTolerable } from '../../checkers/core/cluster/impairment.ts';
 export { reachesCore } from '../../checkers/core/cluster/in-core.ts';
 export { plannedSetting } from '../../checkers/core/cluster/settings.ts';
 export { serversInReach } from '../../checkers/core/cluster/sides.ts';

@@ -8,9 +8,9 @@ import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
 /**
- * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if at some
- * moment every server was down, paused or partitioned from its client, or if for most of its duration all other servers
- * were clogged or, for a write, had stalled disks. If only a core healed, a request of another client that the end of the
+ * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if its
+ * client could use no server for most of the time that it waited (see `Cluster.canReachAnyone`).
+ * If only a core healed, a request of another client that the end of the
  * run interrupted is excused too, unless it had waited longer than all successful ones of its kind.
  */
 export const TOTAL_AVAILABILITY: Guarantee = {
@@ -36,28 +36,28 @@ export const AVAILABLE_READS: Guarantee = {
   ...availabilityOf(['read']),
 };
 
-/** For a history, whether a request is outside the claim. */
-type Exemption = (history: History) => (request: Invocation) => boolean;
+/** Whether the claim requires a server, given by its number, to answer a request. */
+type Duty = (history: History, request: Invocation, server: number) => boolean;
 
-/** Like `TOTAL_AVAILABILITY`, for a claim with a stated limit. Exempt requests count as excused. */
-export function totalAvailabilityExcept(promise: string, exemption: Exemption): Guarantee {
-  return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], exemption) };
+/** Like `TOTAL_AVAILABILITY`, for a claim that lets some servers refuse. A request is excused if it reached only those. */
+export function totalAvailabilityWhere(promise: string, mustAnswer: Duty): Guarantee {
+  return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], mustAnswer) };
 }
 
 function availabilityOf(
   accesses: readonly string[],
-  exemption?: Exemption,
+  mustAnswer: Duty = () => true,
 ): Required<Pick<Guarantee, 'check' | 'choice'>> {
   const covers: Covers = ({ access, requires }) => requires === 'any-server' && accesses.includes(access);
   return {
-    check: (history) => checkAvailability(history, covers, exemption?.(history)),
+    check: (history) => checkAvailability(history, covers, mustAnswer),
     choice: { cap: 'AP', counter: 'duringPartitions', situation: 'during partitions', outcome: 'all answered', covers },
   };
 }
 
 type Covers = (declared: OperationClass) => boolean;
 
-function checkAvailability(history: History, covers: Covers, isExempt?: ReturnType<Exemption>): Verdict {
+function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): Verdict {
   const requests = history.invocations.filter((invocation) => {
     const isRejected = invocation.outcome === 'fail' && isAnswered(history, invocation);
     return covers(classOf(history, invocation)) && !isRejected;
@@ -68,7 +68,9 @@ function checkAvailability(history: History, covers: Covers, isExempt?: ReturnTy
   const isWrite = (request: Invocation): boolean => classOf(history, request).access === 'write';
   const reachable = withoutInterrupted(
     history,
-    requests.filter((request) => cluster.canReachAnyone(request, isWrite(request)) && isExempt?.(request) !== true),
+    requests.filter((request) =>
+      cluster.canReachAnyone(request, isWrite(request), (server) => mustAnswer(history, request, server)),
+    ),
   );
   const states = reachable.map((request) => cluster.statesDuring(request));
   const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;
@@ -95,6 +97,6 @@ function withoutInterrupted(history: History, requests: readonly Invocation[]): 
 function describeRefusal(request: Invocation): Anomaly {
   return {
     kind: request.outcome === 'fail' ? 'refused' : 'unanswered',
-    ...sentence`${request} ${cite.outcome(request)}, although its client could reach a live server throughout.`,
+    ...sentence`${request} ${cite.outcome(request)}, although its client could reach a live server.`,
   };
 }

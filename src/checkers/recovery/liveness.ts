@@ -1,8 +1,9 @@
-import { faultEventOf } from '../../history/fault-event.ts';
+import { classOf } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isOfCore, readCore } from '../core/cluster/core.ts';
+import { readFaultSpans } from '../core/cluster/fault-spans.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/final-phase.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
@@ -15,8 +16,9 @@ type Core = ReadonlySet<string> | undefined;
  * Nothing waits forever: every operation completes before the history ends, and every final operation succeeds.
  *
  * If only a core of the cluster healed, this applies to its local clients, whose earlier operations must complete
- * before the recovery time ends. A stuck or refused operation is then excused if its chain of waiting tasks ends outside
- * of the core, or if a server there may hold the last copy of durable data. The idea is TigerBeetle's liveness mode.
+ * before the recovery time ends. An operation that requires a `dependency` may then be stuck if its chain of waiting
+ * tasks ends outside of the core. If a server there may hold the last copy of durable data, operations that need more
+ * than `any-server` may be stuck or refused. The idea is TigerBeetle's liveness mode.
  * O(operations + recorded tasks).
  */
 export const LIVENESS: Guarantee = {
@@ -40,13 +42,12 @@ export function checkLiveness(history: History): Verdict {
   );
   const failed = final.filter(({ completion, outcome }) => completion !== undefined && outcome !== 'ok');
   const graphs = readWaitGraphs(history);
-  const anomalies =
-    core !== undefined && hasCopyOutside(history, core)
-      ? []
-      : [
-          ...overdue.flatMap((invocation) => reportStuck(invocation, graphs, core)),
-          ...failed.map((invocation) => reportFailure(invocation, core)),
-        ];
+  const lacksData = core !== undefined && hasCopyOutside(history, core);
+  const isOwed = (invocation: Invocation): boolean => !lacksData || !needsData(history, invocation);
+  const anomalies = [
+    ...overdue.filter(isOwed).flatMap((invocation) => reportStuck(history, invocation, graphs, core)),
+    ...failed.filter(isOwed).map((invocation) => reportFailure(invocation, core)),
+  ];
   const counts = { operations: expected.length, finalOperations: final.length };
   if (core === undefined)
     return verdictOf(
@@ -54,27 +55,40 @@ export function checkLiveness(history: History): Verdict {
       counts,
       final.length === 0 ? 'no operation was invoked after the recovery time' : undefined,
     );
-  const remainingFaults = countRemainingFaults(history);
+  const remainingFaults = history.view(readFaultSpans).filter(({ stop }) => stop === undefined).length;
   const exercised = { ...counts, remainingFaults, excused: overdue.length + failed.length - anomalies.length };
   if (final.every(({ outcome }) => outcome !== 'ok'))
     return verdictOf(anomalies, exercised, 'no request succeeded after the core had healed');
   return verdictOf(anomalies, exercised, remainingFaults === 0 ? 'no fault outlasted the heal of the core' : undefined);
 }
 
+function needsData(history: History, invocation: Invocation): boolean {
+  const { access, requires } = classOf(history, invocation);
+  return access !== 'local' && requires !== 'any-server';
+}
+
 /** Reports an overdue operation with its chain of waiting tasks, unless every recorded wait of it is excused. */
-function reportStuck(invocation: Invocation, graphs: readonly WaitGraph[], core: Core): readonly Anomaly[] {
+function reportStuck(
+  history: History,
+  invocation: Invocation,
+  graphs: readonly WaitGraph[],
+  core: Core,
+): readonly Anomaly[] {
   const waits = graphs.flatMap((graph) => {
     const task = graph.byOperation.get(invocation.invoke.index);
     return task === undefined ? [] : [explainWait(graph, task, core)];
   });
   const unjustified = waits.find(({ isLegitimate }) => !isLegitimate);
-  if (waits.length > 0 && unjustified === undefined) return [];
+  // The core is a quorum, so any other operation that waits for a dead server has missed a failover.
+  if (waits.length > 0 && unjustified === undefined && classOf(history, invocation).requires === 'dependency')
+    return [];
+  const shown = unjustified ?? waits[0];
   const when =
     core === undefined
       ? sentence`when the run ended`
       : sentence`by the end of the recovery time, although ${cite.list([...core].map(cite.node))} had healed and it depends on no other server`;
   const text = sentence`${invocation} had not completed ${when}.`;
-  return [{ kind: 'stuck', ...text, ...(unjustified && { steps: unjustified.chain }) }];
+  return [{ kind: 'stuck', ...text, ...(shown && { steps: shown.chain }) }];
 }
 
 function reportFailure(invocation: Invocation, core: Core): Anomaly {
@@ -103,15 +117,4 @@ function hasCopyOutside(history: History, core: ReadonlySet<string>): boolean {
       field: 'value',
     });
   });
-}
-
-/** Number of faults that began and never ended. */
-function countRemainingFaults(history: History): number {
-  const active = new Set<string>();
-  for (const event of history.nemesis()) {
-    const fault = faultEventOf(event);
-    if (fault?.isStart === true) active.add(fault.key);
-    else if (fault !== undefined) active.delete(fault.key);
-  }
-  return active.size;
 }

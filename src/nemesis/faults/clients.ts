@@ -1,14 +1,14 @@
 import type { Disturbance } from '../../simulation/disturbance.ts';
 import type { FaultDefinition, OnTargets } from '../fault-definition.ts';
 import { clientsOf, namesOf, nodesOf } from '../targets.ts';
-import { drawMessageFields, MESSAGE_FIELDS } from './messages.ts';
+import { type MessageFault, messageFields } from './messages.ts';
 
 const REPEATS = 5;
 
 /**
  * Clients whose timeouts are too short: they resend most requests while the target is still handling the first attempt.
  */
-export const RETRY_STORM: FaultDefinition<'retry-storm', typeof MESSAGE_FIELDS> = {
+export const RETRY_STORM: MessageFault<'retry-storm'> = {
   kind: 'retry-storm',
   nouns: ['retry storm', 'retry storms'],
   effect: 'clients send most of their requests six times',
@@ -16,9 +16,8 @@ export const RETRY_STORM: FaultDefinition<'retry-storm', typeof MESSAGE_FIELDS> 
   family: 'load',
   frequency: 'rare',
   group: 'messages',
-  fields: MESSAGE_FIELDS,
-  draw: (draw) => drawMessageFields(draw, [500_000, 1_000_000], [5_000, 200_000]),
-  begin({ nodes, kernel: { network } }, { id, targets, perMillion, micros }) {
+  ...messageFields([500_000, 1_000_000], [5_000, 200_000]),
+  begin({ nodes, phases, kernel: { network } }, { id, targets, perMillion, micros }) {
     const storm: Disturbance = {
       key: id,
       from: new Set(namesOf(nodes.filter(({ role }) => role === 'client'))),
@@ -26,6 +25,7 @@ export const RETRY_STORM: FaultDefinition<'retry-storm', typeof MESSAGE_FIELDS> 
       duplicatePerMillion: perMillion,
       copies: REPEATS,
       copyMicros: micros,
+      releaseMicros: phases?.healMicros ?? Infinity,
     };
     network.beginDisturbance(storm);
     return { resolved: { targets, perMillion, micros }, heal: () => network.endDisturbance(storm) };

@@ -138,6 +138,7 @@ export const CLOCK_STROBE: FaultDefinition<
   group: 'clock',
   clockError: { of: 'offset' },
   fields: { targets: 'names', amount: 'signed', periodMicros: 'micros' },
+  repeats: { period: 'periodMicros', maxRounds: 200_000 },
   draw(draw) {
     const amount = drawOffset(draw);
     return { targets: draw.names(), amount, periodMicros: draw.random.between(1_000, 300_000) };

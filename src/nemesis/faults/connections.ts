@@ -1,12 +1,11 @@
 import type { Link } from '../../simulation/network.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { FaultDefinition } from '../fault-definition.ts';
-import { drawMessageFields, MESSAGE_FIELDS } from './messages.ts';
+import { type MessageFault, messageFields } from './messages.ts';
 
 const MILLION = 1_000_000;
 
 /** Modelled after FoundationDB's clogging. */
-export const CLOG: FaultDefinition<'clog', typeof MESSAGE_FIELDS> = {
+export const CLOG: MessageFault<'clog'> = {
   kind: 'clog',
   nouns: ['clog', 'clogs'],
   effect: 'messages are held back',
@@ -14,8 +13,7 @@ export const CLOG: FaultDefinition<'clog', typeof MESSAGE_FIELDS> = {
   family: 'link',
   frequency: 'rare',
   group: 'messages',
-  fields: MESSAGE_FIELDS,
-  draw: (draw) => drawMessageFields(draw, [MILLION, MILLION], [0, 0]),
+  ...messageFields([MILLION, MILLION], [0, 0]),
   begin(simulation, { targets }) {
     const { network } = simulation.kernel;
     const links = linksOf(simulation, targets);
@@ -40,7 +38,7 @@ function linksOf({ nodes }: Simulation, targets: readonly string[]): readonly Li
   );
 }
 
-export const RESET: FaultDefinition<'reset', typeof MESSAGE_FIELDS> = {
+export const RESET: MessageFault<'reset'> = {
   kind: 'reset',
   nouns: ['connection reset', 'connection resets'],
   effect: 'connections break once: messages in flight are lost, later ones arrive',
@@ -48,8 +46,7 @@ export const RESET: FaultDefinition<'reset', typeof MESSAGE_FIELDS> = {
   family: 'link',
   frequency: 'rare',
   group: 'messages',
-  fields: MESSAGE_FIELDS,
-  draw: (draw) => drawMessageFields(draw, [MILLION, MILLION], [0, 0]),
+  ...messageFields([MILLION, MILLION], [0, 0]),
   begin(simulation, { targets }) {
     const isHit = simulation.kernel.network.reset(
       (from, to) => from !== to && (targets.includes(from) || targets.includes(to)),

@@ -17,6 +17,7 @@ export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'nam
   group: 'process',
   takesEffect: { mark: OBEYED, otherwise: 'no server transferred its leadership' },
   fields: { targets: 'names', micros: 'micros' },
+  repeats: { period: 'micros', maxRounds: 20_000 },
   draw: ({ random, eligible }) => ({ targets: eligible, micros: random.between(10_000, 200_000) }),
   begin(simulation, { id, targets, micros }) {
     const { kernel } = simulation;

@@ -1,6 +1,6 @@
 import type { Disturbance } from '../../simulation/disturbance.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { Draw, FaultDefinition, RecordedFault, Values } from '../fault-definition.ts';
+import type { FaultDefinition, RecordedFault } from '../fault-definition.ts';
 import type { Effect } from '../targets.ts';
 
 const MILLION = 1_000_000;
@@ -12,17 +12,26 @@ const STORM_COPIES = 8;
  * Fields of a fault that disturbs a share of the messages (`perMillion`). `micros` is a mean time, for kinds that have
  * one.
  */
-export const MESSAGE_FIELDS = { targets: 'names', perMillion: 'perMillion', micros: 'micros' } as const;
+const MESSAGE_FIELDS = { targets: 'names', perMillion: 'perMillion', micros: 'micros' } as const;
 
 type Range = readonly [low: number, high: number];
 
-/** Draws the fields of a message fault. A range with equal ends uses no randomness. */
-export function drawMessageFields({ random, names }: Draw, share: Range, micros: Range): Values<typeof MESSAGE_FIELDS> {
-  const within = ([low, high]: Range): number => (low === high ? low : random.between(low, high));
-  return { targets: names(), perMillion: within(share), micros: within(micros) };
+/** The fields of a message fault, which are drawn from these ranges. A range with equal ends fixes its field. */
+export function messageFields(share: Range, micros: Range): Pick<MessageFault<string>, 'fields' | 'fixed' | 'draw'> {
+  return {
+    fields: MESSAGE_FIELDS,
+    fixed: {
+      ...(share[0] === share[1] && { perMillion: share[0] }),
+      ...(micros[0] === micros[1] && { micros: micros[0] }),
+    },
+    draw({ random, names }) {
+      const within = ([low, high]: Range): number => (low === high ? low : random.between(low, high));
+      return { targets: names(), perMillion: within(share), micros: within(micros) };
+    },
+  };
 }
 
-type MessageFault<Kind extends string> = FaultDefinition<Kind, typeof MESSAGE_FIELDS>;
+export type MessageFault<Kind extends string> = FaultDefinition<Kind, typeof MESSAGE_FIELDS>;
 
 interface Disturbing<Kind extends string> extends Pick<
   MessageFault<Kind>,
@@ -41,10 +50,15 @@ function disturbing<const Kind extends string>(fault: Disturbing<Kind>): Message
     ...definition,
     end: 'the links return to normal',
     group: 'messages',
-    fields: MESSAGE_FIELDS,
-    draw: (draw) => drawMessageFields(draw, share, micros),
-    begin: (simulation, { id, targets, perMillion, micros }) =>
-      disturbLinks(simulation, targets, { key: id, ...disturb(perMillion, micros) }, { perMillion, micros }),
+    ...messageFields(share, micros),
+    begin(simulation, { id, targets, perMillion, micros, durationMicros }) {
+      const { kernel, phases } = simulation;
+      // On an ordered link, a message that outlasted its fault would hold back all later ones.
+      const endMicros = kernel.network.isOrdered ? kernel.nowMicros + durationMicros : Infinity;
+      const releaseMicros = Math.min(endMicros, phases?.healMicros ?? Infinity);
+      const disturbance = { key: id, releaseMicros, ...disturb(perMillion, micros) };
+      return disturbLinks(simulation, targets, disturbance, { perMillion, micros });
+    },
   };
 }
 
@@ -137,7 +151,8 @@ export const CORRUPTION: MessageFault<'corruption'> = disturbing({
 export const DUPLICATE_STORM: MessageFault<'duplicate-storm'> = disturbing({
   kind: 'duplicate-storm',
   nouns: ['duplicate storm', 'duplicate storms'],
-  effect: 'a fraction of messages is delivered nine times',
+  effect:
+    'a fraction of messages is delivered nine times, except the messages that a model sends because of such copies',
   family: 'link',
   frequency: 'rare',
   share: [100_000, MILLION / 2],

@@ -91,7 +91,7 @@ export const SLOW_CPU: FaultDefinition<'slow-cpu', { targets: 'targets'; micros:
   kind: 'slow-cpu',
   nouns: ['slow CPU', 'slow CPUs'],
   effect: 'each event occupies the processor for longer, and others queue behind it',
-  end: 'the usual speed returns',
+  end: 'the usual speed returns, also for the queued events',
   family: 'process',
   frequency: 'rare',
   group: 'process',

@@ -58,6 +58,7 @@ export const RESTART_LOOP: FaultDefinition<'restart-loop', { targets: 'targets';
   group: 'process',
   serverState: 'intermittent',
   fields: { targets: 'targets', micros: 'micros' },
+  repeats: { period: 'micros', maxRounds: 2_000 },
   draw: ({ targets, random }) => ({ targets: targets(), micros: random.between(100_000, 800_000) }),
   begin(simulation, { id, targets, micros }) {
     const { kernel } = simulation;

@@ -85,6 +85,27 @@ const IDLE: Modifier = {
   },
 };
 
+/** Other faults last seconds, so a system can outwait them on its leases and caches without really tolerating them. */
+const LONG_OUTAGE: Modifier = {
+  name: 'long-outage',
+  description: 'one server is down until the heal, from the start of the idle period or else of the run',
+  supports: ({ kinds }, { isModel }) => (isModel === true && kinds.includes('crash')) || 'a model and the fault crash',
+  wrap: (inner) => (random, preset, field) => {
+    const timeline = inner(random, preset, withoutLostCopies(field));
+    const { atMicros, durationMicros: idleMicros } = timeline.idle ?? { atMicros: 0, durationMicros: 0 };
+    const id = Math.max(0, ...timeline.faults.map((fault) => fault.id)) + 1;
+    const targets = [random.stream('long outage').pick(field.targetsOf('crash'))];
+    const outage: Fault = {
+      kind: 'crash',
+      id,
+      atMicros,
+      durationMicros: field.healMicros + idleMicros - atMicros,
+      targets,
+    };
+    return { ...timeline, faults: [...timeline.faults, outage].sort((a, b) => a.atMicros - b.atMicros) };
+  },
+};
+
 /** A full heal hides a failover that never completes. */
 const PERMANENT: Modifier = {
   name: 'permanent',
@@ -92,12 +113,7 @@ const PERMANENT: Modifier = {
   description: 'only a core of the servers recovers, and the others fail forever',
   suits: ({ faultModel }) => faultModel.hasPermanentFaults === true,
   wrap: (inner) => (random, preset, field) => {
-    // The permanent faults use up the redundancy.
-    const timeline = inner(
-      random,
-      preset,
-      withoutKinds(field, (kind) => kind === 'membership-change' || isDiskDamage(kind)),
-    );
+    const timeline = inner(random, preset, withoutLostCopies(field));
     const core = field.drawCore?.() ?? drawMajority(random.stream('core'), field.topology, undefined);
     const healMicros = field.healMicros + (timeline.idle?.durationMicros ?? 0);
     const lasting = drawLastingFaults(random.stream('lasting'), core, { ...field, healMicros });
@@ -106,10 +122,15 @@ const PERMANENT: Modifier = {
 };
 
 /** Each wraps those before it. */
-export const MODIFIERS: readonly Modifier[] = [SWARM, SAME_TARGETS, ONE_REGION, IDLE, PERMANENT];
+export const MODIFIERS: readonly Modifier[] = [SWARM, SAME_TARGETS, ONE_REGION, IDLE, LONG_OUTAGE, PERMANENT];
 
 function withoutKinds(field: FaultField, isExcluded: (kind: FaultKind) => boolean): FaultField {
   return { ...field, targetsOf: (kind) => (isExcluded(kind) ? [] : field.targetsOf(kind)) };
+}
+
+/** A server that stays down uses up the redundancy, so no other fault may remove a copy. */
+function withoutLostCopies(field: FaultField): FaultField {
+  return withoutKinds(field, (kind) => kind === 'membership-change' || isDiskDamage(kind));
 }
 
 /** Spares all other servers. Any of those may be a primary, so no fault is aimed at the primaries. */

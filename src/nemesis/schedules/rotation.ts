@@ -30,7 +30,7 @@ export const ROTATIONS: Readonly<Record<Rotation, readonly string[]>> = {
     'write-storm',
     'failover-storm+one-region',
     'message-storm',
-    'swarm+idle',
+    'swarm+idle+long-outage',
     'swarm+one-region',
     'failover-storm+permanent',
     'swarm',

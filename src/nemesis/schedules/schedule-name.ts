@@ -18,4 +18,5 @@ export type ScheduleName =
   | 'same-targets'
   | 'one-region'
   | 'idle'
+  | 'long-outage'
   | 'permanent';

@@ -12,7 +12,7 @@ import { show } from '../../history/history-error.ts';
 import { isFields } from '../../history/text/values.ts';
 import { behaviorOf, FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
-import { whyNoRollback } from '../../nemesis/upgrade.ts';
+import { whyInvalid } from '../../nemesis/invalid-faults.ts';
 import { capabilitiesOf, runnerOf } from '../../runners/runner-of.ts';
 import { Simulation } from '../../simulation/simulation.ts';
 import { compileSchema } from '../../support/schemas.ts';
@@ -220,8 +220,8 @@ export function validateCase(systems: readonly System[], path: string, given: un
     const support = runner.supports(kind);
     if (support !== true) throw new CaseError(path, `cannot inject ${kind}: ${support}.`);
   }
-  const noRollback = whyNoRollback(plan.faults, system.upgrade);
-  if (noRollback !== undefined) throw new CaseError(path, noRollback);
+  const invalid = whyInvalid(plan.faults, system.upgrade);
+  if (invalid !== undefined) throw new CaseError(path, invalid);
   const needsDuration = system.turns !== undefined || system.measure !== undefined;
   if (needsDuration && plan.durationMicros === undefined)
     throw new CaseError(path, 'field "plan.durationMicros" is required for services and live runs.');

@@ -12,6 +12,7 @@ import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { whyNotAsPlanned } from './dropped-operations.ts';
 import { countErrorsWithoutFaults } from './errors-without-faults.ts';
 import { withSources } from './invariant-sources.ts';
@@ -46,6 +47,7 @@ export function checkRun(system: System, original: Run): CheckedRun {
     ...(checked.caveats ?? []),
     ...(ending !== undefined && 'message' in ending ? [ending.message] : []),
     ...(run.isSimulated || checked.verdict !== 'holds' ? [] : describeAssumptions(checked)),
+    ...(checked.verdict === 'violated' ? describeExcess(system, plan) : []),
     ...(run.unreplayable === undefined ? [] : [run.unreplayable]),
   ];
   const claimResult = {
@@ -74,6 +76,18 @@ export function checkRun(system: System, original: Run): CheckedRun {
       ...(scenario !== undefined && { scenario }),
     },
   };
+}
+
+/** A script may exceed a model's fault model to reproduce an incident. A violation is then no evidence of a bug. */
+function describeExcess({ runner, claim: { faultModel } }: System, plan: Run['plan']): readonly string[] {
+  if (runner !== undefined || plan.variant !== null || plan.outsideFaultModel !== null) return [];
+  const tolerated = plan.faults.filter(({ kind }) => faultModel.faults.includes(kind));
+  const within = keepWithinFaultModel(
+    tolerated.sort((a, b) => a.atMicros - b.atMicros),
+    faultModel,
+  );
+  const excess = plan.faults.find((fault) => !within.includes(fault));
+  return excess === undefined ? [] : [`a ${excess.kind} exceeds the fault model, so the claim does not cover this run`];
 }
 
 /** Adds to a failed recovery what each process waits for. The history does not show that, so no checker can. */

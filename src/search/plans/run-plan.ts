@@ -5,8 +5,9 @@ import { requireSupportedCluster } from '../../definition/systems/supported-clus
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import { formatOperation } from '../../history/json/exact-json.ts';
-import { whyNoRollback } from '../../nemesis/upgrade.ts';
+import { whyInvalid } from '../../nemesis/invalid-faults.ts';
 import { InvalidTestError } from '../../support/module-error.ts';
+import { UsageError } from '../../support/usage-error.ts';
 import { type CheckedRun, checkRun } from './check-run.ts';
 import CRC32 from 'crc-32';
 import { runnerOf } from '../../runners/runner-of.ts';
@@ -40,8 +41,8 @@ export function simulate(system: System, plan: Plan, options: SimulateOptions = 
 
 function start(system: System, plan: Plan, options: RunOptions): RunOutput | Promise<RunOutput> {
   requireSupportedCluster(system, plan);
-  const problem = whyNoRollback(plan.faults, system.upgrade);
-  if (problem !== undefined) throw new RangeError(problem);
+  const problem = whyInvalid(plan.faults, system.upgrade);
+  if (problem !== undefined) throw new UsageError(problem);
   return runnerOf(system).run(withDuration(plan, system), { ...options, system });
 }
 

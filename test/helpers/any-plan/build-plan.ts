@@ -2,7 +2,8 @@
 import type { Plan } from '../../../src/definition/plan.ts';
 import type { System } from '../../../src/definition/systems/system.ts';
 import { drawMajority } from '../../../src/nemesis/core.ts';
-import { behaviorOf, definitionOf, type Fault, isDiskDamage } from '../../../src/nemesis/faults/catalogue.ts';
+import { behaviorOf, definitionOf, type Fault, FAULTS, isDiskDamage } from '../../../src/nemesis/faults/catalogue.ts';
+import { whyInvalid } from '../../../src/nemesis/invalid-faults.ts';
 import type { Grudge } from '../../../src/nemesis/partition-shapes.ts';
 import { keepWithinFaultModel } from '../../../src/nemesis/within-fault-model.ts';
 import type { Topology } from '../../../src/simulation/topology.ts';
@@ -105,7 +106,17 @@ function faultOf(
     targets: () => (targets === 'primaries' ? targets : names),
     names: () => names,
   });
-  return { kind, ...interval, ...fields } as Fault;
+  return withAmounts({ kind, ...interval, ...fields } as Fault, outline.amounts);
+}
+
+/** Replaces each time and share of a fault, unless its kind refuses the new value. */
+function withAmounts(usual: Fault, amounts: FaultOutline['amounts']): Fault {
+  const fields = FAULTS.find(({ kind }) => kind === usual.kind)?.fields ?? {};
+  return Object.entries(fields).reduce((fault, [name, type]) => {
+    if (amounts === undefined || (type !== 'micros' && type !== 'perMillion')) return fault;
+    const changed = { ...fault, [name]: amounts[type] };
+    return whyInvalid([changed]) === undefined ? changed : fault;
+  }, usual);
 }
 
 /** Cuts the links between some servers and the others: all of them, or a random half in each direction. */

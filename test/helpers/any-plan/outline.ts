@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type { System } from '../../../src/definition/systems/system.ts';
 import type { FaultKind } from '../../../src/nemesis/faults/catalogue.ts';
 
+const MILLION = 1_000_000;
 const MILLI = 1_000;
 const SECOND = 1_000_000;
 const MINUTE = 60 * SECOND;
@@ -38,7 +39,9 @@ export interface FaultOutline {
   readonly durationMicros: number;
   /** A number of random servers, or the primaries. */
   readonly targets: number | 'primaries';
-  /** Draws those servers, and the amounts of the fault. */
+  /** Replace the usual time and share of the fault, if its kind has them. */
+  readonly amounts?: { readonly micros: number; readonly perMillion: number } | undefined;
+  /** Draws those servers, and the usual amounts of the fault. */
   readonly seed: number;
 }
 
@@ -71,8 +74,13 @@ function changeOf({ settingRanges = {} }: System): fc.Arbitrary<Change> {
 function faultOf({ claim }: System): fc.Arbitrary<FaultOutline> {
   const kinds = claim.faultModel.faults;
   const outages = kinds.filter((kind) => ['partition', 'crash', 'power-loss', 'pause'].includes(kind));
+  const amounts = fc.record({
+    micros: logUniform(100, MINUTE),
+    perMillion: fc.oneof(logUniform(100, MILLION), fc.integer({ min: 1, max: MILLION }), fc.constant(MILLION)),
+  });
   return fc.record({
-    kind: fc.oneof(fc.constantFrom(...outages), fc.constantFrom(...kinds)),
+    kind: mostly(2, fc.constantFrom(...kinds), fc.constantFrom(...outages)),
+    amounts: fc.option(amounts, { nil: undefined, freq: 4 }),
     beginsIn: fc.constantFrom('load', 'load', 'idle'),
     perMille: fc.nat(999),
     durationMicros: mostly(

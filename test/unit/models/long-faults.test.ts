@@ -12,6 +12,7 @@ function serversOf(system: string): readonly string[] {
 
 test.each([
   ['dynamo', 'get', ['x', null]],
+  ['dynamodb', 'get', ['x', null]],
   ['evcache', 'get', ['x', null]],
   ['geo', 'bookings', null],
   ['netflix', 'browse', { profile: 'ada' }],

@@ -1,5 +1,6 @@
 import type { History, Invocation } from '../../../history/history.ts';
 import { type FaultState, readFaultStates, statesDuring } from './fault-states.ts';
+import { CLIENT_TOLERANCE, isTolerable } from './impairment.ts';
 import { isMinority, serversHeard, serversInReach, usableServers } from './sides.ts';
 import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
 
@@ -71,24 +72,31 @@ export class Cluster {
   }
 
   /**
-   * Whether the client of an operation could reach at least one server throughout. Clogs lose nothing, so they count
-   * only if they delay the messages of all these servers for more than half of the time that the client waited.
+   * Whether the client of an operation could use some server for at least half of the time that it waited. A moment in
+   * which it reaches no server may undo its progress, so only the time after the last such moment counts. Delays lose
+   * nothing, so the time in which all reachable servers are too slow is merely deducted.
    *
-   * @param needsDisk whether a stalled disk delays the operation as a clog does
+   * @param needsDisk whether a slow or stalled disk delays the operation
+   * @param isEligible limits the servers that count, by their numbers
    */
-  canReachAnyone(invocation: Invocation, needsDisk = false): boolean {
+  canReachAnyone(invocation: Invocation, needsDisk = false, isEligible = (_server: number): boolean => true): boolean {
     const home = this.topology.homes[this.clientOf(invocation)];
     if (home === undefined) return false;
     const begin = invocation.invoke.time;
     const end = invocation.completion?.time ?? Infinity;
-    let delayedNanos = 0;
+    let lostNanos = 0;
     for (const state of this.statesDuring(invocation)) {
-      const servers = usableServers(this.topology, state, home);
-      if (servers.length === 0) return false;
-      if (servers.every((server) => state.clogged[server] === 1 || (needsDisk && state.stalled[server] === 1)))
-        delayedNanos += Math.min(end, state.untilNanos) - Math.max(begin, state.fromNanos);
+      const reachable = usableServers(this.topology, state, home)
+        .filter(isEligible)
+        .map((server) => state.impairments[server]!)
+        .filter(({ loss }) => loss < CLIENT_TOLERANCE.loss);
+      const until = Math.min(end, state.untilNanos);
+      if (reachable.length === 0 && until === end) return false;
+      if (reachable.length === 0) lostNanos = until - begin;
+      else if (!reachable.some((impairment) => isTolerable(impairment, CLIENT_TOLERANCE, needsDisk)))
+        lostNanos += until - Math.max(begin, state.fromNanos);
     }
-    return delayedNanos !== Infinity && 2 * delayedNanos <= end - begin;
+    return lostNanos !== Infinity && 2 * lostNanos <= end - begin;
   }
 }
 

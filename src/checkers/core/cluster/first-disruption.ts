@@ -1,6 +1,4 @@
 import type { History, Invocation } from '../../../history/history.ts';
-import { resultOf } from '../operations/values.ts';
-import { readFaultIntervals } from './fault-states.ts';
 
 /**
  * Index in the history of the first fault; `Infinity` if there is none.
@@ -16,15 +14,4 @@ export function firstDisruption(history: History, ...observations: readonly stri
 export function beforeFaults(history: History): readonly Invocation[] {
   const end = firstDisruption(history);
   return history.invocations.filter(({ completion }) => completion !== undefined && completion.index < end);
-}
-
-/** Whether only harmless kinds of faults were active during an operation and for some time before it. */
-export function isUndisturbed(
-  history: History,
-  beforeNanos: number,
-  harmless: readonly string[] = [],
-): (operation: Invocation) => boolean {
-  const faults = readFaultIntervals(history, harmless);
-  return (operation) =>
-    faults.every(({ from, until }) => from > resultOf(operation).time || until < operation.invoke.time - beforeNanos);
 }

@@ -57,8 +57,7 @@ export function isMinority(
 
 /**
  * The running servers that serve clients and to which a client had a direct two-way connection. Voters and clients'
- * local servers serve clients; other servers may serve only servers. A server that loses at least half of its messages
- * doesn't count.
+ * local servers serve clients; other servers may serve only servers.
  */
 export function usableServers(
   { servers, homes }: RecordedTopology,
@@ -69,7 +68,7 @@ export function usableServers(
   const homeNumber = servers.findIndex(({ name }) => name === home);
   return liveServers(count, [state]).filter((server) => {
     const { name, votes } = servers[server]!;
-    if (!(votes || homes.includes(name)) || state.lossy[server] === 1) return false;
+    if (!(votes || homes.includes(name))) return false;
     if (server === homeNumber) return true;
     return state.links[homeNumber * count + server] === 1 && state.links[server * count + homeNumber] === 1;
   });

@@ -1,8 +1,8 @@
-import { Component } from 'capcheck/unstable/parts';
+import { askAll, Component } from 'capcheck/unstable/parts';
 import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/unstable/simulation';
 import { FIRST_BACK_OFF_MICROS, READ_TIMEOUT_MICROS } from '../servers/config.ts';
 import type { Endpoint } from './endpoint.ts';
-import type { GetItem, ItemReply, PutItem, Query } from '../servers/messages.ts';
+import type { DynamodbMessage, GetItem, ItemReply, PutItem, Query } from '../servers/messages.ts';
 import { GROUPS } from '../servers/replicator.ts';
 import type { Answer, Sdk } from './sdk.ts';
 import { onHotKey } from '../workload.ts';
@@ -20,8 +20,6 @@ interface NewSession extends Session {
 /** A step of a transaction: reads a list, or appends an element. */
 type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unknown];
 
-/** Minimum number of attempts for a read, even after its deadline. */
-const MIN_TURNS = 5;
 const THROTTLED_PAUSE_MICROS = 250_000;
 const NO_ANSWER = 'timeout or internal server error';
 const ERRORS = {
@@ -33,7 +31,7 @@ const ERRORS = {
 } as const;
 
 interface ApplicationContext {
-  readonly host: Host;
+  readonly host: Host<DynamodbMessage>;
   readonly sdk: Sdk;
   readonly region: Endpoint;
   readonly elsewhere: readonly Endpoint[];
@@ -113,13 +111,23 @@ export class Application extends Component<ApplicationContext> implements Client
    */
   *#askAnyone(action: GetItem | Query): Task<Extract<ItemReply, { readonly status: 'done' }> | undefined> {
     const deadline = this.host.now() + READ_TIMEOUT_MICROS;
-    // Time during which the client itself was paused must not cost it attempts.
-    for (let turn = 0; turn < MIN_TURNS || this.host.now() < deadline; turn++) {
+    for (let turn = 0; this.host.now() < deadline; turn++) {
       const reply = yield* this.#readOnce(turn, action);
       if (reply?.status === 'done') return reply;
       yield* this.host.sleep(1 + this.host.randomBelow(FIRST_BACK_OFF_MICROS));
     }
-    return undefined;
+    // Each turn needs two round trips in a row, which a slow or lossy link rarely allows.
+    const message = { kind: 'item', connection: null, action } as const;
+    const addresses = yield* this.#resolveAll();
+    if (addresses.length === 0) return undefined;
+    const answer = yield* askAll(this.host, addresses, message, READ_TIMEOUT_MICROS);
+    return answer?.reply.status === 'done' ? answer.reply : undefined;
+  }
+
+  *#resolveAll(): Task<readonly string[]> {
+    const addresses: string[] = [];
+    for (const region of [this.region, ...this.elsewhere]) addresses.push(...(yield* region.resolve()));
+    return addresses;
   }
 
   /**
@@ -127,9 +135,8 @@ export class Application extends Component<ApplicationContext> implements Client
    * the whole timeout on dead servers.
    */
   *#readOnce(turn: number, action: GetItem | Query): Task<ItemReply | undefined> {
-    const addresses = [...(yield* this.region.resolve())];
-    if (turn === 0) return yield* this.sdk.sendOnce(action, addresses[0]);
-    for (const region of this.elsewhere) addresses.push(...(yield* region.resolve()));
+    if (turn === 0) return yield* this.sdk.sendOnce(action, (yield* this.region.resolve())[0]);
+    const addresses = yield* this.#resolveAll();
     let isWanted = true;
     const ask = (to: string): Task<ItemReply> => this.sdk.sendOnce(action, to, { isWanted: () => isWanted });
     const attempts = addresses.map((to) => [to, this.host.spawn(`ask ${to}`, ask(to))] as const);

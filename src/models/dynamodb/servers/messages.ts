@@ -100,7 +100,8 @@ export type Action = GetItem | Query | PutItem | TransactGetItems | TransactWrit
 
 /** Client → request router. */
 export interface ItemRequest extends Message<'item', ItemReply | Reconnect> {
-  readonly connection: Connection;
+  /** Null for an eventually consistent read on a connection of its own, which may be served twice or late. */
+  readonly connection: Connection | null;
   readonly action: Action | Connect;
 }
 

@@ -60,7 +60,8 @@ export class RequestRouter extends Component<RequestRouterContext> {
   receive(request: Request<ItemRequest | Replicate>): void {
     const { kind, message } = request;
     if (kind === 'replicate') return this.host.serve(request, this.#mergeAll(message), 'merge');
-    if (this.#connections.admit(request, message.connection)) this.route(request, message.action);
+    if (message.connection === null || this.#connections.admit(request, message.connection))
+      this.route(request, message.action);
   }
 
   /** Answers eventually consistent reads from the local copy. All other requests need the leaders of their partitions. */

@@ -1,18 +1,18 @@
 import {
+  affects,
   cite,
   Cluster,
+  disruptionsDuring,
   Findings,
   groupBy,
   type Guarantee,
   type History,
   invalidValue,
   type Invocation,
-  isUndisturbed,
   pairOf,
   partitionPoint,
   plannedSetting,
   readCore,
-  readFaultIntervals,
   resultOf,
   sameValue,
   sentence,
@@ -44,17 +44,17 @@ export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
       'needless-miss': 'A read found nothing, although a reachable server had the entry.',
       'single-copy':
         'A write was acknowledged although at most one zone could have stored it, so a failure of that zone would lose it.',
-      'needless-refusal': 'A server refused a write, although no fault had recently been active.',
+      'needless-refusal': 'A server refused a write, although no fault had recently delayed its syncs.',
       'cold-zone': 'A zone still lacked an entry after the recovery.',
     },
     check: (history) => check(history, tolerances),
   };
 }
 
-/** Faults that delay no message. */
-const HARMLESS_FAULTS = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'hot-key'];
+/** Faults under which a server finds its syncs overdue. */
+const DELAYING_SYNCS = ['slow-disk', 'stalled-disk', 'selective-stall', 'hung-disk', 'slow-cpu', 'pause'];
 /** Faults that `Cluster` accounts for, or that delay no answer. Under any other, a server may answer too late. */
-const PLAIN_FAULTS = ['partition', 'crash', 'power-loss', 'mid-write-power-loss', 'pause', ...HARMLESS_FAULTS];
+const PLAIN_FAULTS = ['partition', 'crash', 'power-loss', 'pause', 'hot-key'];
 
 /** The put whose entry is certainly the newest of a key, and not expired, at a time in nanoseconds. */
 type CurrentPut = (key: string, nanos: number) => Invocation | undefined;
@@ -115,15 +115,15 @@ function checkWrites(history: History, cluster: Cluster, findings: Findings): vo
 
 /** A server refuses writes only while its disk is stalled. */
 function checkRefusals(history: History, { topology }: Cluster, aftermathMicros: number, findings: Findings): void {
-  const isFaultFree = isUndisturbed(history, aftermathMicros * 1000, HARMLESS_FAULTS);
   for (const update of history.of('put', 'delete'))
     for (const server of [update.completion?.['refusedBy'] ?? []].flat()) {
       const name = topology.servers.find((each) => each.name === server)?.name;
       if (name === undefined) throw invalidValue(resultOf(update), 'names of servers in its field refusedBy');
-      if (isFaultFree(update))
+      const faults = disruptionsDuring(history, update, aftermathMicros * 1000);
+      if (!faults.some((fault) => DELAYING_SYNCS.includes(fault.kind) && affects(fault, [name])))
         findings.add(
           'needless-refusal',
-          () => sentence`${cite.node(name)} refused ${update} in the absence of faults.`,
+          () => sentence`${cite.node(name)} refused ${update}, although no fault had delayed its syncs.`,
         );
     }
 }
@@ -139,9 +139,17 @@ function checkReads(
   aftermathMicros: number,
   findings: Findings,
 ): number {
-  const disturbed = readFaultIntervals(history, PLAIN_FAULTS);
-  const isFaultFree = isUndisturbed(history, aftermathMicros * 1000);
-  const isPlain = isUndisturbed(history, aftermathMicros * 1000, PLAIN_FAULTS);
+  const { servers, homes } = cluster.topology;
+  /** The faults that may have affected an operation in its client's region. */
+  const kindsNear = (operation: Invocation, beforeMicros: number): readonly string[] => {
+    const home = servers.find(({ name }) => name === homes[cluster.clientOf(operation)]);
+    const near = servers.filter(({ region }) => region === home?.region).map(({ name }) => name);
+    return disruptionsDuring(history, operation, beforeMicros * 1000).flatMap((fault) =>
+      affects(fault, near) ? fault.kind : [],
+    );
+  };
+  const isPlain = (read: Invocation, beforeMicros: number): boolean =>
+    kindsNear(read, beforeMicros).every((kind) => PLAIN_FAULTS.includes(kind));
   /** For each put, the last read that each server has answered with it. */
   const hits = new Map<Invocation, Map<unknown, Invocation>>();
   let due = 0;
@@ -153,8 +161,9 @@ function checkReads(
     const byServer = hits.get(put) ?? new Map<unknown, Invocation>();
     const hit = [...byServer.values()].find((earlier) => couldServe(cluster, resultOf(earlier)['node'], earlier, read));
     if (sameValue(value, pairOf(put.invoke)[1])) hits.set(put, byServer.set(result['node'], read));
-    if (disturbed.some(({ from, until }) => from <= result.time && until >= read.invoke.time)) continue;
-    if (hit === undefined && !(isFaultFree(put) && isPlain(read) && hasCopyInReach(cluster, put, read))) continue;
+    if (!isPlain(read, hit === undefined ? aftermathMicros : 0)) continue;
+    if (hit === undefined && (kindsNear(put, aftermathMicros).length > 0 || !hasCopyInReach(cluster, put, read)))
+      continue;
     due++;
     if (result['node'] !== undefined) continue;
     findings.add('needless-miss', () =>

@@ -21,15 +21,17 @@ export const REGISTRY_RECOVERY: Guarantee = {
 };
 
 function check(history: History): Verdict {
-  const reports = readCore(history) === undefined ? history.observations('registry') : [];
+  const reports = history.observations('registry');
+  const core = readCore(history);
+  const hasHealed = (instance: string): boolean => core?.has(instance) ?? true;
   const findings = new Findings();
   for (const report of reports)
-    for (const instance of readFields(report, { expired: arrayOf('string') }).expired)
+    for (const instance of readFields(report, { expired: arrayOf('string') }).expired.filter(hasHealed))
       findings.add(
         'expired-instance',
         () =>
-          sentence`${cite.node(report.process)} had no lease of ${cite.node(instance)}${cite.entries(report)}, although all faults had ended and the recovery time had passed.`,
+          sentence`${cite.node(report.process)} had no lease of ${cite.node(instance)}${cite.entries(report)}, although both had healed and the recovery time had passed.`,
       );
-  const reason = reports.length === 0 ? 'no gateway reported its registry, or some faults never ended' : undefined;
+  const reason = reports.length === 0 ? 'no gateway reported its registry' : undefined;
   return verdictOf(findings.all(), { registries: reports.length }, reason);
 }

@@ -1,5 +1,5 @@
 import { childContext, Component } from 'capcheck/unstable/parts';
-import type { Configurable, Host, Request, Task } from 'capcheck/unstable/simulation';
+import type { Configurable, Future, Host, Request, Task } from 'capcheck/unstable/simulation';
 import { Bus } from './bus.ts';
 import { FALLBACK_ENCODING } from './catalog.ts';
 import { type Config, SCALING_MICROS } from './config.ts';
@@ -31,6 +31,8 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
   /** Whether the load balancer in front of the gateway has it as a back end. */
   #isRouted = this.host.read<boolean>(BALANCER).at(-1) ?? true;
   readonly #shedder = new LoadShedder(this);
+  /** The admission of each playback that is waiting for the processor, by its view. */
+  readonly #admissions = new Map<string, Future<boolean>>();
   readonly #registry = new Registry(this.host, this.profileServers.near);
   readonly #profiles = this.#dependency('profiles');
   readonly #catalogService = this.#dependency('catalog');
@@ -76,7 +78,7 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
   }
 
   *#serve(message: GatewayRequest): Task<GatewayReply> {
-    if (!(yield* this.#shedder.admit(message.kind))) return message.kind === 'browse' ? POPULAR : UNAVAILABLE;
+    if (!(yield* this.#admit(message))) return message.kind === 'browse' ? POPULAR : UNAVAILABLE;
     switch (message.kind) {
       case 'play':
         return yield* this.play(
@@ -93,6 +95,19 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
       case 'activity':
         return yield* this.#listActivity(message.profile);
     }
+  }
+
+  /** Copies of a playback share one place in the queue. The refusal of a copy would otherwise overtake the answer. */
+  *#admit(message: GatewayRequest): Task<boolean> {
+    if (message.kind !== 'play') return yield* this.#shedder.admit(message.kind);
+    const earlier = this.#admissions.get(message.view);
+    if (earlier !== undefined) return (yield* this.host.wait(earlier, Infinity, 'an earlier copy')) === true;
+    const admission = this.host.future<boolean>();
+    this.#admissions.set(message.view, admission);
+    const isAdmitted = yield* this.#shedder.admit(message.kind);
+    this.#admissions.delete(message.view);
+    admission.resolve(isAdmitted);
+    return isAdmitted;
   }
 
   protected *play({ view, profile, title }: View, encoding: Cached<string>, plan: Cached<number>): Task<GatewayReply> {

@@ -1,8 +1,12 @@
 import {
+  affects,
   cite,
+  Cluster,
+  disruptionsDuring,
   Findings,
   type Guarantee,
-  isUndisturbed,
+  type History,
+  type Invocation,
   type Sentence,
   sentence,
   type Tradeoff,
@@ -18,24 +22,23 @@ export function smoothPlayback({ aftermathMicros }: { readonly aftermathMicros: 
   return {
     name: 'smooth-playback',
     promise:
-      'In the absence of faults no stream rebuffers, and after the recovery each reaches the quality that its line allows.',
+      'No stream rebuffers without a fault on its route, and after the recovery each reaches the quality that its line allows.',
     evidence: 'black-box',
     parameters: { aftermathMicros },
     anomalies: {
-      'needless-rebuffering': 'The picture froze, although no fault had recently been active.',
+      'needless-rebuffering': 'The picture froze, although no fault had recently hit its route.',
       'unknown-bitrate': 'A segment had a bitrate at which no title is encoded.',
       'lasting-low-quality': 'A stream stayed below the bitrate that its line allows, even after the recovery.',
     },
     check(history) {
-      const isCalm = isUndisturbed(history, aftermathMicros * 1000);
-      const streams = history.view(readStreams).filter(({ watch }) => isCalm(watch));
+      const streams = history.view(readStreams).filter(({ watch }) => isRouteCalm(history, watch, aftermathMicros));
       const findings = new Findings();
       for (const { watch, bitrates } of history.view(readStreams))
         for (const kbps of bitrates.filter((each) => !PROMISED_KBPS.includes(each)))
           findings.add('unknown-bitrate', () => sentence`${watch} had a segment of ${kbps} kbit/s.`);
       for (const stream of streams) {
         if (stream.stallMicros > 0)
-          findings.add('needless-rebuffering', () => sentence`${describeStall(stream)} in the absence of faults.`);
+          findings.add('needless-rebuffering', () => sentence`${describeStall(stream)} without a fault on its route.`);
         if (stream.isFinal && Math.max(...stream.bitrates) < promisedKbps(stream))
           findings.add(
             'lasting-low-quality',
@@ -47,6 +50,18 @@ export function smoothPlayback({ aftermathMicros }: { readonly aftermathMicros: 
       return verdictOf(findings.all(), { streams: streams.length }, reason);
     },
   };
+}
+
+/** A stream involves the origin, the exchanges and the viewer's own provider, but no other provider. */
+function isRouteCalm(history: History, watch: Invocation, aftermathMicros: number): boolean {
+  const cluster = Cluster.of(history);
+  const home = cluster?.topology.homes[cluster.clientOf(watch)];
+  const route = cluster?.topology.servers
+    .map(({ name }) => name)
+    .filter((name) => name === home || !name.startsWith('isp-'));
+  return disruptionsDuring(history, watch, aftermathMicros * 1000).every(
+    (fault) => route !== undefined && !affects(fault, route),
+  );
 }
 
 export const LOWER_QUALITY: Tradeoff = {

@@ -1,10 +1,11 @@
 import {
+  affects,
   cite,
   Cluster,
+  disruptionsDuring,
   Findings,
   type Guarantee,
   type History,
-  isUndisturbed,
   readFields,
   sentence,
   verdictOf,
@@ -17,9 +18,6 @@ export type SteeringLimits = {
   /** The number of titles that a provider serves by itself. */
   readonly localTitles: number;
 };
-
-/** Faults that `Cluster` accounts for. Others may slow the origin down. */
-const OUTAGES = ['partition', 'crash', 'power-loss', 'mid-write-power-loss', 'pause'];
 
 /** Failover hides a bad route from the general checkers: only this one finds `ignores-health` and `ignores-forecast`. */
 export function soundSteering(limits: SteeringLimits): Guarantee {
@@ -51,10 +49,11 @@ export function soundSteering(limits: SteeringLimits): Guarantee {
 /** Returns the number of streams that were steered while an appliance was known to be down. */
 function checkHealth(history: History, cluster: Cluster, detectionMicros: number, findings: Findings): number {
   const names = cluster.topology.servers.map(({ name }) => name);
-  const hasOnlyOutages = isUndisturbed(history, detectionMicros * 1000, OUTAGES);
   let checked = 0;
   for (const { watch, steeredTo } of history.view(readStreams)) {
-    if (steeredTo.length === 0 || !hasOnlyOutages(watch)) continue;
+    const faults = disruptionsDuring(history, watch, detectionMicros * 1000);
+    const isOriginSlow = faults.some((fault) => fault.kind === 'slow-cpu' && affects(fault, ['origin']));
+    if (steeredTo.length === 0 || isOriginSlow) continue;
     const states = cluster.statesDuring(watch, detectionMicros * 1000);
     if (states.some(({ live }) => live[names.indexOf('origin')] === 0)) continue;
     const isDead = (name: string): boolean => states.every(({ live }) => live[names.indexOf(name)] !== 1);

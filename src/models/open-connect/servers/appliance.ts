@@ -17,6 +17,7 @@ export class Appliance implements Program {
   readonly #host: Host<ApplianceRequest>;
   readonly #log: DurableLog<Change>;
   readonly #upstreams: readonly string[];
+  #revision = 0;
 
   constructor(host: Host<ApplianceRequest>, exchanges: readonly string[]) {
     this.#upstreams = isEmbedded(host.name) ? [...exchanges, ORIGIN] : [ORIGIN];
@@ -29,7 +30,9 @@ export class Appliance implements Program {
   receive(request: Request<ApplianceRequest>): void {
     const { kind, message } = request;
     if (kind === 'get') return request.reply(this.read(message.url) ?? null);
-    this.#follow(message.planned);
+    // A delayed poll would evict the files of a newer plan.
+    if (message.revision >= this.#revision) this.#follow(message.planned);
+    this.#revision = Math.max(this.#revision, message.revision);
     this.#host.serve(request, this.#listDurableFiles());
   }
 

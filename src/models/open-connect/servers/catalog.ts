@@ -11,6 +11,8 @@ interface Change {
 
 /** The versions of all titles, and their placement. A version is published, then filled, and only then released to viewers. */
 export class Catalog {
+  /** The number of changes so far, which orders the plans. */
+  revision = 0;
   readonly #host: Host;
   readonly #files = new Map<Url, string>();
   readonly #released = new Map<string, Master>();
@@ -59,6 +61,7 @@ export class Catalog {
   }
 
   #apply({ step, master }: Change): void {
+    this.revision++;
     const isNew = ({ title, version }: Master): boolean => version > (this.#released.get(title)?.version ?? -1);
     const isKnown = this.#files.has(urlOf(master, BASE_KBPS));
     for (const kbps of BITRATES) this.#files.set(urlOf(master, kbps), master.content);

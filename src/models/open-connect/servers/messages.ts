@@ -24,6 +24,7 @@ interface Publish extends Message<'publish', true> {
 
 /** Origin → appliance: the files that it should hold. Answered by those that it has on disk. */
 interface Poll extends Message<'poll', readonly Url[]> {
+  readonly revision: number;
   readonly planned: readonly Url[];
 }
 

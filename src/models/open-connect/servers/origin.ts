@@ -43,11 +43,13 @@ export class Origin
     return manifest;
   }
 
-  /** Each poll has the whole plan, so the next one makes up for any that was lost or overtaken. */
+  /** Each poll has the whole plan, so the next one makes up for any that was lost. */
   *#poll(appliance: string): Task<void> {
+    // After a crash, the catalog may have unsynced changes. A power loss must not take back a revision that was sent.
+    yield* this.host.sync();
     for (;;) {
-      const planned = this.#catalog.plan(appliance);
-      this.#steering.recordPoll(appliance, yield* this.host.call(appliance, { kind: 'poll', planned }, TRY_MICROS));
+      const poll = { kind: 'poll', revision: this.#catalog.revision, planned: this.#catalog.plan(appliance) } as const;
+      this.#steering.recordPoll(appliance, yield* this.host.call(appliance, poll, TRY_MICROS));
       yield* this.host.sleep(POLL_MICROS);
     }
   }

@@ -1,11 +1,10 @@
 import {
   type Anomaly,
   cite,
+  disruptionsBetween,
   type Guarantee,
   type History,
-  partitionPoint,
   plannedSetting,
-  readFaultIntervals,
   sentence,
   type Verdict,
   verdictOf,
@@ -37,35 +36,51 @@ export function detectorAccuracy(tolerances: Tolerances): Guarantee {
 const NANOS_PER_MICRO = 1000;
 /** A timer may run fast by far less than this share. */
 const MAX_DRIFT = 0.001;
+/** Faults that delay no probe, since the detector involves neither disks nor clients. */
+export const SPARING_PROBES: readonly string[] = [
+  'slow-disk',
+  'stalled-disk',
+  'selective-stall',
+  'hot-key',
+  'retry-storm',
+  'thundering-herd',
+];
 
 /**
  * Checks eventual accuracy of failure detectors (Chandra and Toueg, "Unreliable failure detectors", JACM 1996) in a
  * quantified form: a member may be declared dead only after faults that lasted, in total, longer than the time that the
- * detector tolerates. Sound but incomplete: every fault counts, whichever node it affected. O(n log n).
+ * detector tolerates. Sound but incomplete: a fault counts whichever node it hit, since a refutation spreads by
+ * gossip. O(deaths × faults).
  */
 function checkDetectorAccuracy(history: History, tolerances: Tolerances): Verdict {
-  const faultIntervals = readFaultIntervals(history);
+  const faults = disruptionsBetween(history, -Infinity, Infinity).length;
   const declarations = readDeaths(history);
   const { toleratedMicros, lookBackTolerances } = tolerances;
-  /** The total length of each prefix of the intervals, which do not overlap. */
-  const sums = [0];
-  for (const { from, until } of faultIntervals) sums.push(sums.at(-1)! + until - from);
-  const faultNanosBefore = (nanos: number): number => {
-    const over = partitionPoint(0, faultIntervals.length, (i) => faultIntervals[i]!.until <= nanos);
-    return sums[over]! + Math.max(0, nanos - (faultIntervals[over]?.from ?? Infinity));
-  };
   const anomalies = declarations.flatMap(({ by, member, report }) => {
     const windowMicros = lookBackTolerances * toleratedMicros;
-    const nanos = faultNanosBefore(report.time) - faultNanosBefore(report.time - windowMicros * NANOS_PER_MICRO);
+    const nanos = disruptedNanos(history, report.time - windowMicros * NANOS_PER_MICRO, report.time);
     if (nanos > toleratedMicros * NANOS_PER_MICRO) return [];
     return {
       kind: 'hasty-death',
       ...sentence`${cite.node(by)} declared ${cite.node(member)} dead${cite.entries(report)} after ${cite.duration(nanos / NANOS_PER_MICRO)} of faults in the last ${cite.duration(windowMicros)}; its configured tolerance is ${cite.duration(toleratedMicros)}.`,
     };
   });
-  const exercised = { faultIntervals: faultIntervals.length, declarations: declarations.length };
-  const whyVacuous = faultIntervals.length === 0 ? 'there was no fault' : undefined;
+  const exercised = { faults, declarations: declarations.length };
+  const whyVacuous = faults === 0 ? 'no fault disrupted a node' : undefined;
   return verdictOf([...anomalies, ...findPrematureDeaths(history)], exercised, whyVacuous);
+}
+
+/** For how much of an interval at least one fault could delay probes. */
+function disruptedNanos(history: History, from: number, until: number): number {
+  let total = 0;
+  let countedUntil = from;
+  for (const { kind, start, stop } of disruptionsBetween(history, from, until)) {
+    const end = Math.min(until, stop?.time ?? until);
+    if (SPARING_PROBES.includes(kind) || end <= countedUntil) continue;
+    total += end - Math.max(start.time, countedUntil);
+    countedUntil = end;
+  }
+  return total;
 }
 
 /** The plan's `suspicionMicros` must pass between the first suspicion of an incarnation, on any node, and its death. */

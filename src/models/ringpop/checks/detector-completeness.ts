@@ -1,18 +1,20 @@
 import {
+  affects,
   cite,
   Cluster,
+  disruptionsBetween,
   fieldsOf,
   Findings,
   groupBy,
   type Guarantee,
   type History,
   plannedSetting,
-  readFaultIntervals,
   sentence,
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
 import { Component } from 'capcheck/unstable/parts';
+import { SPARING_PROBES } from './detector-accuracy.ts';
 import { type MemberChange, readMemberChanges } from './member-changes.ts';
 
 type Deadlines = {
@@ -47,13 +49,7 @@ const SPARING_THE_NETWORK = [
   'restart-loop',
   'rolling-upgrade',
   'membership-change',
-  'hot-key',
-  'clock-offset',
-  'clock-drift',
-  'clock-jump',
-  'clock-rates',
-  'slow-disk',
-  'stalled-disk',
+  ...SPARING_PROBES,
 ];
 /** A node accuses a member only if a helper answers, or if it has fewer than three. Four nodes always have one. */
 const MIN_WITNESSES = 4;
@@ -77,14 +73,14 @@ class Completeness extends Component<{ history: History; deadlines: Deadlines }>
 
   #checkAbsences(): number {
     const { noticeMicros } = this.deadlines;
-    const disturbed = readFaultIntervals(this.history, SPARING_THE_NETWORK);
     const servers = this.#cluster?.topology.servers.map(({ name }) => name) ?? [];
     let due = 0;
     for (const event of this.history.nemesis().filter(({ f }) => /^(start|stop)-/.test(f))) {
       const from = event.time;
       const until = event.time + noticeMicros * NANOS_PER_MICRO;
-      if (disturbed.some((fault) => fault.from < until && fault.until > from)) continue;
       const running = servers.filter((name) => this.#isThroughout(name, 1, from, until));
+      const faults = disruptionsBetween(this.history, from + 1, until);
+      if (faults.some((fault) => !SPARING_THE_NETWORK.includes(fault.kind) && affects(fault, running))) continue;
       const hasLeft = (name: string): boolean => this.#keeps(name, name, 'leave', from, until);
       const witnesses = running.filter((name) => !hasLeft(name));
       if (witnesses.length < MIN_WITNESSES) continue;
@@ -143,11 +139,10 @@ class Completeness extends Component<{ history: History; deadlines: Deadlines }>
 
   /** Whether a node ran at full speed during an interval that the history covers. */
   #isResponsive(node: string, from: number, until: number): boolean {
-    const slow = this.history.nemesis().filter(({ f }) => f === 'start-slow-cpu');
-    const isEverSlow = slow.some(
-      (fault) => fault.time < until && [fieldsOf(fault, '{ targets }')['targets']].flat().includes(node),
+    const isSlow = disruptionsBetween(this.history, from, until).some(
+      (fault) => fault.kind === 'slow-cpu' && affects(fault, [node]),
     );
-    return !isEverSlow && this.#isThroughout(node, 1, from, until);
+    return !isSlow && this.#isThroughout(node, 1, from, until);
   }
 
   /** Whether a node was running (1) or stopped (0) during an interval that the history covers. */

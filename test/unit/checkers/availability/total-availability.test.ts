@@ -15,7 +15,7 @@ describe('total-availability', () => {
     const verdict = TOTAL_AVAILABILITY.check(history);
     expect(summaryOf(verdict)).toBe('violated refused');
     expect(messageOf(verdict)).toBe(
-      'client 0\'s write of 1 to x (operation 2) failed with "no quorum" (operation 3), although its client could reach a live server throughout.',
+      'client 0\'s write of 1 to x (operation 2) failed with "no quorum" (operation 3), although its client could reach a live server.',
     );
   });
 

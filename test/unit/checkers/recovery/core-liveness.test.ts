@@ -10,6 +10,7 @@ const CORE = ['s1', 's2'];
 /** A write of the client local to s1 (operation 2 of the history) that is open at the end; s3 stays down. */
 function stuckWrite(): Recording {
   return new Recording()
+    .declare({ write: { access: 'write', requires: 'dependency' } })
     .start('crash', 1, { targets: ['s3'] })
     .invoke(0, 'write', ['x', 1])
     .heal(CORE);
@@ -33,6 +34,12 @@ describe('being stuck', () => {
     const verdict = checkTasks([asks('s3')]);
     expect(summaryOf(verdict)).toBe('holds');
     expect(verdict.exercised).toMatchObject({ excused: 1, remainingFaults: 1 });
+  });
+
+  test('is not if the operation needs only a quorum, since it must then fail over', () => {
+    const recording = stuckWrite().declare({ write: { access: 'write', requires: 'quorum' } });
+    recording.nemesis('wait-for', { tasks: [asks('s3')] }).final();
+    expect(summaryOf(checkLiveness(recording.history()))).toBe('violated stuck');
   });
 
   test('is not if a core server received the request and no task is working on it', () => {
@@ -94,15 +101,16 @@ describe('required progress', () => {
   });
 
   test('success afterwards, unless only a server outside the core may hold durable data', () => {
-    const refused = (holder: string): Verdict => {
+    const refused = (holder: string, f = 'write'): Verdict => {
       const recording = new Recording().start('crash', 1, { targets: ['s3'] }).heal(CORE);
       recording
         .nemesis('last-copies', { servers: [holder] })
         .final()
         .perform(1, 'read', ['x', null]);
-      return checkLiveness(recording.invoke(0, 'write', ['x', 1]).complete(0, 'fail').history());
+      return checkLiveness(recording.invoke(0, f, ['x', 1]).complete(0, 'fail').history());
     };
     expect(summaryOf(refused('s3'))).toBe('holds');
+    expect(summaryOf(refused('s3', 'put'))).toBe('violated not-recovered');
     expect(summaryOf(refused('s2'))).toBe('violated not-recovered');
   });
 });

@@ -77,3 +77,14 @@ test.each([
   const history = start().heal().observe('east', 'registry', { expired }).history();
   expect(summaryOf(REGISTRY_RECOVERY.check(history))).toBe(summary);
 });
+
+test.each([
+  [['east'], 'holds'],
+  [['east', 'east-profiles'], 'violated expired-instance'],
+])('an expired lease of east-profiles, if only %j healed: %s', (core, summary) => {
+  const history = start()
+    .heal(core)
+    .observe('east', 'registry', { expired: ['east-profiles'] })
+    .history();
+  expect(summaryOf(REGISTRY_RECOVERY.check(history))).toBe(summary);
+});

@@ -110,16 +110,22 @@ test('bandwidth: each message occupies its link, and those behind it wait', () =
 test.each([
   ['heavy-tail', 0],
   ['bandwidth', 2_000],
-] as const)('%s holds no message beyond the release, and speeds none up', (kind, micros) => {
-  const { simulation } = fieldUnder([fault(kind, 1_000_000, micros)]);
+  ['delay', 1e12],
+  ['reordering', 1e12],
+  ['duplicate-storm', 1e12],
+  ['retry-storm', 1e12],
+] as const)('%s holds no message or copy beyond the heal, and speeds none up', (kind, micros) => {
+  const leftMicros = 220;
+  const { simulation } = fieldUnder([{ ...fault('delay', 1_000_000, micros), kind }], {
+    healMicros: BEGIN_MICROS + leftMicros,
+  });
   const { kernel } = simulation;
   const [from, to] = [simulation.nodeNamed('c1'), simulation.nodeNamed('s1')];
-  const delays = (): number[] => LABELS.flatMap((label) => kernel.network.arrivals(from, to, label, kernel.nowMicros));
+  const delays = (): number[] =>
+    LABELS.map((label) => Math.max(...kernel.network.arrivals(from, to, label, kernel.nowMicros)));
   const undisturbed = delays();
   kernel.runUntil(BEGIN_MICROS);
-  const median = undisturbed.toSorted((a, b) => a - b)[LABELS.length / 2] ?? 0;
-  kernel.network.releaseMicros = BEGIN_MICROS + median;
-  expect(delays()).toEqual(undisturbed.map((delay) => Math.max(delay, median)));
+  expect(delays()).toEqual(undisturbed.map((delay) => Math.max(delay, leftMicros)));
 });
 
 const LINKS = [

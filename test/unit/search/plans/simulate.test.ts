@@ -44,13 +44,3 @@ test('a run without final operations runs for its full duration, since servers m
 test('recorded values are frozen', () => {
   expect(Object.isFrozen(simulate(SPANNER, PLAN).history.operations[0])).toBe(true);
 });
-
-test('messages that a fault holds are released when the time to recover begins', () => {
-  let releaseMicros = 0;
-  const build = (simulation: Simulation, given: SystemPlan): void => {
-    ({ releaseMicros } = simulation.kernel.network);
-    SPANNER.build(simulation, given);
-  };
-  simulate({ ...SPANNER, build }, PLAN);
-  expect(releaseMicros).toBe(SPANNER.phases.quietMicros);
-});

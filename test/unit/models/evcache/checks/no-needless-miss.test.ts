@@ -101,3 +101,26 @@ test.each([
     .history();
   expect(summaryOf(checkNoNeedlessMiss(history))).toBe(summary);
 });
+
+test.each([
+  ['stalled-disk', 's3'],
+  ['loss', 's2'],
+])('%s on %s does not excuse a refusal by s2', (kind, target) => {
+  const recording = cache().start(kind, 1, { targets: [target] });
+  recording.perform(0, 'put', ['k', 2], ['k', 2], { refusedBy: ['s2'] });
+  expect(summaryOf(checkNoNeedlessMiss(recording.history()))).toBe('violated needless-refusal');
+});
+
+test.each([
+  ['s3', 'vacuous'],
+  ['far', 'violated needless-miss'],
+])('a miss while %s loses messages: %s', (target, expected) => {
+  const names = ['s1', 's2', 's3', 'far'];
+  const servers = names.map((name) => ({ name, votes: true, zone: name, region: name === 'far' ? 'west' : 'east' }));
+  const recording = new Recording(names, names, servers).planned({ lifeMicros: 9e6, capacity: 10 });
+  recording
+    .start('loss', 1, { targets: [target] })
+    .perform(0, 'put', ['k', 1])
+    .perform(0, 'get', ['k', null], ['k', []]);
+  expect(summaryOf(checkNoNeedlessMiss(recording.history()))).toBe(expected);
+});

@@ -106,3 +106,12 @@ test('a failure is detected once, by the first declaration; false ones count by 
   );
   expect(texts).toEqual(['2,500 ms on average', '60 per hour']);
 });
+
+test.each(['stalled-disk', 'clock-drift', 'hot-key'])('%s delays no probe, so it justifies no declaration', (kind) => {
+  const recording = cluster()
+    .start(kind, 1, { targets: ['s2'] })
+    .wait(500);
+  expect(summaryOf(checkDetectorAccuracy(recording.observe('s1', 'member', DEAD).history()))).toBe(
+    'violated hasty-death',
+  );
+});

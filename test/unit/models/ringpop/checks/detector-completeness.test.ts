@@ -27,6 +27,21 @@ test.each([
   ['a restarted node does not know the crashed one', 'holds', crashed(cluster().observe('s1', 'start', null))],
   ['a suspicion never ends', 'violated endless-suspicion', suspected()],
   ['the suspecting node pauses', 'vacuous', suspected().start('pause', 2, { targets: ['s1'] })],
+  [
+    'only the crashed node loses messages',
+    'violated unnoticed-absence',
+    crashed().start('loss', 2, { targets: ['s5'] }),
+  ],
+  ['the suspecting node is slow', 'vacuous', suspected().start('slow-cpu', 2, { targets: ['s1'] })],
+  [
+    'a node that was slow earlier ignores the order',
+    'violated ignored-leave',
+    ordered(
+      cluster()
+        .start('slow-cpu', 3, { targets: ['s5'] })
+        .stop('slow-cpu', 3),
+    ),
+  ],
   ['a node leaves', 'holds', left().observe('s1', 'member', s5('leave'))],
   ['a node leaves silently', 'violated unnoticed-absence', left().start('hot-key', 3, {})],
   ['a node ignores the order', 'violated ignored-leave', ordered()],

@@ -27,3 +27,21 @@ test.each([
   const history = new History(operations.map((entry) => (entry.f === 'topology' ? { ...entry, settings } : entry)));
   expect(summaryOf(leasedAvailability({ renewalMicros: 1_000_000 }).check(history))).toBe(row.expected);
 });
+
+const ALL = ['s1', 's2', 's3'];
+
+test.each([
+  ['crash', { targets: ['s3'] }, 'violated refused'],
+  ['crash', { targets: ['s1'] }, 'violated refused'],
+  ['partition', { grudge: { s1: ['s2', 's3'] } }, 'vacuous'],
+  ['partition', { grudge: { s3: ['s1', 's2'] } }, 'violated refused'],
+  ['delay', { targets: ALL, micros: 100_000 }, 'vacuous'],
+  ['delay', { targets: ALL, micros: 19_000 }, 'violated refused'],
+  ['loss', { targets: ALL, perMillion: 90_000 }, 'violated refused'],
+  ['stalled-disk', { targets: ['s2', 's3'] }, 'vacuous'],
+  ['stalled-disk', { targets: ['s2'] }, 'violated refused'],
+])('the client of s1 gets no id after a minute of %s %j: %s', (kind, fault, expected) => {
+  const recording = new Recording().planned({ leaseMicros: 30_000_000 }).start(kind, 1, fault).wait(60_000);
+  recording.invoke(0, 'put', ['x', 1]).complete(0, 'fail', undefined, { error: NO_ID });
+  expect(summaryOf(leasedAvailability({ renewalMicros: 1_000_000 }).check(recording.history()))).toBe(expected);
+});

@@ -1,0 +1,93 @@
+import { faultEventOf, recordedGrudge } from '../../../history/fault-event.ts';
+import type { History, Invocation } from '../../../history/history.ts';
+import { HistoryError, show } from '../../../history/history-error.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+
+/** One fault, as the history records it. Amounts that its kind lacks are 0. */
+export interface FaultSpan {
+  readonly kind: string;
+  readonly start: Operation;
+  /** Absent if the fault never ended. */
+  stop?: Operation;
+  /** Undefined if the fault names no servers, in which case it may affect all of them. */
+  readonly targets: readonly string[] | undefined;
+  /** For a partition: the servers from which each server receives nothing. */
+  readonly grudge: Readonly<Record<string, readonly string[]>> | undefined;
+  readonly perMillion: number;
+  readonly micros: number;
+}
+
+/** Kinds that neither stop a server nor lose or delay anything, so they excuse no missing or late answer. */
+const HARMLESS_KINDS = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second', 'duplication'];
+
+/**
+ * All faults, in the order of their starts.
+ *
+ * @throws HistoryError if the targets or the grudge of a fault are not lists of servers
+ */
+export function readFaultSpans(history: History): readonly FaultSpan[] {
+  const spans: FaultSpan[] = [];
+  const active = new Map<string, FaultSpan>();
+  for (const entry of history.nemesis()) {
+    const event = faultEventOf(entry);
+    if (event === undefined) continue;
+    const begun = active.get(event.key);
+    if (begun !== undefined) begun.stop ??= entry;
+    if (!event.isStart) continue;
+    const span = spanOf(event.kind, entry);
+    spans.push(span);
+    active.set(event.key, span);
+  }
+  return spans;
+}
+
+function spanOf(kind: string, start: Operation): FaultSpan {
+  const { targets, perMillion = 0, micros = 0 } = Object(start.value) as Partial<FaultSpan>;
+  const grudge = recordedGrudge(start.value) as FaultSpan['grudge'];
+  const lists = [targets === undefined ? [] : targets, ...Object.values(grudge ?? {})];
+  if (typeof (grudge ?? {}) === 'object' && lists.every((names) => Array.isArray(names)))
+    return { kind, start, targets, grudge, perMillion, micros };
+  throw new HistoryError(`invalid fault ${show(start.value)}; expected lists of servers as its targets, or a grudge`, {
+    operation: start.index,
+    field: 'value',
+  });
+}
+
+/** The faults that can make an answer late or missing. A fault with empty targets is only waiting for its occasion. */
+function readDisruptions(history: History): readonly FaultSpan[] {
+  return history
+    .view(readFaultSpans)
+    .filter(({ kind, targets }) => !HARMLESS_KINDS.includes(kind) && targets?.length !== 0);
+}
+
+/** The disruptive faults that were active at some moment between two times, in nanoseconds. */
+export function disruptionsBetween(history: History, from: number, until: number): readonly FaultSpan[] {
+  return history
+    .view(readDisruptions)
+    .filter(({ start, stop }) => start.time <= until && (stop?.time ?? Infinity) >= from);
+}
+
+/** The disruptive faults that were active during an operation, or at most `beforeNanos` before it. */
+export function disruptionsDuring(
+  history: History,
+  { invoke, completion }: Invocation,
+  beforeNanos = 0,
+): readonly FaultSpan[] {
+  return disruptionsBetween(history, invoke.time - beforeNanos, completion?.time ?? Infinity);
+}
+
+/** Whether a fault hits one of these servers, or cuts a link between two of them. */
+export function affects({ targets, grudge }: FaultSpan, servers: readonly string[]): boolean {
+  if (grudge !== undefined) return servers.some((to) => grudge[to]?.some((from) => servers.includes(from)));
+  return targets?.some((name) => servers.includes(name)) ?? true;
+}
+
+/** Whether no disruptive fault was active during an operation or for some time before it, apart from tolerated kinds. */
+export function isUndisturbed(
+  history: History,
+  beforeNanos: number,
+  tolerated: readonly string[] = [],
+): (operation: Invocation) => boolean {
+  return (operation) =>
+    disruptionsDuring(history, operation, beforeNanos).every(({ kind }) => tolerated.includes(kind));
+}

@@ -1,0 +1,66 @@
+import { expect, test, vi } from 'vitest';
+import type { Plan } from '../../../src/definition/plan.ts';
+import type { Step } from '../../../src/nemesis/scenario.generated.ts';
+import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
+import { Host } from '../../../src/simulation/host.ts';
+import { simulatePlan, systemNamed } from '../../helpers/bundled.ts';
+import { customPlan, during, SECOND, violationsOf } from '../../helpers/models/custom-plan.ts';
+
+/** A scenario in which one fault hits all servers for six seconds. */
+function planWith(system: string, fault: Step['fault'], amounts: Record<string, number>, seed = 2): Plan {
+  const step: Step = { at: '2s', for: '6s', fault, with: amounts };
+  return drawPlan(systemNamed(system), {
+    seed,
+    operations: 120,
+    scenario: { format: 'capcheck-scenario/1', name: 'amounts', description: 'one large fault', steps: [step] },
+  });
+}
+
+test.each([
+  ['open-connect', 'delay', { perMillion: 1_000_000, micros: 4 * SECOND }],
+  ['dynamodb', 'delay', { micros: SECOND }],
+  ['dynamo', 'slow-disk', { micros: 60 * SECOND }],
+  ['geo', 'slow-cpu', { micros: 10 * SECOND }],
+  ['whatsapp', 'duplicate-storm', { perMillion: 1_000_000, micros: 50_000 }],
+] as const)('%s keeps its claim under %s with %j', (system, fault, amounts) => {
+  expect(violationsOf(planWith(system, fault, amounts))).toEqual([]);
+});
+
+test('a slow netflix gateway answers playbacks whose copies would fill its queue', () => {
+  const plan = planWith('netflix', 'duplicate-storm', { perMillion: 1_000_000, micros: 1_000 });
+  const faults = plan.faults.map((fault) => ({ ...fault, ...during(1, 30) }));
+  const settings = { ...plan.settings, workMicros: 130_000 };
+  expect(violationsOf({ ...plan, durationMicros: 30 * SECOND, faults, settings })).toEqual([]);
+});
+
+test.each([
+  ['delay', { perMillion: 500_000 }, 'delay cannot vary perMillion'],
+  ['loss', { micros: 1_000 }, 'loss cannot vary micros'],
+  ['restart-loop', { micros: 10 }, 'restart-loop can repeat at most 2000 times'],
+] as const)('a scenario or a plan with %s and %j is refused', (kind, amounts, reason) => {
+  expect(() => planWith('twitter', kind, amounts)).toThrow(reason);
+  const faults = planWith('twitter', kind, {}).faults.map((fault) => ({ ...fault, ...amounts }));
+  expect(() => simulatePlan(customPlan('twitter', { faults }))).toThrow(reason);
+});
+
+test('a violation under a clock error beyond the fault model says so', () => {
+  const { claimResult } = simulatePlan(planWith('twitter', 'clock-offset', { amount: 20 * SECOND })).result;
+  expect(claimResult.caveats).toContainEqual(expect.stringContaining('a clock-offset exceeds the fault model'));
+});
+
+test('a long outage reveals a twitter lease that needs all servers', () => {
+  const plans = [7, 27].map((seed) => drawPlan(systemNamed('twitter'), { seed }));
+  expect(plans.flatMap(violationsOf)).toEqual([]);
+  const quorum = Reflect.get(Host.prototype, 'quorum');
+  const bug = vi.spyOn(Host.prototype, 'quorum').mockImplementation(function (
+    this: Host,
+    servers,
+    message,
+    _,
+    ...rest
+  ) {
+    return quorum.call(this, servers, message, servers.length, ...rest);
+  });
+  expect(plans.flatMap(violationsOf)).toContain('total-availability');
+  bug.mockRestore();
+});
