@@ -167,7 +167,7 @@ test.each([
 test.each([
   ['loss', 'inner', 'violated late-evacuation'],
   ['loss', 'west', 'vacuous'],
-  ['loss', 'east', 'vacuous'],
+  ['loss', 'east', 'violated late-evacuation'],
   ['retry-storm', 'inner', 'vacuous'],
 ])('timely-evacuation: a late answer with the east down, and %s at %s: %s', (kind, target, expected) => {
   const servers = ['east', 'west', 'inner'].map((name) => ({ name, region: name, votes: name !== 'inner' }));

@@ -110,7 +110,7 @@ export class Application extends Component<ApplicationContext> implements Client
    * does, regardless of the SDK's retry quota.
    */
   *#askAnyone(action: GetItem | Query): Task<Extract<ItemReply, { readonly status: 'done' }> | undefined> {
-    const deadline = this.host.now() + READ_TIMEOUT_MICROS;
+    const deadline = this.host.now() + READ_TIMEOUT_MICROS / 2;
     for (let turn = 0; this.host.now() < deadline; turn++) {
       const reply = yield* this.#readOnce(turn, action);
       if (reply?.status === 'done') return reply;
@@ -120,7 +120,7 @@ export class Application extends Component<ApplicationContext> implements Client
     const message = { kind: 'item', connection: null, action } as const;
     const addresses = yield* this.#resolveAll();
     if (addresses.length === 0) return undefined;
-    const answer = yield* askAll(this.host, addresses, message, READ_TIMEOUT_MICROS);
+    const answer = yield* askAll(this.host, addresses, message, READ_TIMEOUT_MICROS / 2);
     return answer?.reply.status === 'done' ? answer.reply : undefined;
   }
 

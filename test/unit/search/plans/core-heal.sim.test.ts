@@ -68,10 +68,10 @@ describe('an injected stuck task', () => {
     expect(steps[1]!.message).toMatch(/^s\d \(serve\) .* for what nobody brings .*; no task is working on it$/);
   });
 
-  test('is excused if it waits for the server outside the core', () => {
+  test('is reported if it needs only a quorum, but waits for the server outside the core', () => {
     const verdict = livenessOf(withInjectedTask(waitForTheThird));
-    expect(verdict.verdict).toBe('vacuous');
-    expect(verdict.exercised['excused']).toBeGreaterThan(0);
+    expect(verdict.verdict).toBe('violated');
+    expect(JSON.stringify(verdict)).toContain('did not heal');
   });
 });
 

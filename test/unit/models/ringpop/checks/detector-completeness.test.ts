@@ -30,7 +30,7 @@ test.each([
   [
     'only the crashed node loses messages',
     'violated unnoticed-absence',
-    crashed().start('loss', 2, { targets: ['s5'] }),
+    crashed(cluster().start('loss', 2, { targets: ['s5'] })),
   ],
   ['the suspecting node is slow', 'vacuous', suspected().start('slow-cpu', 2, { targets: ['s1'] })],
   [
