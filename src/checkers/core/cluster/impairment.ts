@@ -16,7 +16,7 @@ export const CLIENT_TOLERANCE: Impairment = { loss: 0.5, delayMicros: 250_000, s
 /** The history records no queue lengths, so a message is assumed to wait for this many others on a slow link or CPU. */
 const QUEUE_LENGTH = 40;
 
-/** What a fault does to each of its targets; undefined if it does not hinder running servers. */
+/** The effect of a fault on each of its targets; undefined if it does not hinder running servers. */
 export function impairmentBy({ kind, perMillion, micros }: FaultSpan): Partial<Impairment> | undefined {
   const share = perMillion / 1_000_000;
   switch (kind) {

@@ -118,16 +118,9 @@ export class Application extends Component<ApplicationContext> implements Client
     }
     // Each turn needs two round trips in a row, which a slow or lossy link rarely allows.
     const message = { kind: 'item', connection: null, action } as const;
-    const addresses = yield* this.#resolveAll();
-    if (addresses.length === 0) return undefined;
+    const addresses = [this.region, ...this.elsewhere].flatMap(({ seen }) => [...seen]);
     const answer = yield* askAll(this.host, addresses, message, READ_TIMEOUT_MICROS / 2);
     return answer?.reply.status === 'done' ? answer.reply : undefined;
-  }
-
-  *#resolveAll(): Task<readonly string[]> {
-    const addresses: string[] = [];
-    for (const region of [this.region, ...this.elsewhere]) addresses.push(...(yield* region.resolve()));
-    return addresses;
   }
 
   /**
@@ -135,8 +128,9 @@ export class Application extends Component<ApplicationContext> implements Client
    * the whole timeout on dead servers.
    */
   *#readOnce(turn: number, action: GetItem | Query): Task<ItemReply | undefined> {
-    if (turn === 0) return yield* this.sdk.sendOnce(action, (yield* this.region.resolve())[0]);
-    const addresses = yield* this.#resolveAll();
+    const addresses = [...(yield* this.region.resolve())];
+    if (turn === 0) return yield* this.sdk.sendOnce(action, addresses[0]);
+    for (const region of this.elsewhere) addresses.push(...(yield* region.resolve()));
     let isWanted = true;
     const ask = (to: string): Task<ItemReply> => this.sdk.sendOnce(action, to, { isWanted: () => isWanted });
     const attempts = addresses.map((to) => [to, this.host.spawn(`ask ${to}`, ask(to))] as const);

@@ -13,6 +13,8 @@ interface EndpointContext {
 
 /** The endpoint of a region, whose addresses a client gets by DNS and caches. */
 export class Endpoint extends Component<EndpointContext> {
+  /** Every address that DNS has ever returned. Health checks may remove a server that can still answer reads. */
+  readonly seen: Set<string> = new Set();
   readonly #control = controlPlaneOf(this.region);
   #addresses: readonly string[] = [];
   #expiresAt = -Infinity;
@@ -24,6 +26,7 @@ export class Endpoint extends Component<EndpointContext> {
     const message: Resolve = { kind: 'resolve' };
     const addresses = yield* this.host.call(this.#control, message, RESOLVE_MICROS);
     if (addresses === undefined) return this.#addresses;
+    for (const address of addresses) this.seen.add(address);
     const isNear = (address: string): boolean => address === this.home;
     this.#addresses = [...addresses.filter(isNear), ...addresses.filter((address) => !isNear(address))];
     if (addresses.length > 0) this.#expiresAt = now + DNS_CACHE_MICROS;
