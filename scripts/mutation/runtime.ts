@@ -21,6 +21,8 @@ export interface Result {
   readonly cause?: string;
   /** For a run that survived. */
   readonly digest?: string;
+  /** For a run that survived: the hits of each coverage mark. */
+  readonly coverage?: Readonly<Record<string, number>>;
   /** For the correct system: the mutants that could have changed the run. */
   readonly reached?: readonly string[];
 }
@@ -66,10 +68,10 @@ function run({ mutant, ...request }: Job): Result {
   active = mutant;
   reached.clear();
   try {
-    const { claimResult, digest } = simulatePlan(drawPlan(request)).result;
+    const { claimResult, digest, coverage } = simulatePlan(drawPlan(request)).result;
     const violated = claimResult.guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
     const found = violated.find(({ evidence }) => evidence === 'black-box') ?? violated[0];
-    if (found === undefined) return { outcome: 'survived', digest, reached: [...reached] };
+    if (found === undefined) return { outcome: 'survived', digest, coverage, reached: [...reached] };
     return { outcome: found.evidence === 'black-box' ? 'black-box' : 'white-box', cause: found.name };
   } catch (error) {
     if (!(error instanceof SimulationError || error instanceof HistoryError)) throw error;

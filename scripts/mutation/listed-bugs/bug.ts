@@ -8,8 +8,8 @@ export interface Edit {
 /** A bug of a reference system: an edit, or an existing variant that has it. */
 export type Bug = (Edit | { readonly variant: string }) & {
   readonly bug: string;
-  /** The set to which it belongs, if it was written without knowledge of the checks. */
-  readonly set?: 'unplanned' | 'recovery';
+  /** The set to which it belongs, if it was written without knowledge of the checks, or the checks without its results. */
+  readonly set?: 'unplanned' | 'recovery' | 'held-back';
   /** Why no schedule can make it violate a guarantee. "None has so far" is not a reason. */
   readonly invisible?: string;
 };

@@ -85,8 +85,8 @@ export const STRIPE: readonly Bug[] = [
     bug: 'a standby accepts records of a fenced primary',
     file: 'parts/primary-backup-log.ts',
     right:
-      'if (token < voter.promised) return this.#refuse();\n    yield* voter.promise(token);\n    if (token < voter.promised) return this.#refuse();',
-    wrong: 'yield* voter.promise(token);',
+      'if (token < voter.promised) return this.#refuse();\n    yield* voter.promise(token);\n    const isFenced = token < voter.promised;',
+    wrong: 'yield* voter.promise(token); const isFenced = false;',
   },
   {
     bug: "a merchant refunds another merchant's charge",

@@ -31,6 +31,7 @@ export class DurableLog<Entry> {
   /** Removes all entries after the first `length`. A power loss may restore them until a later entry is durable. */
   truncate(length: number): void {
     this.host.replace(this.name, this.entries.slice(0, length));
+    this.host.sometimes('durable log: durable entries are truncated', length < this.#durable);
     this.#durable = Math.min(this.#durable, length);
     this.#truncations++;
   }
@@ -41,6 +42,7 @@ export class DurableLog<Entry> {
     if (length <= this.#durable) return;
     const truncations = this.#truncations;
     yield* this.host.sync(this.name);
+    this.host.sometimes('durable log: truncated during a sync', truncations !== this.#truncations);
     if (truncations !== this.#truncations) return yield* this.settle();
     if (length > this.#durable) this.markDurable(length);
   }

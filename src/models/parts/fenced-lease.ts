@@ -180,8 +180,9 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const votes = yield* this.host.quorum(members, grant, this.#majority, timeout, isOk);
     if (!votes.isReached || this.voter.promised > token) return this.#backOff();
     let kept: StoredValue | undefined;
-    for (const { reply } of votes.accepted)
-      if (reply.isOk && reply.kept !== undefined && isNewer(reply.kept, kept)) kept = reply.kept;
+    const reported = votes.accepted.flatMap(({ reply }) => (reply.isOk ? (reply.kept ?? []) : []));
+    for (const value of reported) if (isNewer(value, kept)) kept = value;
+    this.host.sometimes('lease: the first voter reports an outdated value', kept !== reported[0]);
     this.host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
     this.host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority', () => votes);
     this.#token = token;

@@ -69,7 +69,9 @@ export class LeaseVoter {
   }
 
   isFreeFor(candidate: string): boolean {
-    return this.holder === candidate || this.#host.now() >= this.#bindsUntil;
+    const isFree = this.holder === candidate || this.#host.now() >= this.#bindsUntil;
+    this.#host.sometimes('lease: a restarted voter withholds its vote', !isFree && this.holder === undefined);
+    return isFree;
   }
 
   inquire(candidate: string): InquiryReply {
@@ -108,6 +110,7 @@ export class LeaseVoter {
   }
 
   *store(kept: StoredValue): Task<VoterReply> {
+    this.#host.sometimes('lease: a fenced holder stores a value', kept.token < this.promised);
     if (kept.token < this.promised) return { isOk: false, promised: this.promised };
     this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder', () => kept);
     this.promised = kept.token;
@@ -136,6 +139,10 @@ export class LeaseVoter {
 
   #remember({ token, version, value }: StoredValue): void {
     this.promised = Math.max(this.promised, token);
+    this.#host.sometimes(
+      'lease: values arrive out of order',
+      token === this.#kept?.token && version < this.#kept.version,
+    );
     if (isNewer({ token, version }, this.#kept)) this.#kept = { token, version, value };
   }
 }

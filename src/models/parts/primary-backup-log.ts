@@ -146,8 +146,12 @@ export class PrimaryBackupLog implements LeaseOwner {
     const { voter } = this.lease;
     if (token < voter.promised) return this.#refuse();
     yield* voter.promise(token);
-    if (token < voter.promised) return this.#refuse();
-    if (from > this.wal.length || this.wal.tokenBefore(from) !== previousToken) return this.#refuse();
+    const isFenced = token < voter.promised;
+    this.host.sometimes('pair: a primary is fenced while its standby syncs', isFenced);
+    if (isFenced) return this.#refuse();
+    const isDiverged = from <= this.wal.length && this.wal.tokenBefore(from) !== previousToken;
+    this.host.sometimes("pair: a standby's log has diverged", isDiverged);
+    if (from > this.wal.length || isDiverged) return this.#refuse();
     this.host.always(voter.promised === token, 'a standby writes only for the primary that it has promised', () => ({
       promised: voter.promised,
       token,
@@ -165,6 +169,7 @@ export class PrimaryBackupLog implements LeaseOwner {
 
   *#giveTail({ token, ends }: FetchTail): Task<FetchTailReply> {
     const { voter } = this.lease;
+    this.host.sometimes('pair: a handover fences the last primary', token > voter.promised);
     if (token < voter.promised) return { isOk: false };
     yield* voter.promise(token);
     this.host.always(voter.promised >= token, 'earlier primaries are fenced off before a log is handed over', () => ({
@@ -258,7 +263,9 @@ class Primary {
       const message: FetchTail = { kind: 'fetch-tail', token: this.token, ends: wal.ends() };
       const from = i % 2 === 0 ? pair.leader : pair.standby;
       const reply = yield* host.call(from, message, options.replyMicros);
+      host.sometimes('pair: a log arrives after its term', reply?.isOk === true && !this.#isCurrent);
       if (reply?.isOk !== true || !this.#isCurrent) continue;
+      host.sometimes("pair: a new primary's log has diverged", reply.from < wal.length);
       wal.truncate(reply.from);
       wal.write(reply.from, reply.records);
       host.reachable('pair: a server outside the last pair leads');
@@ -351,9 +358,10 @@ class Primary {
 
   #countCommitted(): void {
     const { isStandbySynchronous } = this.#log.options;
-    if (isStandbySynchronous && !this.#isPaired) return;
     const onBoth = isStandbySynchronous ? Math.min(this.#synced, this.#replicated) : this.#synced;
     if (onBoth <= this.#committed) return;
+    this.#log.host.sometimes('pair: a commit waits for the new pair', this.isOpen && !this.#isPaired);
+    if (isStandbySynchronous && !this.#isPaired) return;
     this.#committed = onBoth;
     const { wal } = this.#log;
     if (this.#isCurrent) wal.assertSynced(onBoth);
@@ -365,7 +373,10 @@ class Primary {
    * False as soon as this server has promised a later token: as a standby, its log must not be changed by this term.
    */
   get #isCurrent(): boolean {
-    return this.#log.isCurrent(this) && this.#log.lease.voter.promised <= this.token;
+    if (!this.#log.isCurrent(this)) return false;
+    const isFenced = this.#log.lease.voter.promised > this.token;
+    this.#log.host.sometimes('pair: a primary has promised a later token', isFenced);
+    return !isFenced;
   }
 }
 

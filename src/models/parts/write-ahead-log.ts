@@ -69,6 +69,7 @@ export class WriteAheadLog {
           thereType: there.type,
           recordType: record.type,
         }));
+      this.#host.sometimes('pair: a standby replaces a record', there !== undefined);
       if (there !== undefined) this.truncate(from + i);
       this.append(record);
     });

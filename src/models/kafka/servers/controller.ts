@@ -47,6 +47,14 @@ export class Controller extends Component<ControllerContext> implements LogOwner
   change(number: number, command: MetadataCommand): void {
     const { host, metadata, config } = this;
     const states = new Map(metadata.partitions);
+    host.sometimes(
+      'kafka: an eligible replica restarts',
+      command.type === 'register' && [...states.values()].some(({ eligible }) => eligible.includes(command.broker)),
+    );
+    host.sometimes(
+      'kafka: a proposed replica has restarted',
+      command.type === 'alter-isr' && command.isr.some(({ broker, epoch }) => metadata.broker(broker)?.epoch !== epoch),
+    );
     metadata.apply(number, command);
     for (const [partition, before] of states)
       assertChange(host, metadata, config.minInsyncReplicas, before, metadata.partition(partition));
@@ -176,7 +184,12 @@ function* findFurthest(
   const timeout = config.brokerHeartbeatMicros;
   const { accepted } = yield* host.quorum(brokers, question, brokers.length, timeout, () => true);
   const current = accepted.filter(({ from, reply }) => metadata.broker(from)?.incarnation === reply.incarnation);
+  host.sometimes('kafka: a recovery lacks some logs', current.length > 0 && current.length < brokers.length);
   if (current.length < brokers.length) return undefined;
   const ranked = current.toSorted((a, b) => b.reply.lastEpoch - a.reply.lastEpoch || b.reply.end - a.reply.end);
+  host.sometimes(
+    'kafka: a later epoch outranks a log that is as long',
+    current.some(({ reply }) => reply.lastEpoch < ranked[0]!.reply.lastEpoch && reply.end >= ranked[0]!.reply.end),
+  );
   return ranked[0]?.from;
 }

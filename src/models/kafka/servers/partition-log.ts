@@ -111,6 +111,7 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
 
   *sync(): Task<void> {
     const truncations = this.#truncations;
+    this.host.sometimes('kafka: a restarted follower syncs its log', this.host.restarts > 0 && truncations === 1);
     yield* this.host.sync(this.#file);
     this.#syncedTruncations = Math.max(this.#syncedTruncations, truncations);
   }
@@ -142,6 +143,10 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
   /** Where a follower's log diverges from this one, given its end and last epoch; undefined if it is a prefix (KIP-279). */
   findDivergence(offset: number, lastEpoch: number): EpochEnd | undefined {
     const known = this.endOf(lastEpoch);
+    this.host.sometimes(
+      "kafka: a leader lacks a follower's last epoch",
+      known.epoch !== lastEpoch && known.end >= offset,
+    );
     return known.epoch === lastEpoch && known.end >= offset ? undefined : known;
   }
 

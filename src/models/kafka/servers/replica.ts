@@ -183,6 +183,7 @@ export class Replica extends Component<PartitionContext> {
       if (host.now() >= deadline) return false;
       yield* this.changed.wait(deadline - host.now());
     }
+    host.sometimes('kafka: a leadership ends before a commit', leadership !== undefined);
     return false;
   }
 
@@ -235,6 +236,7 @@ class Follower extends Component<ReplicaContext & { leader: string; leaderEpoch:
     const { host, config } = this;
     const { log } = this.replica;
     while (this.#isCurrent()) {
+      host.sometimes('kafka: a fetch waits for the sync of a truncation', log.hasUnsyncedTruncation);
       // A fetch acknowledges records, so the truncation must be durable first. Otherwise a diverged tail could come
       // back and win an election with its later epoch.
       if (log.hasUnsyncedTruncation) {
@@ -243,6 +245,10 @@ class Follower extends Component<ReplicaContext & { leader: string; leaderEpoch:
       }
       const question = this.#question();
       const reply = yield* host.call(this.leader, question, config.fetchTimeoutMicros);
+      host.sometimes(
+        "kafka: a former leader's records arrive",
+        reply?.status === 'ok' && reply.records.length > 0 && !this.#isCurrent(),
+      );
       if (!this.#isCurrent()) return;
       host.always(log.end === question.offset, "a follower's log does not change during its fetch", () => ({
         end: log.end,

@@ -135,6 +135,10 @@ export class Acceptor {
 
   #remember({ slot, ballot, command }: AcceptedEntry): void {
     const known = this.#accepted.get(slot);
+    this.#host.sometimes(
+      'log: an entry arrives below its accepted ballot',
+      known !== undefined && known.ballot > ballot,
+    );
     if (known === undefined || known.ballot <= ballot) this.#accepted.set(slot, { slot, ballot, command });
   }
 }
@@ -143,7 +147,12 @@ export class Acceptor {
  * This replica's lease votes. A vote binds until it has certainly expired by true time, so the leases of two leaders
  * never overlap (Corbett et al., "Spanner", OSDI 2012, section 4.1.1 and appendix A).
  */
-export class LeaseVotes extends Component<{ clock: IntervalClock; leaseMicros: number; isRestart: boolean }> {
+export class LeaseVotes extends Component<{
+  host: Host;
+  clock: IntervalClock;
+  leaseMicros: number;
+  isRestart: boolean;
+}> {
   #leader: string | undefined = undefined;
   /** Lease votes are volatile, so a restarted replica waits until all its possible votes have expired. */
   #until = this.isRestart ? this.clock.now().latest + this.leaseMicros : 0;
@@ -172,6 +181,9 @@ export class LeaseVotes extends Component<{ clock: IntervalClock; leaseMicros: n
 
   /** Whether no vote for another candidate is still valid. */
   isFreeFor(candidate: string): boolean {
-    return this.clock.now().earliest > (this.#leader === candidate ? this.#othersUntil : this.#until);
+    const isFree = this.clock.now().earliest > (this.#leader === candidate ? this.#othersUntil : this.#until);
+    this.host.sometimes('log: an earlier lease vote blocks the last leader', !isFree && this.#leader === candidate);
+    this.host.sometimes('log: a restarted replica withholds its vote', !isFree && this.#leader === undefined);
+    return isFree;
   }
 }

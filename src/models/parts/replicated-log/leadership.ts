@@ -59,18 +59,28 @@ export class Leadership {
    * rival can still get chosen.
    */
   protected inheritedCommands(reported: readonly AcceptedEntry[]): readonly unknown[] {
-    const { chosenUpTo, barrier } = this.#log;
+    const { host, chosenUpTo, barrier } = this.#log;
     const end = reported.reduce((max, { slot }) => Math.max(max, slot + 1), chosenUpTo);
     const commands: unknown[] = [];
     let min = barrier;
     let count = 0;
     for (let slot = chosenUpTo; slot < end && !isReconfiguration(commands.at(-1)); slot++) {
-      const entries = reported.filter((entry) => entry.slot === slot && entry.ballot >= min);
+      const inSlot = reported.filter((entry) => entry.slot === slot);
+      const entries = inSlot.filter((entry) => entry.ballot >= min);
+      const isRuledOut = inSlot.length > 0 && entries.length === 0;
       const command = highestAccepted(entries);
+      host.sometimes('log: a chosen barrier rules out an entry', isRuledOut && min === barrier);
+      host.sometimes('log: an inherited barrier rules out an entry', isRuledOut && min > barrier);
+      host.sometimes(
+        'log: a later ballot overrides a reported entry',
+        entries.length > 1 && entries[0]?.command !== command,
+      );
       if (isBarrier(command)) min = Math.max(min, command.barrier);
       commands.push(command);
       if (entries.length > 0) count = commands.length;
     }
+    host.sometimes('log: the last reported entries are ruled out', count < commands.length);
+    host.sometimes('log: entries follow an inherited reconfiguration', chosenUpTo + commands.length < end);
     return commands.slice(0, count);
   }
 
@@ -80,6 +90,7 @@ export class Leadership {
       voters: configuration.voters,
     }));
     if (options.firstVoters !== undefined) host.observe('voters', { group: options.group, ...configuration });
+    host.sometimes('log: a reconfiguration is inherited', this.#isEnding);
     if (!this.#isEnding) this.#claimLease();
     host.spawn(`take over ${options.group}`, this.#takeOver());
     host.spawn(`heartbeats of ${options.group}`, this.#beat());
@@ -157,6 +168,10 @@ export class Leadership {
     yield* this.#replicate(slot, command);
     const isDecided = (): boolean => this.#log.chosenUpTo > slot || !this.isCurrent;
     if (!isDecided()) yield* this.#log.progress.waitFor(isDecided, Infinity);
+    host.sometimes(
+      "log: a successor decides a proposal's slot",
+      this.#log.chosenUpTo > slot && !this.#chosen.has(slot),
+    );
     return this.#chosen.has(slot) && this.#log.chosenUpTo > slot;
   }
 
@@ -244,6 +259,7 @@ export class Leadership {
   *#sendHeartbeat(quiesces: boolean): Task<void> {
     const { host, options, clock, owner, majority } = this.#log;
     const sentAt = clock.now();
+    host.sometimes('log: a heartbeat precedes the barrier', !this.#hasTakenOver);
     const heartbeat: Heartbeat = {
       kind: 'heartbeat',
       group: options.group,
@@ -324,6 +340,7 @@ export function* hasSupport({ host, options, configuration, majority }: LogRepli
 export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership | undefined> {
   const { host, clock, majority, acceptor, configuration } = log;
   const { group, members, electionMicros, leaseMicros } = log.options;
+  host.sometimes("log: a candidate's barrier exceeds its promise", log.barrier > acceptor.promised);
   const highest = Math.max(acceptor.promised, configuration.ballot, log.barrier, highestSeen);
   const ballot = ballotAbove(highest, members.indexOf(host.name));
   const leaseUntil = clock.now().earliest + leaseMicros;
@@ -332,6 +349,7 @@ export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership
   if (own?.isOk !== true) return undefined;
   const others = configuration.voters.filter((voter) => voter !== host.name);
   const votes = yield* host.quorum(others, prepare, majority - 1, electionMicros, isOk);
+  host.sometimes('log: the voters change during a campaign', votes.isReached && log.configuration !== configuration);
   if (!votes.isReached || acceptor.promised !== ballot || log.configuration !== configuration) return undefined;
   for (const { from, reply } of votes.accepted)
     if (reply.isOk && log.isBehind(reply.truncatedBelow)) {

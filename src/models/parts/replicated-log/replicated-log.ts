@@ -66,7 +66,7 @@ export class ReplicatedLog {
     this.progress = new Condition(host, `progress of the log of ${options.group}`);
     this.quiescence = new Quiescence(host);
     this.#deposed = new Condition(host, `the end of its leadership of ${options.group}`);
-    this.#votes = new LeaseVotes({ clock, leaseMicros: options.leaseMicros, isRestart: host.restarts > 0 });
+    this.#votes = new LeaseVotes({ host, clock, leaseMicros: options.leaseMicros, isRestart: host.restarts > 0 });
     this.#heardAt = host.now();
   }
 
@@ -267,6 +267,7 @@ export class ReplicatedLog {
     if (message.closedTimestamp !== null)
       this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
     this.#learn(message.ballot, message.chosenUpTo, leader);
+    this.host.sometimes('log: a heartbeat has an outdated ballot', message.ballot < promised);
     if (message.ballot < promised) return { isOk: false, promised };
     // A replica that lacks a command, or has a later one, still needs a leader.
     if (
@@ -317,6 +318,7 @@ export class ReplicatedLog {
     const message: Fetch = { kind: 'fetch', group: this.options.group, fromSlot };
     const reply = yield* this.host.call(replica, message, 2 * this.options.heartbeatMicros);
     this.#isFetching = false;
+    this.host.sometimes('log: a fetch ends after an election', reply !== undefined && this.#leadership !== undefined);
     if (reply === undefined || this.#leadership !== undefined) return;
     this.host.reachable('log: replica caught up by fetching');
     this.host.recordMax('log: commands fetched at once', reply.commands.length);

@@ -56,6 +56,7 @@ export class ClusterLog extends DurableLog<LogRecord> {
   alignWith(terms: readonly TermStart[]): void {
     const { length } = this.entries;
     const differing = this.terms.findIndex(({ term }, i) => term !== terms[i]?.term);
+    this.host.sometimes("schemaless: a leader lacks a follower's term", differing >= 0);
     const next = differing < 0 ? this.terms.length : differing;
     const shared = Math.min(this.terms[next]?.start ?? length, terms[next]?.start ?? length);
     if (shared === length) return;

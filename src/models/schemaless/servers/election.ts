@@ -94,6 +94,10 @@ export class Election extends Component<ElectionContext> {
     this.host.sometimes('schemaless: a lagging follower was refused promotion', this.leader === null && !isComplete);
     const isGranted = this.isMember && this.leader === null && term > this.term && isComplete;
     const own = this.log.end;
+    this.host.sometimes(
+      'schemaless: terms and lengths rank two logs differently',
+      isBehind(end, own) !== end.length < own.length,
+    );
     if (isGranted) {
       this.#contacts++;
       yield* this.advance(term);
@@ -123,6 +127,7 @@ export class Election extends Component<ElectionContext> {
 
   *#campaign(): Task<void> {
     const { end } = this.log;
+    this.host.sometimes('schemaless: an incomplete server does not campaign', !this.#isComplete(end));
     if (!this.#isComplete(end)) return;
     const term = ++this.#highest;
     const contacts = this.#contacts;
@@ -131,6 +136,10 @@ export class Election extends Component<ElectionContext> {
     const vote: Vote = { kind: 'vote', term, end };
     const votes = yield* this.host.quorum(this.others, vote, need, REPLICATION_TRY_MICROS, isGranted);
     for (const { reply } of votes.rejected) this.#highest = Math.max(this.#highest, reply.term);
+    this.host.sometimes(
+      'schemaless: a winning candidate was overtaken',
+      votes.isReached && (term <= this.term || contacts !== this.#contacts),
+    );
     if (!votes.isReached || term <= this.term || contacts !== this.#contacts) return;
     for (const { reply } of votes.accepted) {
       const details = (): object => ({ term, end, voter: reply });

@@ -87,6 +87,10 @@ export class Replication {
    */
   get committed(): number {
     const length = this.#followers.size === 0 ? this.log.durable : this.#reachedByMajority('length');
+    this.#host.sometimes(
+      'schemaless: a majority has only records of earlier terms',
+      length > 0 && length < this.#opening,
+    );
     return length < this.#opening ? 0 : length;
   }
 

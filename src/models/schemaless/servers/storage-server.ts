@@ -29,6 +29,10 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
   start(): void {
     const { name, restarts } = this.host;
     const last = this.#log.terms.at(-1);
+    this.host.sometimes(
+      'schemaless: a deposed leader restarts',
+      last?.leader === name && last.term < this.#election.term,
+    );
     if (restarts === 0 && name === this.#members[0]) this.#beginTerm(0);
     else if (last?.leader === name && last.term === this.#election.term && this.#election.isMember) this.#lead();
     this.host.spawn('watch the leader', this.#election.run());
@@ -114,6 +118,10 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
       log.markIndexed(indexed);
       // The leader has these records on disk. Among three servers, they are committed as soon as this one has, too.
       const isCommitted = this.#members.length <= 3 || log.entries.length <= committed;
+      this.host.sometimes(
+        "schemaless: an unverified follower lacks its leader's term",
+        !this.#isVerified && log.terms.length < terms.length && length > 0,
+      );
       if (log.terms.length === terms.length) this.#isVerified = isCommitted;
       yield* log.settle();
       if (this.#isVerified) log.committed = log.durable;
