@@ -97,7 +97,7 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly family?: FaultFamily;
   /**
    * Frequency in the preset `everything`. `outside-fault-model` kinds appear only on request, since every fault model
-   * excludes them. `storms` occur only in the schedules of that name.
+   * excludes them. `storms` occur only in the schedules of that name, or in a preset of their own.
    */
   readonly frequency: 'common' | 'rare' | 'storms' | 'outside-fault-model';
   /** Style on timelines. `waiting` faults have no effect until their condition occurs. */

@@ -62,6 +62,7 @@ export type PresetName =
   | 'flapping'
   | 'power-flicker'
   | 'loose-cables'
+  | 'musical-chairs'
   | 'retry-storm'
   | 'foul-network'
   | 'core-heal'
@@ -185,6 +186,12 @@ const BUILT_IN: readonly (PresetDefinition & { readonly name: PresetName })[] = 
     gapMicros: 600_000,
     durationMicros: [5_000, 100_000],
     overlapping: { partition: { gapMicros: 200_000, durationMicros: [600_000, 1_500_000] } },
+  },
+  {
+    name: 'musical-chairs',
+    description: 'one leader after another fails during its takeover, while voters restart',
+    kinds: ['leader-chase'],
+    durationMicros: [7_000_000, 10_000_000],
   },
   {
     name: 'retry-storm',

@@ -212,6 +212,12 @@ export class Disk {
     return this.#logs.get(name)?.synced ?? 0;
   }
 
+  /** A copy of a log without its unsynced changes. */
+  durableRecords(name: string): unknown[] {
+    const log = this.#logs.get(name);
+    return log?.shadow?.records.slice() ?? log?.records.slice(0, log.durable) ?? [];
+  }
+
   /** Stalls one log or the whole disk: no sync of it completes. Each `beginStall` needs its own `endStall`. */
   beginStall(log?: string): void {
     this.#stalls.push(log);
@@ -269,8 +275,8 @@ export class Disk {
   /** Loses power in the worst way: all unsynced records are lost. */
   loseUnsynced(): void {
     this.#generation++;
-    for (const log of this.#logs.values()) {
-      log.records = log.shadow === undefined ? log.records.slice(0, log.durable) : [...log.shadow.records];
+    for (const [name, log] of this.#logs) {
+      log.records = this.durableRecords(name);
       markRecovered(log);
     }
   }

@@ -14,6 +14,8 @@ import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invari
 interface World {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
+  readonly electionListeners: ReadonlySet<(leader: string) => void>;
+  readonly committed: Map<string, unknown[]>;
   nodeNamed(name: string): Node;
 }
 
@@ -204,6 +206,32 @@ export class Host<in P extends Message = never> {
     this.always(length <= synced, 'only synced records count as durable', () => ({ log, length, synced }));
   }
 
+  /**
+   * Asserts that no node, before or after a restart, commits another entry at this position of a replicated log (Raft's
+   * state machine safety). This finds a lost entry even if no client reads it. The program learns nothing from the call.
+   *
+   * @param log a name that all replicas of this log use, and no others
+   * @param entry plain data, which is compared as JSON and must not change afterwards
+   */
+  assertAgreed(log: string, position: number, entry: unknown): void {
+    if (this.#node.isFailing) return;
+    const { committed } = this.#simulation;
+    if (!committed.has(log)) committed.set(log, []);
+    const entries = committed.get(log)!;
+    const earlier = entries[position];
+    if (earlier === undefined) entries[position] = entry;
+    else if (earlier !== entry && JSON.stringify(earlier) !== JSON.stringify(entry))
+      this.always(false, 'all replicas commit the same entry at a position', () => ({ log, position, entry, earlier }));
+  }
+
+  /**
+   * Asserts an invariant of the records that a log would have if a power loss discarded all unsynced changes now. These
+   * include records whose removal has not been synced.
+   */
+  assertAfterPowerLoss<T>(log: string, invariant: string, holds: (records: readonly T[]) => boolean): void {
+    this.always(holds(this.#node.disk.durableRecords(log) as readonly T[]), invariant, () => ({ log }));
+  }
+
   get #servedCall(): Call | undefined {
     const call = this.#simulation.kernel.serving;
     // A program that starts between two events does not serve the call of the last one.
@@ -262,6 +290,11 @@ export class Host<in P extends Message = never> {
     this.#broken.add(invariant);
     const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details) }) };
     this.observe(BROKEN_INVARIANT, value);
+  }
+
+  /** Reports that this node has just won an election, so that the fault `leader-chase` can interrupt its takeover. */
+  elected(): void {
+    for (const listener of this.#simulation.electionListeners) listener(this.name);
   }
 
   sometimes(name: string, condition: boolean): void {

@@ -29,6 +29,10 @@ export class Simulation {
   readonly substitutes: Map<string, string> = new Map();
   /** The active faults at calls. The runner of services offers them each message. */
   readonly callListeners: Set<CallListener> = new Set();
+  /** The active faults that wait for a call of `Host.elected`. */
+  readonly electionListeners: Set<(leader: string) => void> = new Set();
+  /** For `Host.assertAgreed`: the first entry that was committed at each position of each replicated log. */
+  readonly committed: Map<string, unknown[]> = new Map();
   readonly #nodes: Node[] = [];
   /** Whether upgrades replace the code of running programs, instead of restarting them. */
   swapsCode = false;

@@ -44,7 +44,7 @@ export const CLAIM: Claim = {
   ],
   tradeoffs: [],
   faultModel: {
-    faults: EVERYDAY_FAULTS,
+    faults: [...EVERYDAY_FAULTS, 'leader-chase'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
     disksLost: 0,

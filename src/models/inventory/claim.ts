@@ -46,7 +46,7 @@ export const CLAIM: Claim = {
   ],
   tradeoffs: [],
   faultModel: {
-    faults: EVERYDAY_FAULTS,
+    faults: [...EVERYDAY_FAULTS, 'leader-chase'],
     clockOffsetMicros: 12_000,
     clockDriftPpm: 80,
     accumulatedDriftMicros: 10_000,

@@ -39,6 +39,7 @@ export const CLAIM: Claim = {
       'full-disk',
       'clock-rates',
       'leader-transfer',
+      'leader-chase',
       'selective-loss',
     ],
     clockOffsetMicros: 0,

@@ -73,6 +73,8 @@ export interface LeaseOwner {
  */
 export class FencedLease extends Component<FencedLeaseOptions> {
   readonly voter: LeaseVoter = new LeaseVoter(this.host, this.lengthMicros, this.marginMicros);
+  /** For assertions: the last value of this server that a majority has stored. */
+  stored: unknown = undefined;
   #token: number | undefined = undefined;
   #until = 0;
   #version = 0;
@@ -144,6 +146,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const message: StoreRequest = { kind: 'lease-keep', kept };
     const { members, lengthMicros } = this;
     const votes = yield* this.host.quorum(members, message, this.#majority, lengthMicros >> 1, isOk);
+    if (votes.isReached && token === this.#token) this.stored = value;
     return votes.isReached && this.isHeld(token);
   }
 
@@ -190,6 +193,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.wake();
     this.#extend(sentAt + lengthMicros, true);
     this.host.spawn(`renewals of ${this.group}`, this.#renew(token));
+    this.host.elected();
     this.owner.elected(token, kept);
   }
 

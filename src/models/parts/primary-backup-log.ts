@@ -15,7 +15,7 @@ interface Replicate extends Message<'replicate', ReplicateReply> {
  * A standby with a different log replies with the ends of its tokens. The primary computes the common prefix from them.
  */
 type ReplicateReply =
-  | { readonly isOk: true; readonly length: number }
+  | { readonly isOk: true; readonly length: number; readonly lastToken: number }
   | { readonly isOk: false; readonly promised: number; readonly ends: readonly TokenEnd[] };
 
 /**
@@ -158,9 +158,10 @@ export class PrimaryBackupLog implements LeaseOwner {
     }));
     this.wal.write(from, records);
     this.#verifyCommitted();
+    const lastToken = this.wal.tokenBefore(from + records.length);
     yield* this.wal.sync();
     if (voter.promised === token) this.wal.assertSynced(from + records.length);
-    return { isOk: true, length: from + records.length };
+    return { isOk: true, length: from + records.length, lastToken };
   }
 
   #refuse(): ReplicateReply {
@@ -199,6 +200,7 @@ class Primary {
   readonly #log: PrimaryBackupLog;
   readonly #kept: StoredValue | undefined;
   readonly #standbys: readonly string[];
+  #standby: string | undefined = undefined;
   /** Lengths of the durable logs here and at the standby. */
   #synced = 0;
   #replicated = 0;
@@ -276,6 +278,7 @@ class Primary {
 
   /** Brings a server up to date, then stores it as the standby at the voters. */
   *#pairWith(standby: string): Task<boolean> {
+    this.#standby = standby;
     this.#replicated = 0;
     this.#sendFrom = this.#log.wal.length;
     let misses = 0;
@@ -337,6 +340,8 @@ class Primary {
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);
       return false;
     }
+    const isMatching = !this.#isCurrent || reply.lastToken === wal.tokenBefore(reply.length);
+    host.always(isMatching, "a standby acknowledges only its primary's records", () => reply);
     // In a larger group the pair is a minority, which must not commit by itself for the rest of its lease.
     if (this.#isPaired && options.members.length > 3 && !(yield* this.#storePair(standby))) return false;
     this.#replicated = Math.max(this.#replicated, reply.length);
@@ -362,11 +367,20 @@ class Primary {
     if (onBoth <= this.#committed) return;
     this.#log.host.sometimes('pair: a commit waits for the new pair', this.isOpen && !this.#isPaired);
     if (isStandbySynchronous && !this.#isPaired) return;
+    if (isStandbySynchronous && this.#isCurrent) this.#verifyCommit(onBoth);
     this.#committed = onBoth;
     const { wal } = this.#log;
     if (this.#isCurrent) wal.assertSynced(onBoth);
     if (this.isOpen && this.#isCurrent) this.#log.lastCommitted = { token: wal.tokenBefore(onBoth), end: onBoth };
     this.#log.progress.notify();
+  }
+
+  #verifyCommit(end: number): void {
+    const { host, wal, lease, options } = this.#log;
+    const pair = lease.stored as Pair | undefined;
+    const standby = this.#standby;
+    host.always(pair?.standby === standby, 'only the stored pair commits', () => ({ pair, standby }));
+    for (let at = this.#committed; at < end; at++) host.assertAgreed(options.group, at, wal.records[at]);
   }
 
   /**

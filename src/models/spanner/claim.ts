@@ -58,6 +58,7 @@ export const CLAIM: Claim = {
       'clock-rates',
       'slow-dependency',
       'hot-key',
+      'leader-chase',
       'selective-loss',
       'selective-stall',
     ],

@@ -63,7 +63,7 @@ export const CLAIM: Claim = {
   ],
   tradeoffs: [],
   faultModel: {
-    faults: [...EVERYDAY_FAULTS, 'slow-dependency'],
+    faults: [...EVERYDAY_FAULTS, 'leader-chase', 'slow-dependency'],
     clockOffsetMicros: 3_000,
     clockDriftPpm: 80,
     accumulatedDriftMicros: 7_000,

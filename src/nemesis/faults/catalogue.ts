@@ -17,6 +17,7 @@ import {
 import * as disk from './disk.ts';
 import * as diskDamage from './disk-damage.ts';
 import * as failOver from './fail-over.ts';
+import * as leaderChase from './leader-chase.ts';
 import * as leaderTransfer from './leader-transfer.ts';
 import * as membership from './membership-change.ts';
 import * as messages from './messages.ts';
@@ -41,6 +42,7 @@ type BuiltInFault = FaultsIn<
   | typeof disk
   | typeof diskDamage
   | typeof failOver
+  | typeof leaderChase
   | typeof leaderTransfer
   | typeof membership
   | typeof messages
@@ -129,6 +131,7 @@ export const FAULTS: readonly AnyDefinition[] = [
   diskDamage.TRUNCATED_FILE,
   selective.SELECTIVE_LOSS,
   selective.SELECTIVE_STALL,
+  leaderChase.LEADER_CHASE,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
@@ -227,6 +230,7 @@ export function supportsInSimulation(kind: FaultKind): true | string {
 /** `Runner.supports` of real code in the simulation. Some kinds only set a value that models read. */
 export function supportsForRealCode(kind: FaultKind): true | string {
   if (kind === 'selective-loss' || kind === 'selective-stall') return 'only models have kinds of messages and records';
+  if (kind === 'leader-chase') return 'only models report their elections';
   return kind === 'hot-key' || kind === 'clock-uncertainty'
     ? 'only models can react to it'
     : supportsInSimulation(kind);

@@ -1,6 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import { recordedGrudge } from '../../history/fault-event.ts';
-import { type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault, isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
@@ -197,14 +197,13 @@ function concreteFaults(
   }
   if ('targets' in fault && fault.targets === 'primaries')
     return [[{ ...fault, targets: first.resolved['targets'] as readonly string[] }]];
-  if (fault.kind !== 'mid-write-power-loss') return [];
-  const losses = strikes.filter(({ kind }) => kind === 'power-loss');
-  if (losses.length === 0) return [];
+  const injected = strikes.filter(({ kind }) => kind !== fault.kind);
+  if (definitionOf(fault.kind).group !== 'waiting' || injected.length === 0) return [];
   const unusedId = Math.max(...faults.map(({ id }) => id)) + 1;
   return Array.from({ length: DRAWS }, (_, draw) =>
-    losses.map(({ atMicros, durationMicros, resolved }, i): Fault => {
-      const id = unusedId + draw * losses.length + i;
-      return { kind: 'power-loss', id, atMicros, durationMicros, targets: resolved['targets'] as readonly string[] };
+    injected.map(({ kind, atMicros, durationMicros, resolved }, i) => {
+      const id = unusedId + draw * injected.length + i;
+      return { kind, id, atMicros, durationMicros: Math.max(1, durationMicros), ...resolved } as Fault;
     }),
   );
 }

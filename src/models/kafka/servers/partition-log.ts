@@ -109,6 +109,17 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
     return this.#syncedTruncations < this.#truncations;
   }
 
+  /** Asserts that a power loss would leave a prefix of this log. Equal epochs at one offset imply equal records before it. */
+  verifyNoStaleTail(): void {
+    const invariant = 'a power loss cannot bring back records that a fetching follower has truncated';
+    this.host.assertAfterPowerLoss<LogStart | LogRecord>(this.#file, invariant, (entries) => {
+      const last = entries.at(-1);
+      const end = entries.length + shiftOf(entries);
+      if (last === undefined || last.type === 'start' || end < this.start.offset) return true;
+      return last.leaderEpoch === this.epochBefore(end);
+    });
+  }
+
   *sync(): Task<void> {
     const truncations = this.#truncations;
     this.host.sometimes('kafka: a restarted follower syncs its log', this.host.restarts > 0 && truncations === 1);

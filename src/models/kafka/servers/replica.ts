@@ -151,7 +151,12 @@ export class Replica extends Component<PartitionContext> {
 
   /** Adopts the leader's high watermark. */
   learnHighWatermark(leaders: number): void {
-    this.#highWatermark = Math.max(this.#highWatermark, Math.min(leaders, this.log.end));
+    this.#commitUpTo(Math.min(leaders, this.log.end));
+  }
+
+  #commitUpTo(end: number): void {
+    for (; this.#highWatermark < end; this.#highWatermark++)
+      this.host.assertAgreed(this.partition, this.#highWatermark, this.log.at(this.#highWatermark));
   }
 
   /** Raises the high watermark, as leader, to the lowest end offset of the in-sync replicas. */
@@ -169,7 +174,7 @@ export class Replica extends Component<PartitionContext> {
       highWatermark,
       firstOverlap: this.producers.firstOverlap,
     }));
-    this.#highWatermark = highWatermark;
+    this.#commitUpTo(highWatermark);
     this.changed.notify();
   }
 
@@ -216,6 +221,7 @@ export class Replica extends Component<PartitionContext> {
     if (leader === null) return;
     if (leader === host.name) {
       host.sometimes('kafka: a partition leader changed', leaderEpoch > 1);
+      host.elected();
       this.#leadership = new Leadership(childContext(this, { epoch: leaderEpoch }));
       return;
     }
@@ -243,6 +249,7 @@ class Follower extends Component<ReplicaContext & { leader: string; leaderEpoch:
         yield* log.sync();
         continue;
       }
+      log.verifyNoStaleTail();
       const question = this.#question();
       const reply = yield* host.call(this.leader, question, config.fetchTimeoutMicros);
       host.sometimes(

@@ -1,6 +1,14 @@
 // Assertions on what a replica receives from others.
 import type { LogReplica } from './log-replica.ts';
-import { type Ballot, type Heartbeat, type LogSnapshot, NO_BALLOT, replicaOf } from './messages.ts';
+import {
+  type AcceptedEntry,
+  type Ballot,
+  type Heartbeat,
+  isBarrier,
+  type LogSnapshot,
+  NO_BALLOT,
+  replicaOf,
+} from './messages.ts';
 
 export function verifySnapshot(
   log: LogReplica,
@@ -32,4 +40,32 @@ export function verifyBallot(log: LogReplica, ballot: Ballot, leader: string): v
     ballot,
     leader,
   }));
+}
+
+export function verifyVote(log: LogReplica, candidate: string, followedAt: ReadonlyMap<string, number>): void {
+  const expired = log.clock.now().latest - log.options.leaseMicros;
+  log.host.always(
+    [...followedAt].every(([leader, micros]) => leader === candidate || micros <= expired),
+    'a replica votes only after the leases that it has granted to others',
+    () => ({ candidate, followedAt, expired }),
+  );
+}
+
+/** Zab's primary order: the ballots of a log never go back behind a barrier. */
+export function verifyTakeover(
+  log: LogReplica,
+  reported: readonly AcceptedEntry[],
+  inherited: readonly unknown[],
+): void {
+  let { barrier } = log;
+  for (const [i, command] of inherited.entries()) {
+    const inSlot = reported.filter(({ slot }) => slot === log.chosenUpTo + i);
+    const required = Math.max(barrier, ...inSlot.map((entry) => entry.ballot));
+    log.host.always(
+      command === null || inSlot.some((entry) => entry.command === command && entry.ballot === required),
+      'no later ballot has superseded an inherited command',
+      () => ({ command, barrier, inSlot }),
+    );
+    if (isBarrier(command)) barrier = Math.max(barrier, command.barrier);
+  }
 }

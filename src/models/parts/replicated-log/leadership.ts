@@ -17,6 +17,7 @@ import {
   type Reconfiguration,
 } from './messages.ts';
 import { waitUntilAfter } from '../true-time.ts';
+import { verifyTakeover } from './invariants.ts';
 import type { LogReplica } from './log-replica.ts';
 
 /** Maximum delay between two attempts at a slot, in heartbeats. */
@@ -46,6 +47,7 @@ export class Leadership {
     this.#configuration = log.configuration;
     this.#followers = log.configuration.voters.filter((voter) => voter !== log.host.name);
     this.#inherited = this.inheritedCommands(reported);
+    verifyTakeover(log, reported, this.#inherited);
     this.#isEnding = this.#inherited.some(isReconfiguration);
     this.#nextSlot = log.chosenUpTo;
     this.#leaseFrom = log.clock.now().latest;

@@ -18,11 +18,6 @@ export function replicaOf(ballot: Ballot): number {
   return ballot % MAX_REPLICAS;
 }
 
-/** Whether two commands are equal. They are plain data. */
-export function isSameCommand(a: unknown, b: unknown): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b);
-}
-
 /** A command accepted in a slot under a ballot. Null is a no-op that fills a gap. */
 export interface AcceptedEntry {
   readonly slot: number;

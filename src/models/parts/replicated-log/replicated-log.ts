@@ -1,6 +1,6 @@
 import { Condition, type Host, type Request, type Task } from 'capcheck/unstable/simulation';
 import { Acceptor, LeaseVotes } from './acceptor.ts';
-import { verifyBallot, verifyHeartbeat, verifySnapshot } from './invariants.ts';
+import { verifyBallot, verifyHeartbeat, verifySnapshot, verifyVote } from './invariants.ts';
 import { campaign, hasSupport, type Leadership } from './leadership.ts';
 import {
   type Accept,
@@ -12,7 +12,6 @@ import {
   type Heartbeat,
   isBarrier,
   isReconfiguration,
-  isSameCommand,
   type LogMessage,
   type LogSnapshot,
   NO_BALLOT,
@@ -44,6 +43,8 @@ export class ReplicatedLog {
   #chosen: unknown[] = [];
   #truncatedBelow = 0;
   #configuration: Configuration;
+  /** Groups in different regions may share their name, but not their members. */
+  readonly #name: string;
   readonly #deposed: Condition;
   readonly #votes: LeaseVotes;
   #leadership: Leadership | undefined = undefined;
@@ -51,16 +52,20 @@ export class ReplicatedLog {
   /** The ballot that last deposed this replica. Its next one must be higher, or the same voter refuses it again. */
   #highestSeen: Ballot = NO_BALLOT;
   #heardAt: number;
+  /** For an assertion: when this replica last acknowledged each leader. */
+  readonly #followedAt = new Map<string, number>();
   #isFetching = false;
   #isCampaigning = false;
   /** The timestamp takes effect once all slots below `slot` are applied. */
-  #pendingClosed: { readonly timestamp: number; readonly slot: number } | undefined = undefined;
+  #pendingClosed: { readonly timestamp: number; readonly slot: number; readonly ballot: Ballot } | undefined =
+    undefined;
 
   constructor(host: Host<LogMessage>, clock: IntervalClock, options: LogOptions, owner: LogOwner) {
     this.host = host;
     this.clock = clock;
     this.options = options;
     this.owner = owner;
+    this.#name = `${options.group} on ${options.members.join()}`;
     this.#configuration = { voters: options.firstVoters ?? options.members, ballot: NO_BALLOT, fromSlot: 0 };
     this.acceptor = new Acceptor(host, options.group);
     this.progress = new Condition(host, `progress of the log of ${options.group}`);
@@ -155,6 +160,7 @@ export class ReplicatedLog {
       'the log begins at its snapshot',
       () => ({ truncatedBelow: this.#truncatedBelow, slot: this.acceptor.snapshot?.slot }),
     );
+    this.host.assertAgreed(this.#name, slot, command);
     this.#chosen.push(command);
     if (isReconfiguration(command)) return this.#reconfigure(command);
     if (isBarrier(command)) this.barrier = Math.max(this.barrier, command.barrier);
@@ -244,6 +250,7 @@ export class ReplicatedLog {
 
   #onPrepare(message: Prepare, request: Request<Prepare>): void {
     if (!this.#votes.isFreeFor(request.from)) return request.reply({ isOk: false, promised: 0 });
+    verifyVote(this, request.from, this.#followedAt);
     const isOwn = request.from === this.host.name;
     this.host.always(isOwn || !this.holdsLease, 'a leader votes for no rival during its lease', () => message);
     if (message.ballot > this.acceptor.promised && !isOwn) this.stepDown();
@@ -265,7 +272,11 @@ export class ReplicatedLog {
     verifyHeartbeat(this, message);
     this.#hear(message.ballot, leader);
     if (message.closedTimestamp !== null)
-      this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
+      this.#pendingClosed = {
+        timestamp: message.closedTimestamp,
+        slot: message.closedBeforeSlot,
+        ballot: message.ballot,
+      };
     this.#learn(message.ballot, message.chosenUpTo, leader);
     this.host.sometimes('log: a heartbeat has an outdated ballot', message.ballot < promised);
     if (message.ballot < promised) return { isOk: false, promised };
@@ -288,6 +299,7 @@ export class ReplicatedLog {
     }
     this.#leaderHint = leader;
     this.#heardAt = this.host.now();
+    this.#followedAt.set(leader, this.clock.now().earliest);
     this.#votes.give(leader);
   }
 
@@ -330,12 +342,6 @@ export class ReplicatedLog {
     }
     reply.commands.forEach((command, i) => {
       const slot = (snapshot?.slot ?? fromSlot) + i;
-      const isKnown = slot >= this.#truncatedBelow && slot < this.chosenUpTo;
-      this.host.always(
-        !isKnown || isSameCommand(this.#chosen[slot - this.#truncatedBelow], command),
-        'all replicas choose the same command in a slot',
-        () => ({ slot, command, chosen: this.#chosen[slot - this.#truncatedBelow] }),
-      );
       this.host.always(slot <= this.chosenUpTo, 'fetched commands leave no gap', () => ({ slot }));
       if (slot !== this.chosenUpTo) return;
       this.acceptor.write({ type: 'accept', slot, ballot, command });
@@ -354,6 +360,7 @@ export class ReplicatedLog {
     const pending = this.#pendingClosed;
     if (pending === undefined || this.chosenUpTo < pending.slot) return;
     this.#pendingClosed = undefined;
+    this.host.always(this.barrier >= pending.ballot, "a closed timestamp follows its leader's barrier", () => pending);
     this.owner.timestampClosed?.(pending.timestamp);
   }
 
@@ -391,6 +398,7 @@ export class ReplicatedLog {
     this.host.sometimes('log: leader changed', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;
     this.#leadership = leadership;
+    this.host.elected();
     leadership.start();
   }
 }

@@ -19,13 +19,15 @@ export class ClusterLog extends DurableLog<LogRecord> {
   /** The terms in the log, in order. */
   terms: readonly TermStart[] = [];
   /** Number of records that this server knows to be committed. It is 0 after a restart. */
-  committed = 0;
+  #committed = 0;
+  readonly #cluster: string;
   readonly #layout: Layout;
   #indexed: number;
 
   constructor(host: Host, layout: Layout) {
     super(host, 'cells');
     this.#layout = layout;
+    this.#cluster = `cluster ${layout.clusters.findIndex((members) => members.includes(host.name))}`;
     this.format = host.version === 1 ? new CellFormatV1() : new CellFormatV2();
     this.#indexed = host.read<number>(CURSOR).at(-1) ?? 0;
     this.table = new ShardTable({ host, layout });
@@ -47,6 +49,22 @@ export class ClusterLog extends DurableLog<LogRecord> {
     this.host.append(CURSOR, length);
   }
 
+  /**
+   * Asserts that the first `length` records can never be lost, as this server has concluded during a term. A majority
+   * guarantees that only if the last of them belongs to this term, since elections compare the terms of last records.
+   */
+  verifyCommitted(length: number, term: number): void {
+    if (length <= this.#committed) return;
+    const lastTerm = this.terms.findLast(({ start }) => start < length)?.term ?? 0;
+    this.host.always(lastTerm >= term, 'a commit includes a record of the current term', () => ({
+      length,
+      lastTerm,
+      term,
+    }));
+    for (; this.#committed < length; this.#committed++)
+      this.host.assertAgreed(this.#cluster, this.#committed, this.entries[this.#committed]);
+  }
+
   override append(record: LogRecord): void {
     super.append(record);
     this.#apply(record, this.entries.length);
@@ -61,7 +79,7 @@ export class ClusterLog extends DurableLog<LogRecord> {
     const shared = Math.min(this.terms[next]?.start ?? length, terms[next]?.start ?? length);
     if (shared === length) return;
     this.host.reachable('schemaless: a former leader discarded uncommitted records');
-    const { committed } = this;
+    const committed = this.#committed;
     this.host.always(shared >= committed, 'committed records are never discarded', () => ({ shared, committed }));
     this.truncate(shared);
     this.table = new ShardTable({ host: this.host, layout: this.#layout });

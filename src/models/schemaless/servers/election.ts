@@ -147,6 +147,7 @@ export class Election extends Component<ElectionContext> {
       this.host.always(reply.term >= term, 'a voter has left the earlier terms', details);
     }
     this.host.reachable('schemaless: a follower was promoted');
+    this.host.elected();
     this.promoted(term);
   }
 

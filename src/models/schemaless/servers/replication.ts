@@ -44,7 +44,6 @@ export class Replication {
 
   /** Ends the term, and with it all its tasks. */
   stop(): void {
-    this.log.committed = Math.max(this.log.committed, this.committed);
     this.#isOver = true;
     this.log.progress.notify();
   }
@@ -147,6 +146,7 @@ export class Replication {
       from = length;
       follower.length = length;
       follower.round = round;
+      log.verifyCommitted(this.committed, this.#term);
       log.progress.notify();
       yield* this.until(() => from < log.durable || round < this.#round, HEARTBEAT_MICROS);
     }

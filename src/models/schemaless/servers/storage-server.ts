@@ -122,9 +122,11 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
         "schemaless: an unverified follower lacks its leader's term",
         !this.#isVerified && log.terms.length < terms.length && length > 0,
       );
+      const verifiedIn = this.#isVerified ? log.end.term : term;
       if (log.terms.length === terms.length) this.#isVerified = isCommitted;
+      const verified = this.#isVerified ? log.entries.length : 0;
       yield* log.settle();
-      if (this.#isVerified) log.committed = log.durable;
+      log.verifyCommitted(verified, verifiedIn);
     }
     return { term: this.#election.term, length: log.durable };
   }
@@ -134,13 +136,13 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
     const { placement } = this.#log.table.shardOf(row);
     if (placement.cluster !== this.cluster) return { status: 'moved', placement };
     const cells = this.#log.table.read(row, latestOf);
-    const { length } = this.#log.entries;
+    const { length, term } = this.#log.end;
     yield* this.#log.settle();
     this.host.always(this.#log.durable >= length, 'a follower answers only from durable records', () => ({
       durable: this.#log.durable,
       length,
     }));
-    this.#log.committed = Math.max(this.#log.committed, length);
+    this.#log.verifyCommitted(length, term);
     return { status: 'found', cells, source: 'follower' };
   }
 }

@@ -1,0 +1,167 @@
+// A takeover lasts a few round trips, so faults at fixed times rarely interrupt one, and almost never several in a row.
+// That is what makes logs diverge in more than one term, as in figure 8 of the Raft paper.
+import { mix } from '../../simulation/hash.ts';
+import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import { Random } from '../../workloads/random.ts';
+import type { FaultDefinition, FaultFields, PlannedFault, Values } from '../fault-definition.ts';
+import { atFileOperation } from '../file-operations.ts';
+import { type Effect, isPrimary, nodesOf } from '../targets.ts';
+import { SLOW_DISK } from './disk.ts';
+import { REORDERING } from './messages.ts';
+import { PARTITION, separate } from './partition.ts';
+import { CRASH, PAUSE, POWER_LOSS } from './process.ts';
+
+const CHASE = purposeOf('leader chase');
+const CHASED = 'fault leader-chase: election';
+
+/** Limits of the delay after an election: from before the leader's first message arrives to a few round trips. */
+const TAKEOVER_MICROS = [100, 3_000, 30_000, 150_000];
+const WRITE_WAIT_MICROS = 300_000;
+/** A strike ends after this time even if it causes no election. */
+const STRIKE_MICROS = [1_000_000, 2_000_000] as const;
+
+/** `perMillion` is the share of restarts that are power losses. The others are crashes. */
+const FIELDS = { targets: 'names', perMillion: 'perMillion' } as const;
+type PlannedChase = PlannedFault<'leader-chase', typeof FIELDS>;
+
+export const LEADER_CHASE: FaultDefinition<'leader-chase', typeof FIELDS> = {
+  kind: 'leader-chase',
+  nouns: ['leader chase', 'leader chases'],
+  effect:
+    'each new leader of one quorum is cut off or paused while its predecessor returns; ' +
+    'meanwhile, voters restart, disks slow down and messages are reordered (models only)',
+  end: 'the last leader returns',
+  frequency: 'storms',
+  group: 'waiting',
+  takesEffect: { mark: CHASED, otherwise: 'no target reported an election with host.elected()' },
+  fields: FIELDS,
+  draw({ random, topology, eligible, faultModel }) {
+    const servers = random.shuffle(topology.servers.filter(({ name }) => eligible.includes(name)));
+    const { quorum, votes } = servers.find((server) => server.votes) ?? servers[0]!;
+    return {
+      targets: servers.filter((server) => server.quorum === quorum && server.votes === votes).map(({ name }) => name),
+      perMillion: faultModel.powerLossesAtOnce === undefined ? 750_000 : 0,
+    };
+  },
+  begin: (simulation, fault) => new Chase(simulation, fault),
+  describe: () => 'The nemesis strikes after each election; every strike is listed as a fault of its own.',
+};
+
+class Chase implements Effect {
+  readonly resolved = { targets: [] };
+  readonly #simulation: Simulation;
+  readonly #fault: PlannedChase;
+  readonly #random: Random;
+  readonly #heals: (() => void)[] = [];
+  /** Incrementing it cancels all pending waits. */
+  #step = 0;
+  #isAiming = false;
+
+  constructor(simulation: Simulation, fault: PlannedChase) {
+    this.#simulation = simulation;
+    this.#fault = fault;
+    this.#random = new Random(String(simulation.kernel.random.bits(fault.id, CHASE)));
+    simulation.electionListeners.add(this.#onElection);
+    this.#strikeAtWrite();
+  }
+
+  heal(): void {
+    this.#simulation.electionListeners.delete(this.#onElection);
+    this.#endStrike();
+  }
+
+  readonly #onElection = (leader: string): void => {
+    if (this.#isAiming || !this.#fault.targets.includes(leader)) return;
+    this.#simulation.kernel.coverage.reachable(CHASED);
+    this.#isAiming = true;
+    this.#step++;
+    const random = this.#random;
+    if (random.percent(35)) this.#after(random.between(200_000, 1_000_000), () => this.#strikeAtWrite(leader));
+    else this.#after(random.below(random.pick(TAKEOVER_MICROS)), () => this.#strike(leader));
+  };
+
+  /** Waits for the leader's next write, which then never reaches the majority. */
+  #strikeAtWrite(elected?: string): void {
+    const voters = nodesOf(this.#simulation, this.#random.shuffle(this.#fault.targets));
+    const leader = voters.find(({ name }) => name === elected) ?? voters.find(isPrimary) ?? voters[0]!;
+    const wait = { count: 1, timeoutMicros: WRITE_WAIT_MICROS, key: mix(this.#fault.id, this.#step) };
+    atFileOperation(
+      this.#simulation,
+      [leader],
+      wait,
+      this.#unlessCancelled(() => this.#strike(leader.name)),
+    );
+  }
+
+  #strike(leader: string): void {
+    this.#endStrike();
+    this.#disturbVoters();
+    this.#heals.push(
+      this.#random.percent(10)
+        ? this.#inject(PAUSE, { targets: [leader] })
+        : this.#inject(PARTITION, this.#drawPartition(leader)),
+    );
+    this.#isAiming = false;
+    this.#after(this.#random.between(...STRIKE_MICROS), () => this.#strikeAtWrite());
+  }
+
+  #disturbVoters(): void {
+    const random = this.#random;
+    const { targets, perMillion } = this.#fault;
+    const drawSome = (): readonly string[] => random.shuffle(targets).slice(random.below(targets.length));
+    if (random.percent(30)) {
+      const restart = this.#inject(random.below(1_000_000) < perMillion ? POWER_LOSS : CRASH, { targets: drawSome() });
+      restart();
+    }
+    if (random.percent(30)) {
+      const micros = random.between(10_000, 400_000);
+      this.#heals.push(this.#inject(SLOW_DISK, { targets: [random.pick(targets)], micros }));
+    }
+    if (random.percent(25))
+      this.#heals.push(this.#inject(REORDERING, { targets, perMillion: 200_000, micros: 400_000 }));
+  }
+
+  #drawPartition(leader: string): Values<typeof PARTITION.fields> {
+    const random = this.#random;
+    const others = random.shuffle(this.#fault.targets.filter((name) => name !== leader));
+    // Followers that stay with the leader get ahead of the others.
+    const side = [leader, ...others.splice(0, random.percent(30) ? random.below(others.length) : 0)];
+    // A leader that still receives requests collects more entries that it cannot commit.
+    return random.percent(35)
+      ? { shape: 'one-way', grudge: Object.fromEntries(others.map((name) => [name, side])) }
+      : { shape: 'halves', grudge: separate([side, others]) };
+  }
+
+  #endStrike(): void {
+    this.#step++;
+    for (const heal of this.#heals.splice(0)) heal();
+  }
+
+  /** Begins an ordinary fault and records it, so that checkers need not know about chases. Returns its heal. */
+  #inject<Kind extends string, F extends FaultFields>(
+    definition: FaultDefinition<Kind, F>,
+    fields: NoInfer<Values<F>>,
+  ): () => void {
+    const { kind } = definition;
+    const effect = definition.begin(this.#simulation, { ...this.#fault, kind, ...fields });
+    const value = { fault: this.#fault.id, ...effect.resolved };
+    this.#simulation.recorder.observe('nemesis', `start-${kind}`, value);
+    return () => {
+      effect.heal();
+      this.#simulation.recorder.observe('nemesis', `stop-${kind}`, value);
+    };
+  }
+
+  #after(micros: number, action: () => void): void {
+    const label = mix(CHASE + this.#fault.id, this.#step);
+    this.#simulation.kernel.scheduleAction(micros, label, this.#unlessCancelled(action));
+  }
+
+  #unlessCancelled(action: () => void): () => void {
+    const step = this.#step;
+    return () => {
+      if (step === this.#step) action();
+    };
+  }
+}
