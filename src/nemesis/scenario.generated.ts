@@ -125,6 +125,7 @@ export interface Step {
         | 'truncated-file'
         | 'selective-loss'
         | 'selective-stall'
+        | 'leader-chase'
       )
     | (string & {});
   /**

@@ -212,10 +212,9 @@ export class Disk {
     return this.#logs.get(name)?.synced ?? 0;
   }
 
-  /** A copy of a log without its unsynced changes. */
-  durableRecords(name: string): unknown[] {
-    const log = this.#logs.get(name);
-    return log?.shadow?.records.slice() ?? log?.records.slice(0, log.durable) ?? [];
+  /** See `Host.readReplaced`. */
+  readReplaced<T>(name: string): readonly T[] {
+    return (this.#logs.get(name)?.shadow?.records ?? []) as readonly T[];
   }
 
   /** Stalls one log or the whole disk: no sync of it completes. Each `beginStall` needs its own `endStall`. */
@@ -275,8 +274,8 @@ export class Disk {
   /** Loses power in the worst way: all unsynced records are lost. */
   loseUnsynced(): void {
     this.#generation++;
-    for (const [name, log] of this.#logs) {
-      log.records = this.durableRecords(name);
+    for (const log of this.#logs.values()) {
+      log.records = log.shadow === undefined ? log.records.slice(0, log.durable) : [...log.shadow.records];
       markRecovered(log);
     }
   }

@@ -14,7 +14,8 @@ import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invari
 interface World {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
-  readonly electionListeners: ReadonlySet<(leader: string) => void>;
+  readonly electionListeners: ReadonlySet<(group: string, leader: string) => void>;
+  readonly leaders: Map<string, string>;
   readonly committed: Map<string, unknown[]>;
   nodeNamed(name: string): Node;
 }
@@ -225,11 +226,11 @@ export class Host<in P extends Message = never> {
   }
 
   /**
-   * Asserts an invariant of the records that a log would have if a power loss discarded all unsynced changes now. These
-   * include records whose removal has not been synced.
+   * The earlier contents of a log, which a power loss could bring back until its `replace` is synced; otherwise empty.
+   * Use it only in assertions and coverage marks, since a real program cannot know this.
    */
-  assertAfterPowerLoss<T>(log: string, invariant: string, holds: (records: readonly T[]) => boolean): void {
-    this.always(holds(this.#node.disk.durableRecords(log) as readonly T[]), invariant, () => ({ log }));
+  readReplaced<T>(log: string): readonly T[] {
+    return this.#node.disk.readReplaced<T>(log);
   }
 
   get #servedCall(): Call | undefined {
@@ -292,9 +293,14 @@ export class Host<in P extends Message = never> {
     this.observe(BROKEN_INVARIANT, value);
   }
 
-  /** Reports that this node has just won an election, so that the fault `leader-chase` can interrupt its takeover. */
-  elected(): void {
-    for (const listener of this.#simulation.electionListeners) listener(this.name);
+  /**
+   * Reports that this node has just won an election, so that the fault `leader-chase` can interrupt its takeover.
+   *
+   * @param group the name of the log, partition or lease that it now leads
+   */
+  elected(group: string): void {
+    this.#simulation.leaders.set(group, this.name);
+    for (const listener of this.#simulation.electionListeners) listener(group, this.name);
   }
 
   sometimes(name: string, condition: boolean): void {

@@ -30,7 +30,9 @@ export class Simulation {
   /** The active faults at calls. The runner of services offers them each message. */
   readonly callListeners: Set<CallListener> = new Set();
   /** The active faults that wait for a call of `Host.elected`. */
-  readonly electionListeners: Set<(leader: string) => void> = new Set();
+  readonly electionListeners: Set<(group: string, leader: string) => void> = new Set();
+  /** The last node that has made this call for each group. */
+  readonly leaders: Map<string, string> = new Map();
   /** For `Host.assertAgreed`: the first entry that was committed at each position of each replicated log. */
   readonly committed: Map<string, unknown[]> = new Map();
   readonly #nodes: Node[] = [];

@@ -246,7 +246,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
   {
     system: 'kafka',
     bug: "a restarted follower does not sync its predecessor's truncation",
-    mark: 'kafka: a restarted follower syncs its log',
+    mark: 'kafka: an unsynced truncation outlasts a restart',
     file: 'kafka/servers/partition-log.ts',
     right: 'this.host.restarts > 0 ? 1 : 0',
     wrong: '0',

@@ -193,7 +193,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.wake();
     this.#extend(sentAt + lengthMicros, true);
     this.host.spawn(`renewals of ${this.group}`, this.#renew(token));
-    this.host.elected();
+    this.host.elected(this.group);
     this.owner.elected(token, kept);
   }
 

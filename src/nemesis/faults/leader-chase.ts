@@ -6,7 +6,7 @@ import type { Simulation } from '../../simulation/simulation.ts';
 import { Random } from '../../workloads/random.ts';
 import type { FaultDefinition, FaultFields, PlannedFault, Values } from '../fault-definition.ts';
 import { atFileOperation } from '../file-operations.ts';
-import { type Effect, isPrimary, nodesOf } from '../targets.ts';
+import { type Effect, nodesOf } from '../targets.ts';
 import { SLOW_DISK } from './disk.ts';
 import { REORDERING } from './messages.ts';
 import { PARTITION, separate } from './partition.ts';
@@ -19,7 +19,7 @@ const CHASED = 'fault leader-chase: election';
 const TAKEOVER_MICROS = [100, 3_000, 30_000, 150_000];
 const WRITE_WAIT_MICROS = 300_000;
 /** A strike ends after this time even if it causes no election. */
-const STRIKE_MICROS = [1_000_000, 2_000_000] as const;
+const STRIKE_MICROS = [1_200_000, 2_400_000] as const;
 
 /** `perMillion` is the share of restarts that are power losses. The others are crashes. */
 const FIELDS = { targets: 'names', perMillion: 'perMillion' } as const;
@@ -57,11 +57,15 @@ class Chase implements Effect {
   /** Incrementing it cancels all pending waits. */
   #step = 0;
   #isAiming = false;
+  /** Servers may replicate several logs. Following only one of them makes the strikes add up. */
+  #group: string | undefined;
 
   constructor(simulation: Simulation, fault: PlannedChase) {
     this.#simulation = simulation;
     this.#fault = fault;
     this.#random = new Random(String(simulation.kernel.random.bits(fault.id, CHASE)));
+    const led = [...simulation.leaders].filter(([, leader]) => fault.targets.includes(leader));
+    this.#group = this.#random.shuffle(led)[0]?.[0];
     simulation.electionListeners.add(this.#onElection);
     this.#strikeAtWrite();
   }
@@ -71,20 +75,21 @@ class Chase implements Effect {
     this.#endStrike();
   }
 
-  readonly #onElection = (leader: string): void => {
-    if (this.#isAiming || !this.#fault.targets.includes(leader)) return;
+  readonly #onElection = (group: string, leader: string): void => {
+    if (this.#isAiming || !this.#fault.targets.includes(leader) || group !== (this.#group ??= group)) return;
     this.#simulation.kernel.coverage.reachable(CHASED);
     this.#isAiming = true;
     this.#step++;
     const random = this.#random;
-    if (random.percent(35)) this.#after(random.between(200_000, 1_000_000), () => this.#strikeAtWrite(leader));
+    if (random.percent(35)) this.#after(random.between(200_000, 1_000_000), () => this.#strikeAtWrite());
     else this.#after(random.below(random.pick(TAKEOVER_MICROS)), () => this.#strike(leader));
   };
 
   /** Waits for the leader's next write, which then never reaches the majority. */
-  #strikeAtWrite(elected?: string): void {
+  #strikeAtWrite(): void {
     const voters = nodesOf(this.#simulation, this.#random.shuffle(this.#fault.targets));
-    const leader = voters.find(({ name }) => name === elected) ?? voters.find(isPrimary) ?? voters[0]!;
+    const elected = this.#simulation.leaders.get(this.#group ?? '');
+    const leader = voters.find(({ name }) => name === elected) ?? voters[0]!;
     const wait = { count: 1, timeoutMicros: WRITE_WAIT_MICROS, key: mix(this.#fault.id, this.#step) };
     atFileOperation(
       this.#simulation,
@@ -98,7 +103,7 @@ class Chase implements Effect {
     this.#endStrike();
     this.#disturbVoters();
     this.#heals.push(
-      this.#random.percent(10)
+      this.#random.percent(10) || this.#fault.targets.length === 1
         ? this.#inject(PAUSE, { targets: [leader] })
         : this.#inject(PARTITION, this.#drawPartition(leader)),
     );

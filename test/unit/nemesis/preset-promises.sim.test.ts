@@ -73,6 +73,11 @@ const PROMISES: Record<Exclude<PresetName, 'startup'>, (plan: Plan, system: Syst
     faults.every((fault) =>
       fault.kind === 'partition' ? new Set(linksOf(fault).flat()).size === 2 : fault.targets.length === 1,
     ),
+  'musical-chairs': ({ faults, topology }) =>
+    faults.every((fault) => {
+      const hit = topology.servers.filter(({ name }) => fault.kind === 'leader-chase' && fault.targets.includes(name));
+      return hit.length >= 3 && hit.every(({ votes, quorum }) => votes && quorum === hit[0]!.quorum);
+    }),
   'retry-storm': (plan) => hasOnly(plan, /retry|herd|hot-key|slow-(cpu|dependency)|malformed/),
   'foul-network': (plan) => hasOnly(plan, /corruption|duplicate|clog|heavy-tail|bandwidth|reset/),
   'core-heal': ({ core, faults, topology }, { phases }) => {

@@ -109,20 +109,20 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
     return this.#syncedTruncations < this.#truncations;
   }
 
-  /** Asserts that a power loss would leave a prefix of this log. Equal epochs at one offset imply equal records before it. */
-  verifyNoStaleTail(): void {
-    const invariant = 'a power loss cannot bring back records that a fetching follower has truncated';
-    this.host.assertAfterPowerLoss<LogStart | LogRecord>(this.#file, invariant, (entries) => {
-      const last = entries.at(-1);
-      const end = entries.length + shiftOf(entries);
-      if (last === undefined || last.type === 'start' || end < this.start.offset) return true;
-      return last.leaderEpoch === this.epochBefore(end);
-    });
+  /** For assertions: whether the disk still has records that diverge from this log. */
+  get hasStaleTail(): boolean {
+    const replaced = this.host.readReplaced<LogStart | LogRecord>(this.#file);
+    const last = replaced.at(-1);
+    if (last === undefined || last.type === 'start') return false;
+    const end = replaced.length + shiftOf(replaced);
+    return end >= this.start.offset && last.leaderEpoch !== this.epochBefore(end);
   }
 
   *sync(): Task<void> {
     const truncations = this.#truncations;
-    this.host.sometimes('kafka: a restarted follower syncs its log', this.host.restarts > 0 && truncations === 1);
+    const isInherited = this.host.restarts > 0 && truncations === 1;
+    this.host.sometimes('kafka: a fetch waits for the sync of a truncation', this.hasStaleTail);
+    this.host.sometimes('kafka: an unsynced truncation outlasts a restart', this.hasStaleTail && isInherited);
     yield* this.host.sync(this.#file);
     this.#syncedTruncations = Math.max(this.#syncedTruncations, truncations);
   }

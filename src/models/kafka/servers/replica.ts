@@ -221,7 +221,7 @@ export class Replica extends Component<PartitionContext> {
     if (leader === null) return;
     if (leader === host.name) {
       host.sometimes('kafka: a partition leader changed', leaderEpoch > 1);
-      host.elected();
+      host.elected(this.partition);
       this.#leadership = new Leadership(childContext(this, { epoch: leaderEpoch }));
       return;
     }
@@ -242,14 +242,15 @@ class Follower extends Component<ReplicaContext & { leader: string; leaderEpoch:
     const { host, config } = this;
     const { log } = this.replica;
     while (this.#isCurrent()) {
-      host.sometimes('kafka: a fetch waits for the sync of a truncation', log.hasUnsyncedTruncation);
       // A fetch acknowledges records, so the truncation must be durable first. Otherwise a diverged tail could come
       // back and win an election with its later epoch.
       if (log.hasUnsyncedTruncation) {
         yield* log.sync();
         continue;
       }
-      log.verifyNoStaleTail();
+      host.always(!log.hasStaleTail, 'a power loss cannot make a fetching follower diverge again', () => ({
+        partition: log.partition,
+      }));
       const question = this.#question();
       const reply = yield* host.call(this.leader, question, config.fetchTimeoutMicros);
       host.sometimes(

@@ -148,7 +148,7 @@ export class Acceptor {
  * never overlap (Corbett et al., "Spanner", OSDI 2012, section 4.1.1 and appendix A).
  */
 export class LeaseVotes extends Component<{
-  host: Host;
+  host: Pick<Host, 'sometimes'>;
   clock: IntervalClock;
   leaseMicros: number;
   isRestart: boolean;

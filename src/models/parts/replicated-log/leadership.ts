@@ -342,7 +342,10 @@ export function* hasSupport({ host, options, configuration, majority }: LogRepli
 export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership | undefined> {
   const { host, clock, majority, acceptor, configuration } = log;
   const { group, members, electionMicros, leaseMicros } = log.options;
-  host.sometimes("log: a candidate's barrier exceeds its promise", log.barrier > acceptor.promised);
+  host.sometimes(
+    "log: a candidate's barrier exceeds its promise",
+    log.barrier > Math.max(acceptor.promised, configuration.ballot, highestSeen),
+  );
   const highest = Math.max(acceptor.promised, configuration.ballot, log.barrier, highestSeen);
   const ballot = ballotAbove(highest, members.indexOf(host.name));
   const leaseUntil = clock.now().earliest + leaseMicros;

@@ -398,7 +398,7 @@ export class ReplicatedLog {
     this.host.sometimes('log: leader changed', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;
     this.#leadership = leadership;
-    this.host.elected();
+    this.host.elected(this.#name);
     leadership.start();
   }
 }

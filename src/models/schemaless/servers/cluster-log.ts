@@ -20,14 +20,14 @@ export class ClusterLog extends DurableLog<LogRecord> {
   terms: readonly TermStart[] = [];
   /** Number of records that this server knows to be committed. It is 0 after a restart. */
   #committed = 0;
-  readonly #cluster: string;
+  readonly cluster: string;
   readonly #layout: Layout;
   #indexed: number;
 
   constructor(host: Host, layout: Layout) {
     super(host, 'cells');
     this.#layout = layout;
-    this.#cluster = `cluster ${layout.clusters.findIndex((members) => members.includes(host.name))}`;
+    this.cluster = `cluster ${layout.clusters.findIndex((members) => members.includes(host.name))}`;
     this.format = host.version === 1 ? new CellFormatV1() : new CellFormatV2();
     this.#indexed = host.read<number>(CURSOR).at(-1) ?? 0;
     this.table = new ShardTable({ host, layout });
@@ -62,7 +62,7 @@ export class ClusterLog extends DurableLog<LogRecord> {
       term,
     }));
     for (; this.#committed < length; this.#committed++)
-      this.host.assertAgreed(this.#cluster, this.#committed, this.entries[this.#committed]);
+      this.host.assertAgreed(this.cluster, this.#committed, this.entries[this.#committed]);
   }
 
   override append(record: LogRecord): void {

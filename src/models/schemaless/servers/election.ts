@@ -147,7 +147,6 @@ export class Election extends Component<ElectionContext> {
       this.host.always(reply.term >= term, 'a voter has left the earlier terms', details);
     }
     this.host.reachable('schemaless: a follower was promoted');
-    this.host.elected();
     this.promoted(term);
   }
 

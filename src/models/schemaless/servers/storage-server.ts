@@ -44,6 +44,7 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
 
   #beginTerm(term: number): void {
     this.#log.append({ type: 'lead', term, leader: this.host.name });
+    this.host.elected(this.#log.cluster);
     this.#lead();
   }
 

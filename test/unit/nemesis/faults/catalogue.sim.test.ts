@@ -99,7 +99,7 @@ describe.each(FAULTS.map(({ kind }) => kind).filter((kind) => supportsInSimulati
     const servers = field.topology.servers.map(({ name }) => ({ name, votes: true, quorum: undefined }));
     const history = new History(hurt.simulation.recorder.operations);
     const states = readFaultStates(history, { servers, clients: [], homes: [], quorums: [] });
-    const isDown = hurt.simulation.nodeNamed('s1').epoch > 0 || kind === 'pause';
+    const isDown = hurt.simulation.nodeNamed('s1').epoch > 0 || kind === 'pause' || kind === 'leader-chase';
     expect(states.some(({ live }) => live[0] === 0)).toBe(isDown);
   });
 });

@@ -126,7 +126,12 @@ describe('an acceptor', () => {
 test('a restarted server does not vote until all its possible earlier votes have expired', () => {
   let now = 1_000;
   const votesOf = (isRestart: boolean): LeaseVotes =>
-    new LeaseVotes({ clock: { now: () => ({ earliest: now, latest: now }) }, leaseMicros: 500, isRestart });
+    new LeaseVotes({
+      host: { sometimes() {} },
+      clock: { now: () => ({ earliest: now, latest: now }) },
+      leaseMicros: 500,
+      isRestart,
+    });
   const restarted = votesOf(true);
   expect([votesOf(false).isFreeFor('s2'), restarted.isFreeFor('s2')]).toEqual([true, false]);
   now += 501;
@@ -138,7 +143,12 @@ test.each([
   ['has forgotten in a restart', true],
 ])('a message of a former leader does not free a vote that a replica %s', (_, isRestart) => {
   let now = 1_000;
-  const votes = new LeaseVotes({ clock: { now: () => ({ earliest: now, latest: now }) }, leaseMicros: 500, isRestart });
+  const votes = new LeaseVotes({
+    host: { sometimes() {} },
+    clock: { now: () => ({ earliest: now, latest: now }) },
+    leaseMicros: 500,
+    isRestart,
+  });
   if (!isRestart) votes.give('successor');
   now = 1_100;
   votes.give('former');
@@ -155,6 +165,7 @@ test.each([
 ])('a withdrawal leaves %s', (_, before, during, until) => {
   let now = 1_000;
   const votes = new LeaseVotes({
+    host: { sometimes() {} },
     clock: { now: () => ({ earliest: now, latest: now }) },
     leaseMicros: 500,
     isRestart: false,
