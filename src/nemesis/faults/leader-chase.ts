@@ -100,8 +100,10 @@ class Chase implements Effect {
   }
 
   #strike(leader: string): void {
+    // The restart comes first, while a slow disk of the last strike still has unsynced records.
+    if (this.#random.percent(30)) this.#restartVoters();
     this.#endStrike();
-    this.#disturbVoters();
+    this.#delayVoters();
     this.#heals.push(
       this.#random.percent(10) || this.#fault.targets.length === 1
         ? this.#inject(PAUSE, { targets: [leader] })
@@ -111,14 +113,17 @@ class Chase implements Effect {
     this.#after(this.#random.between(...STRIKE_MICROS), () => this.#strikeAtWrite());
   }
 
-  #disturbVoters(): void {
+  #restartVoters(): void {
     const random = this.#random;
     const { targets, perMillion } = this.#fault;
-    const drawSome = (): readonly string[] => random.shuffle(targets).slice(random.below(targets.length));
-    if (random.percent(30)) {
-      const restart = this.#inject(random.below(1_000_000) < perMillion ? POWER_LOSS : CRASH, { targets: drawSome() });
-      restart();
-    }
+    const outage = random.below(1_000_000) < perMillion ? POWER_LOSS : CRASH;
+    const restart = this.#inject(outage, { targets: random.shuffle(targets).slice(random.below(targets.length)) });
+    restart();
+  }
+
+  #delayVoters(): void {
+    const random = this.#random;
+    const { targets } = this.#fault;
     if (random.percent(30)) {
       const micros = random.between(10_000, 400_000);
       this.#heals.push(this.#inject(SLOW_DISK, { targets: [random.pick(targets)], micros }));

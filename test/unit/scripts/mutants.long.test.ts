@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/mutation/inject-mutants.ts';
 import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/mutation/listed-bugs.ts';
+import { SAFEGUARDS } from '../../../scripts/mutation/listed-bugs/safeguards.ts';
 import { tallyOf, type Attempt } from '../../../scripts/mutation/listed-bugs/table.ts';
 import { filesOf } from '../../../scripts/mutation/system-files.ts';
 import { inject, type Runner, withRunner } from '../../../scripts/mutation/runner.ts';
@@ -95,19 +96,25 @@ describe('sampleOf', () => {
   });
 });
 
-test.each(LISTED_BUGS.filter((listed) => 'file' in listed))('the edit for "$bug" still fits the source', (listed) => {
-  const mutant = mutantOf(listed);
-  const source = readFileSync(mutant.file, 'utf8');
-  expect(applyMutant(source, mutant)).toBe(source.replace(listed.right, listed.wrong));
-});
+test.each([...LISTED_BUGS.filter((listed) => 'file' in listed), ...SAFEGUARDS])(
+  'the edit for "$bug" still fits the source',
+  (listed) => {
+    const mutant = mutantOf(listed);
+    const source = readFileSync(mutant.file, 'utf8');
+    expect(applyMutant(source, mutant)).toBe(source.replace(listed.right, listed.wrong));
+  },
+);
 
 test.each(LISTED_BUGS.filter((listed) => 'variant' in listed))('$system has the variant $variant', (listed) => {
   expect(systemNamed(listed.system).variants.map(({ name }) => name)).toContain(listed.variant);
 });
 
-test('the page has a row for each listed bug', () => {
-  const page = readFileSync('scripts/mutation/listed-bugs/results.md', 'utf8');
-  expect(LISTED_BUGS.map(titleOf).filter((title) => !page.includes(`| ${title} `))).toEqual([]);
+test.each([
+  ['results.md', LISTED_BUGS],
+  ['safeguards.md', SAFEGUARDS],
+])('%s has a row for each of its bugs', (name, bugs) => {
+  const page = readFileSync(`scripts/mutation/listed-bugs/${name}`, 'utf8');
+  expect(bugs.map(titleOf).filter((title) => !page.includes(`| ${title} `))).toEqual([]);
 });
 
 describe('the tally of listed bugs', () => {
