@@ -6,6 +6,8 @@ export type Safeguard = Bug &
     readonly system: string;
     /** The coverage mark that the correct system hits when the safeguard makes a difference. */
     readonly mark: string;
+    /** Set if fewer than five default runs hit the mark, so that any change to the model may leave none. */
+    readonly isRare?: true;
   };
 
 /** The safeguards in safeguards.md. A shared part is tested in one of the systems that use it. */
@@ -14,6 +16,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'spanner',
     bug: 'a new leader revives entries that a chosen barrier rules out',
     mark: 'log: a chosen barrier rules out an entry',
+    isRare: true,
     file: 'parts/replicated-log/leadership.ts',
     right: 'let min = barrier;',
     wrong: 'let min = 0;',
@@ -22,6 +25,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'spanner',
     bug: 'a new leader revives entries that an inherited barrier rules out',
     mark: 'log: an inherited barrier rules out an entry',
+    isRare: true,
     file: 'parts/replicated-log/leadership.ts',
     right: 'if (isBarrier(command)) min = Math.max(min, command.barrier);',
     wrong: '',
@@ -39,6 +43,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'spanner',
     bug: 'a new leader inherits entries after a reconfiguration',
     mark: 'log: entries follow an inherited reconfiguration',
+    isRare: true,
     file: 'parts/replicated-log/leadership.ts',
     right: ' && !isReconfiguration(commands.at(-1))',
     wrong: '',
@@ -80,6 +85,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'spanner',
     bug: 'a candidate leads although its voters have changed',
     mark: 'log: the voters change during a campaign',
+    isRare: true,
     file: 'parts/replicated-log/leadership.ts',
     right: ' || log.configuration !== configuration',
     wrong: '',
@@ -139,6 +145,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'stripe',
     bug: 'a standby writes for a primary that was fenced during its sync',
     mark: 'pair: a primary is fenced while its standby syncs',
+    isRare: true,
     file: 'parts/primary-backup-log.ts',
     right: 'if (isFenced) return this.#refuse();',
     wrong: '',
@@ -147,6 +154,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'stripe',
     bug: 'a standby appends to a diverged log',
     mark: "pair: a standby's log has diverged",
+    isRare: true,
     file: 'parts/primary-backup-log.ts',
     right: ' || isDiverged',
     wrong: '',
@@ -164,6 +172,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'stripe',
     bug: 'a former primary installs a log that arrives late',
     mark: 'pair: a log arrives after its term',
+    isRare: true,
     file: 'parts/primary-backup-log.ts',
     right: 'reply?.isOk !== true || !this.#isCurrent',
     wrong: 'reply?.isOk !== true',
@@ -214,6 +223,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'stripe',
     bug: 'a late pair replaces a newer one at a voter',
     mark: 'lease: values arrive out of order',
+    isRare: true,
     file: 'parts/lease-voter.ts',
     right: 'if (isNewer({ token, version }, this.#kept)) ',
     wrong: '',
@@ -247,6 +257,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'kafka',
     bug: "a restarted follower does not sync its predecessor's truncation",
     mark: 'kafka: an unsynced truncation outlasts a restart',
+    isRare: true,
     file: 'kafka/servers/partition-log.ts',
     right: 'this.host.restarts > 0 ? 1 : 0',
     wrong: '0',
@@ -264,6 +275,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'kafka',
     bug: 'a divergence is found by offsets alone',
     mark: "kafka: a leader lacks a follower's last epoch",
+    isRare: true,
     file: 'kafka/servers/partition-log.ts',
     right: 'known.epoch === lastEpoch && ',
     wrong: '',
@@ -272,6 +284,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'kafka',
     bug: 'a recovery elects the longest log, whatever its epoch',
     mark: 'kafka: a later epoch outranks a log that is as long',
+    isRare: true,
     file: 'kafka/servers/controller.ts',
     right: 'b.reply.lastEpoch - a.reply.lastEpoch || ',
     wrong: '',
@@ -372,6 +385,7 @@ export const SAFEGUARDS: readonly Safeguard[] = [
     system: 'schemaless',
     bug: 'a sync from before a truncation counts for later records',
     mark: 'durable log: truncated during a sync',
+    isRare: true,
     file: 'parts/durable-log.ts',
     right: 'if (truncations !== this.#truncations) return yield* this.settle();',
     wrong: '',

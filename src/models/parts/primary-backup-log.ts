@@ -268,6 +268,8 @@ class Primary {
       host.sometimes('pair: a log arrives after its term', reply?.isOk === true && !this.#isCurrent);
       if (reply?.isOk !== true || !this.#isCurrent) continue;
       host.sometimes("pair: a new primary's log has diverged", reply.from < wal.length);
+      const { promised } = this.#log.lease.voter;
+      host.always(promised <= this.token, 'a fenced primary leaves its log alone', () => ({ promised }));
       wal.truncate(reply.from);
       wal.write(reply.from, reply.records);
       host.reachable('pair: a server outside the last pair leads');

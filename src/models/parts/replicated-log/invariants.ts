@@ -66,6 +66,11 @@ export function verifyTakeover(
       'no later ballot has superseded an inherited command',
       () => ({ command, barrier, inSlot }),
     );
+    log.host.always(
+      i < inherited.length - 1 || inSlot.some((entry) => entry.ballot >= barrier),
+      'a new leader fills only the gaps before an entry that may be chosen',
+      () => ({ barrier, inSlot }),
+    );
     if (isBarrier(command)) barrier = Math.max(barrier, command.barrier);
   }
 }

@@ -361,9 +361,10 @@ export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership
       yield* log.catchUpFrom(from, ballot);
       return undefined;
     }
-  host.always(isMajority(votes.accepted.length + 1, configuration), 'a leader is elected by a majority', () => ({
-    acceptedLength: votes.accepted.length,
-    configuration,
+  const electors = votes.accepted.filter(({ from }) => log.configuration.voters.includes(from)).length + 1;
+  host.always(isMajority(electors, log.configuration), 'a leader is elected by a majority', () => ({
+    electors,
+    configuration: log.configuration,
   }));
   const reported = votes.accepted.flatMap(({ reply }) => (reply.isOk ? reply.accepted : []));
   return new Leadership(log, ballot, leaseUntil, [...own.accepted, ...reported]);

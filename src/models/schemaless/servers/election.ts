@@ -146,6 +146,8 @@ export class Election extends Component<ElectionContext> {
       this.host.always(!isBehind(end, reply.end), 'a promoted follower is not behind its voters', details);
       this.host.always(reply.term >= term, 'a voter has left the earlier terms', details);
     }
+    const floor = this.#state.floor ?? EMPTY;
+    this.host.always(!isBehind(end, floor), 'a promoted follower is not behind its lost disk', () => ({ end, floor }));
     this.host.reachable('schemaless: a follower was promoted');
     this.promoted(term);
   }
