@@ -225,6 +225,11 @@ export class Disk {
     return this.#logs.get(name)?.synced ?? 0;
   }
 
+  /** See `Host.readReplaced`. */
+  readReplaced<T>(name: string): readonly T[] {
+    return (this.#logs.get(name)?.shadow?.records ?? []) as readonly T[];
+  }
+
   /** Stalls one log or the whole disk: no sync of it completes. Each `beginStall` needs its own `endStall`. */
   beginStall(log?: string): void {
     this.#stalls.push(log);

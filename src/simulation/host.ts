@@ -14,6 +14,9 @@ import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invari
 interface World {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
+  readonly electionListeners: ReadonlySet<(group: string, leader: string) => void>;
+  readonly leaders: Map<string, string>;
+  readonly committed: Map<string, unknown[]>;
   nodeNamed(name: string): Node;
 }
 
@@ -204,6 +207,32 @@ export class Host<in P extends Message = never> {
     this.always(length <= synced, 'only synced records count as durable', () => ({ log, length, synced }));
   }
 
+  /**
+   * Asserts that no node, before or after a restart, commits another entry at this position of a replicated log (Raft's
+   * state machine safety). This finds a lost entry even if no client reads it. The program learns nothing from the call.
+   *
+   * @param log a name that all replicas of this log use, and no others
+   * @param entry plain data, which is compared as JSON and must not change afterwards
+   */
+  assertAgreed(log: string, position: number, entry: unknown): void {
+    if (this.#node.isFailing) return;
+    const { committed } = this.#simulation;
+    if (!committed.has(log)) committed.set(log, []);
+    const entries = committed.get(log)!;
+    const earlier = entries[position];
+    if (earlier === undefined) entries[position] = entry;
+    else if (earlier !== entry && JSON.stringify(earlier) !== JSON.stringify(entry))
+      this.always(false, 'all replicas commit the same entry at a position', () => ({ log, position, entry, earlier }));
+  }
+
+  /**
+   * The earlier contents of a log, which a power loss could bring back until its `replace` is synced; otherwise empty.
+   * Use it only in assertions and coverage marks, since a real program cannot know this.
+   */
+  readReplaced<T>(log: string): readonly T[] {
+    return this.#node.disk.readReplaced<T>(log);
+  }
+
   get #servedCall(): Call | undefined {
     const call = this.#simulation.kernel.serving;
     // A program that starts between two events does not serve the call of the last one.
@@ -262,6 +291,16 @@ export class Host<in P extends Message = never> {
     this.#broken.add(invariant);
     const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details) }) };
     this.observe(BROKEN_INVARIANT, value);
+  }
+
+  /**
+   * Reports that this node has just won an election, so that the fault `leader-chase` can interrupt its takeover.
+   *
+   * @param group the name of the log, partition or lease that it now leads
+   */
+  elected(group: string): void {
+    this.#simulation.leaders.set(group, this.name);
+    for (const listener of this.#simulation.electionListeners) listener(group, this.name);
   }
 
   sometimes(name: string, condition: boolean): void {

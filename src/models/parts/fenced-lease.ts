@@ -73,6 +73,8 @@ export interface LeaseOwner {
  */
 export class FencedLease extends Component<FencedLeaseOptions> {
   readonly voter: LeaseVoter = new LeaseVoter(this.host, this.lengthMicros, this.marginMicros);
+  /** For assertions: the last value of this server that a majority has stored. */
+  stored: unknown = undefined;
   #token: number | undefined = undefined;
   #until = 0;
   #version = 0;
@@ -144,6 +146,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const message: StoreRequest = { kind: 'lease-keep', kept };
     const { members, lengthMicros } = this;
     const votes = yield* this.host.quorum(members, message, this.#majority, lengthMicros >> 1, isOk);
+    if (votes.isReached && token === this.#token) this.stored = value;
     return votes.isReached && this.isHeld(token);
   }
 
@@ -180,8 +183,9 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     const votes = yield* this.host.quorum(members, grant, this.#majority, timeout, isOk);
     if (!votes.isReached || this.voter.promised > token) return this.#backOff();
     let kept: StoredValue | undefined;
-    for (const { reply } of votes.accepted)
-      if (reply.isOk && reply.kept !== undefined && isNewer(reply.kept, kept)) kept = reply.kept;
+    const reported = votes.accepted.flatMap(({ reply }) => (reply.isOk ? (reply.kept ?? []) : []));
+    for (const value of reported) if (isNewer(value, kept)) kept = value;
+    this.host.sometimes('lease: the first voter reports an outdated value', kept !== reported[0]);
     this.host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
     this.host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority', () => votes);
     this.#token = token;
@@ -189,6 +193,7 @@ export class FencedLease extends Component<FencedLeaseOptions> {
     this.wake();
     this.#extend(sentAt + lengthMicros, true);
     this.host.spawn(`renewals of ${this.group}`, this.#renew(token));
+    this.host.elected(this.group);
     this.owner.elected(token, kept);
   }
 

@@ -15,7 +15,7 @@ interface Replicate extends Message<'replicate', ReplicateReply> {
  * A standby with a different log replies with the ends of its tokens. The primary computes the common prefix from them.
  */
 type ReplicateReply =
-  | { readonly isOk: true; readonly length: number }
+  | { readonly isOk: true; readonly length: number; readonly lastToken: number }
   | { readonly isOk: false; readonly promised: number; readonly ends: readonly TokenEnd[] };
 
 /**
@@ -146,17 +146,22 @@ export class PrimaryBackupLog implements LeaseOwner {
     const { voter } = this.lease;
     if (token < voter.promised) return this.#refuse();
     yield* voter.promise(token);
-    if (token < voter.promised) return this.#refuse();
-    if (from > this.wal.length || this.wal.tokenBefore(from) !== previousToken) return this.#refuse();
+    const isFenced = token < voter.promised;
+    this.host.sometimes('pair: a primary is fenced while its standby syncs', isFenced);
+    if (isFenced) return this.#refuse();
+    const isDiverged = from <= this.wal.length && this.wal.tokenBefore(from) !== previousToken;
+    this.host.sometimes("pair: a standby's log has diverged", isDiverged);
+    if (from > this.wal.length || isDiverged) return this.#refuse();
     this.host.always(voter.promised === token, 'a standby writes only for the primary that it has promised', () => ({
       promised: voter.promised,
       token,
     }));
     this.wal.write(from, records);
     this.#verifyCommitted();
+    const lastToken = this.wal.tokenBefore(from + records.length);
     yield* this.wal.sync();
     if (voter.promised === token) this.wal.assertSynced(from + records.length);
-    return { isOk: true, length: from + records.length };
+    return { isOk: true, length: from + records.length, lastToken };
   }
 
   #refuse(): ReplicateReply {
@@ -165,6 +170,7 @@ export class PrimaryBackupLog implements LeaseOwner {
 
   *#giveTail({ token, ends }: FetchTail): Task<FetchTailReply> {
     const { voter } = this.lease;
+    this.host.sometimes('pair: a handover fences the last primary', token > voter.promised);
     if (token < voter.promised) return { isOk: false };
     yield* voter.promise(token);
     this.host.always(voter.promised >= token, 'earlier primaries are fenced off before a log is handed over', () => ({
@@ -194,6 +200,7 @@ class Primary {
   readonly #log: PrimaryBackupLog;
   readonly #kept: StoredValue | undefined;
   readonly #standbys: readonly string[];
+  #standby: string | undefined = undefined;
   /** Lengths of the durable logs here and at the standby. */
   #synced = 0;
   #replicated = 0;
@@ -258,7 +265,11 @@ class Primary {
       const message: FetchTail = { kind: 'fetch-tail', token: this.token, ends: wal.ends() };
       const from = i % 2 === 0 ? pair.leader : pair.standby;
       const reply = yield* host.call(from, message, options.replyMicros);
+      host.sometimes('pair: a log arrives after its term', reply?.isOk === true && !this.#isCurrent);
       if (reply?.isOk !== true || !this.#isCurrent) continue;
+      host.sometimes("pair: a new primary's log has diverged", reply.from < wal.length);
+      const { promised } = this.#log.lease.voter;
+      host.always(promised <= this.token, 'a fenced primary leaves its log alone', () => ({ promised }));
       wal.truncate(reply.from);
       wal.write(reply.from, reply.records);
       host.reachable('pair: a server outside the last pair leads');
@@ -269,6 +280,7 @@ class Primary {
 
   /** Brings a server up to date, then stores it as the standby at the voters. */
   *#pairWith(standby: string): Task<boolean> {
+    this.#standby = standby;
     this.#replicated = 0;
     this.#sendFrom = this.#log.wal.length;
     let misses = 0;
@@ -330,6 +342,8 @@ class Primary {
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);
       return false;
     }
+    const isMatching = !this.#isCurrent || reply.lastToken === wal.tokenBefore(reply.length);
+    host.always(isMatching, "a standby acknowledges only its primary's records", () => reply);
     // In a larger group the pair is a minority, which must not commit by itself for the rest of its lease.
     if (this.#isPaired && options.members.length > 3 && !(yield* this.#storePair(standby))) return false;
     this.#replicated = Math.max(this.#replicated, reply.length);
@@ -351,9 +365,11 @@ class Primary {
 
   #countCommitted(): void {
     const { isStandbySynchronous } = this.#log.options;
-    if (isStandbySynchronous && !this.#isPaired) return;
     const onBoth = isStandbySynchronous ? Math.min(this.#synced, this.#replicated) : this.#synced;
     if (onBoth <= this.#committed) return;
+    this.#log.host.sometimes('pair: a commit waits for the new pair', this.isOpen && !this.#isPaired);
+    if (isStandbySynchronous && !this.#isPaired) return;
+    if (isStandbySynchronous && this.#isCurrent) this.#verifyCommit(onBoth);
     this.#committed = onBoth;
     const { wal } = this.#log;
     if (this.#isCurrent) wal.assertSynced(onBoth);
@@ -361,11 +377,22 @@ class Primary {
     this.#log.progress.notify();
   }
 
+  #verifyCommit(end: number): void {
+    const { host, wal, lease, options } = this.#log;
+    const pair = lease.stored as Pair | undefined;
+    const standby = this.#standby;
+    host.always(pair?.standby === standby, 'only the stored pair commits', () => ({ pair, standby }));
+    for (let at = this.#committed; at < end; at++) host.assertAgreed(options.group, at, wal.records[at]);
+  }
+
   /**
    * False as soon as this server has promised a later token: as a standby, its log must not be changed by this term.
    */
   get #isCurrent(): boolean {
-    return this.#log.isCurrent(this) && this.#log.lease.voter.promised <= this.token;
+    if (!this.#log.isCurrent(this)) return false;
+    const isFenced = this.#log.lease.voter.promised > this.token;
+    this.#log.host.sometimes('pair: a primary has promised a later token', isFenced);
+    return !isFenced;
   }
 }
 

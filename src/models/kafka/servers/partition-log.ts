@@ -109,8 +109,20 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
     return this.#syncedTruncations < this.#truncations;
   }
 
+  /** For assertions: whether the disk still has records that diverge from this log. */
+  get hasStaleTail(): boolean {
+    const replaced = this.host.readReplaced<LogStart | LogRecord>(this.#file);
+    const last = replaced.at(-1);
+    if (last === undefined || last.type === 'start') return false;
+    const end = replaced.length + shiftOf(replaced);
+    return end >= this.start.offset && last.leaderEpoch !== this.epochBefore(end);
+  }
+
   *sync(): Task<void> {
     const truncations = this.#truncations;
+    const isInherited = this.host.restarts > 0 && truncations === 1;
+    this.host.sometimes('kafka: a fetch waits for the sync of a truncation', this.hasStaleTail);
+    this.host.sometimes('kafka: an unsynced truncation outlasts a restart', this.hasStaleTail && isInherited);
     yield* this.host.sync(this.#file);
     this.#syncedTruncations = Math.max(this.#syncedTruncations, truncations);
   }
@@ -142,6 +154,10 @@ export class PartitionLog extends Component<{ host: Host; partition: string }> {
   /** Where a follower's log diverges from this one, given its end and last epoch; undefined if it is a prefix (KIP-279). */
   findDivergence(offset: number, lastEpoch: number): EpochEnd | undefined {
     const known = this.endOf(lastEpoch);
+    this.host.sometimes(
+      "kafka: a leader lacks a follower's last epoch",
+      known.epoch !== lastEpoch && known.end >= offset,
+    );
     return known.epoch === lastEpoch && known.end >= offset ? undefined : known;
   }
 

@@ -151,7 +151,12 @@ export class Replica extends Component<PartitionContext> {
 
   /** Adopts the leader's high watermark. */
   learnHighWatermark(leaders: number): void {
-    this.#highWatermark = Math.max(this.#highWatermark, Math.min(leaders, this.log.end));
+    this.#commitUpTo(Math.min(leaders, this.log.end));
+  }
+
+  #commitUpTo(end: number): void {
+    for (; this.#highWatermark < end; this.#highWatermark++)
+      this.host.assertAgreed(this.partition, this.#highWatermark, this.log.at(this.#highWatermark));
   }
 
   /** Raises the high watermark, as leader, to the lowest end offset of the in-sync replicas. */
@@ -169,7 +174,7 @@ export class Replica extends Component<PartitionContext> {
       highWatermark,
       firstOverlap: this.producers.firstOverlap,
     }));
-    this.#highWatermark = highWatermark;
+    this.#commitUpTo(highWatermark);
     this.changed.notify();
   }
 
@@ -183,6 +188,7 @@ export class Replica extends Component<PartitionContext> {
       if (host.now() >= deadline) return false;
       yield* this.changed.wait(deadline - host.now());
     }
+    host.sometimes('kafka: a leadership ends before a commit', leadership !== undefined);
     return false;
   }
 
@@ -215,6 +221,7 @@ export class Replica extends Component<PartitionContext> {
     if (leader === null) return;
     if (leader === host.name) {
       host.sometimes('kafka: a partition leader changed', leaderEpoch > 1);
+      host.elected(this.partition);
       this.#leadership = new Leadership(childContext(this, { epoch: leaderEpoch }));
       return;
     }
@@ -241,8 +248,15 @@ class Follower extends Component<ReplicaContext & { leader: string; leaderEpoch:
         yield* log.sync();
         continue;
       }
+      host.always(!log.hasStaleTail, 'a power loss cannot make a fetching follower diverge again', () => ({
+        partition: log.partition,
+      }));
       const question = this.#question();
       const reply = yield* host.call(this.leader, question, config.fetchTimeoutMicros);
+      host.sometimes(
+        "kafka: a former leader's records arrive",
+        reply?.status === 'ok' && reply.records.length > 0 && !this.#isCurrent(),
+      );
       if (!this.#isCurrent()) return;
       host.always(log.end === question.offset, "a follower's log does not change during its fetch", () => ({
         end: log.end,

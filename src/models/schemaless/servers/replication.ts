@@ -44,7 +44,6 @@ export class Replication {
 
   /** Ends the term, and with it all its tasks. */
   stop(): void {
-    this.log.committed = Math.max(this.log.committed, this.committed);
     this.#isOver = true;
     this.log.progress.notify();
   }
@@ -87,6 +86,10 @@ export class Replication {
    */
   get committed(): number {
     const length = this.#followers.size === 0 ? this.log.durable : this.#reachedByMajority('length');
+    this.#host.sometimes(
+      'schemaless: a majority has only records of earlier terms',
+      length > 0 && length < this.#opening,
+    );
     return length < this.#opening ? 0 : length;
   }
 
@@ -143,6 +146,7 @@ export class Replication {
       from = length;
       follower.length = length;
       follower.round = round;
+      log.verifyCommitted(this.committed, this.#term);
       log.progress.notify();
       yield* this.until(() => from < log.durable || round < this.#round, HEARTBEAT_MICROS);
     }

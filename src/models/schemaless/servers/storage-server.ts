@@ -29,6 +29,10 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
   start(): void {
     const { name, restarts } = this.host;
     const last = this.#log.terms.at(-1);
+    this.host.sometimes(
+      'schemaless: a deposed leader restarts',
+      last?.leader === name && last.term < this.#election.term,
+    );
     if (restarts === 0 && name === this.#members[0]) this.#beginTerm(0);
     else if (last?.leader === name && last.term === this.#election.term && this.#election.isMember) this.#lead();
     this.host.spawn('watch the leader', this.#election.run());
@@ -40,6 +44,7 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
 
   #beginTerm(term: number): void {
     this.#log.append({ type: 'lead', term, leader: this.host.name });
+    this.host.elected(this.#log.cluster);
     this.#lead();
   }
 
@@ -114,9 +119,15 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
       log.markIndexed(indexed);
       // The leader has these records on disk. Among three servers, they are committed as soon as this one has, too.
       const isCommitted = this.#members.length <= 3 || log.entries.length <= committed;
+      this.host.sometimes(
+        "schemaless: an unverified follower lacks its leader's term",
+        !this.#isVerified && log.terms.length < terms.length && length > 0,
+      );
+      const verifiedIn = this.#isVerified ? log.end.term : term;
       if (log.terms.length === terms.length) this.#isVerified = isCommitted;
+      const verified = this.#isVerified ? log.entries.length : 0;
       yield* log.settle();
-      if (this.#isVerified) log.committed = log.durable;
+      log.verifyCommitted(verified, verifiedIn);
     }
     return { term: this.#election.term, length: log.durable };
   }
@@ -126,13 +137,13 @@ export class StorageServer extends Component<Context & { cluster: number }> impl
     const { placement } = this.#log.table.shardOf(row);
     if (placement.cluster !== this.cluster) return { status: 'moved', placement };
     const cells = this.#log.table.read(row, latestOf);
-    const { length } = this.#log.entries;
+    const { length, term } = this.#log.end;
     yield* this.#log.settle();
     this.host.always(this.#log.durable >= length, 'a follower answers only from durable records', () => ({
       durable: this.#log.durable,
       length,
     }));
-    this.#log.committed = Math.max(this.#log.committed, length);
+    this.#log.verifyCommitted(length, term);
     return { status: 'found', cells, source: 'follower' };
   }
 }
