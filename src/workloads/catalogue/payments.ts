@@ -165,5 +165,7 @@ function describeReply(reply: unknown): string {
 }
 
 function chargedOnce(options: ExactlyOnceOptions): Guarantee {
-  return { ...exactlyOnce(options), property: { name: 'exactly-once-charging', of: 'charges' } };
+  const guarantee = exactlyOnce(options);
+  const anomalies = { ...guarantee.anomalies, duplicate: 'A payment was charged more than once.' };
+  return { ...guarantee, anomalies, property: { name: 'exactly-once-charging', of: 'charges' } };
 }
