@@ -41,6 +41,8 @@ function withFewPowerLosses(
   if (powerLossesAtOnce === undefined) return faults;
   const losses: Fault[] = [];
   return faults.filter((fault) => {
+    // A chase may cut the power of all its targets at once.
+    if (fault.kind === 'leader-chase') return fault.perMillion === 0;
     if (fault.kind !== 'power-loss') return true;
     const isWithin = fault.targets !== 'primaries' && fault.targets.length <= powerLossesAtOnce;
     if (!isWithin || !losses.every((loss) => isApart(fault, loss, settleMicros))) return false;
