@@ -5,7 +5,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { affects, disruptionsDuring, type FaultSpan } from '../core/cluster/fault-spans.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { fieldsOf, resultOf } from '../core/operations/values.ts';
+import { fieldsOf } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
 
@@ -57,7 +57,9 @@ function check(history: History, withinMicros: number): Verdict {
   );
   const anomalies: Anomaly[] = [];
   for (const request of history.invocations) {
-    if (classOf(history, request).requires !== 'any-server' || request.completion === undefined) continue;
+    const end = request.completion ?? history.operations.at(-1)!;
+    const isInTime = end.time - request.invoke.time <= withinMicros * 1000;
+    if (classOf(history, request).requires !== 'any-server' || (request.completion === undefined && isInTime)) continue;
     const met = disruptionsDuring(history, request);
     const local = servers.findIndex(({ name }) => name === homes[cluster.clientOf(request)]);
     const states = cluster.statesDuring(request);
@@ -65,7 +67,7 @@ function check(history: History, withinMicros: number): Verdict {
       states[0]?.live[server] === 0 || brokenAt[server]! < request.invoke.index;
     const isHealthy = (server: number): boolean =>
       !met.some((fault) => disturbs(fault, servers[server]!.name)) &&
-      brokenAt[server]! > resultOf(request).index &&
+      brokenAt[server]! > end.index &&
       states.every(
         ({ live, links }) =>
           live[server] === 1 &&
@@ -75,7 +77,7 @@ function check(history: History, withinMicros: number): Verdict {
     if (!hasFailed(local) || !regions.some((region) => region.every(isHealthy))) continue;
     exercised.requests++;
     if (regions.some((region) => region.includes(local) && region.every(hasFailed))) exercised.fromFailedRegions++;
-    if (isAnswered(history, request) && resultOf(request).time - request.invoke.time <= withinMicros * 1000) continue;
+    if (isAnswered(history, request) && isInTime) continue;
     anomalies.push({
       kind: 'late-evacuation',
       ...sentence`${request} was not served within ${cite.duration(withinMicros)}, although another region was healthy.`,

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import type { Plan } from '../../../src/definition/plan.ts';
+import { Endpoint } from '../../../src/models/dynamodb/clients/endpoint.ts';
 import type { Step } from '../../../src/nemesis/scenario.generated.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import { Host } from '../../../src/simulation/host.ts';
@@ -62,5 +63,19 @@ test('a long outage reveals a twitter lease that needs all servers', () => {
     return quorum.call(this, servers, message, servers.length, ...rest);
   });
   expect(plans.flatMap(violationsOf)).toContain('total-availability');
+  bug.mockRestore();
+});
+
+test('a regional outage that outlasts the read timeout reveals dynamodb reads that never leave their region', () => {
+  const plan = customPlan('dynamodb', {
+    faults: [{ kind: 'crash', targets: ['east-1', 'east-2', 'east-3'], ...during(2, 9) }],
+    operations: [{ f: 'get', value: ['cart', null], thinkMicros: 2.1 * SECOND }],
+  });
+  expect(violationsOf(plan)).toEqual([]);
+  const resolve = Reflect.get(Endpoint.prototype, 'resolve');
+  const bug = vi.spyOn(Endpoint.prototype, 'resolve').mockImplementation(function* (this: Endpoint) {
+    return this.region === 'east' ? yield* resolve.call(this) : [];
+  });
+  expect(violationsOf(plan)).toEqual(['available-reads']);
   bug.mockRestore();
 });

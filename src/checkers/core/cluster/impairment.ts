@@ -41,6 +41,7 @@ export function impairmentBy({ kind, perMillion, micros }: FaultSpan): Partial<I
     case 'slow-disk':
       return { syncMicros: micros };
     case 'stalled-disk':
+    case 'hung-disk':
     case 'selective-stall':
       return { syncMicros: Infinity };
     default:

@@ -99,3 +99,16 @@ const DEFINITIONS: Readonly<Record<string, (report: Report, story: Story) => boo
 test.each(Object.entries(DEFINITIONS))('exact-geometry agrees with the definition of %s', (kind, isWrong) => {
   expectSameAnomaly(kind, STORIES, check, (story) => story.reports.some((report) => isWrong(report, story)));
 });
+
+test.each([
+  [['s1', 's2'], 'vacuous'],
+  [undefined, 'violated'],
+])('a final search overlooks a driver, with the core %j: %s', (core, expected) => {
+  const query = { cell: 'x', at: [0, 0], radiusMeters: 300 };
+  const recording = new Recording().perform(0, 'locate', { driver: 'd1', version: 0, at: [0, 0], cell: 'x' });
+  recording
+    .heal(core)
+    .final()
+    .perform(1, 'nearby', query, { ...query, drivers: [] });
+  expect(checkExactGeometry(recording.history()).verdict).toBe(expected);
+});

@@ -83,14 +83,20 @@ describe('no-lost-record under retention', () => {
   });
 
   test.each([
-    [2, 'holds'],
-    [3, 'violated removed-early'],
-  ])('of a log of three records that begins at offset 1 and keeps %i: %s', (retained, summary) => {
-    const recording = poll(begins(two(), 1, retained), 1, [[1, 8]]).final();
-    recording.observe('s1', 'replica-log', { partitions: { p: [8, 'commit'] }, starts: { p: 1 } });
-    recording.observe('s2', 'replica-log', { partitions: { p: [7, 8] } });
-    expect(summaryOf(checkNoLostRecord(recording.history()))).toBe(summary);
-  });
+    [2, undefined, 'holds'],
+    [3, ['s1', 's2'], 'holds'],
+    [3, undefined, 'violated removed-early'],
+  ])(
+    'of a log of three records that begins at offset 1 and keeps %i, with the core %j: %s',
+    (retained, core, summary) => {
+      const recording = poll(begins(two(), 1, retained), 1, [[1, 8]])
+        .heal(core)
+        .final();
+      recording.observe('s1', 'replica-log', { partitions: { p: [8, 'commit'] }, starts: { p: 1 } });
+      recording.observe('s2', 'replica-log', { partitions: { p: [7, 8] } });
+      expect(summaryOf(checkNoLostRecord(recording.history()))).toBe(summary);
+    },
+  );
 
   test('rejects a report of the wrong shape', () => {
     const recording = new Recording().observe('s1', 'log-start', { partition: 'p', start: 'x' });

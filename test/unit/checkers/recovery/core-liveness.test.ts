@@ -104,6 +104,7 @@ describe('required progress', () => {
     const refused = (holder: string, f = 'write'): Verdict => {
       const recording = new Recording().start('crash', 1, { targets: ['s3'] }).heal(CORE);
       recording
+        .declare({ assign: { access: 'local', requires: 'dependency' } })
         .nemesis('last-copies', { servers: [holder] })
         .final()
         .perform(1, 'read', ['x', null]);
@@ -111,6 +112,7 @@ describe('required progress', () => {
     };
     expect(summaryOf(refused('s3'))).toBe('holds');
     expect(summaryOf(refused('s3', 'put'))).toBe('violated not-recovered');
+    expect(summaryOf(refused('s3', 'assign'))).toBe('violated not-recovered');
     expect(summaryOf(refused('s2'))).toBe('violated not-recovered');
   });
 });

@@ -36,3 +36,19 @@ test.each([
   const { check } = sampledPositions({ onTripMicros: 1_000_000, idleMicros: 5_000_000 });
   expect(summaryOf(check(recording.history()))).toBe(expected);
 });
+
+test.each([
+  [900, false, 'vacuous'],
+  [1_100, true, 'vacuous'],
+  [1_100, false, 'violated stale-beyond-bound'],
+])('a position is missing %d ms after a fault (degraded: %s): %s', (millis, isDegraded, expected) => {
+  const recording = new Recording().perform(0, 'drive', { driver: 'car', version: 1, isOnTrip: true });
+  recording
+    .start('pause', 1, { targets: ['s3'] })
+    .wait(2_000)
+    .stop('pause', 1)
+    .wait(millis);
+  recording.perform(1, 'track', { driver: 'car' }, { driver: 'car', version: null }, { isDegraded });
+  const { check } = sampledPositions({ onTripMicros: 1_000_000, idleMicros: 5_000_000 });
+  expect(summaryOf(check(recording.history()))).toBe(expected);
+});

@@ -63,6 +63,35 @@ test.each([
   expect(summaryOf(FALLBACKS_END.check(recording.history()))).toBe(summary);
 });
 
+test.each([
+  ['east', 'holds'],
+  ['west', 'violated lasting-evacuation'],
+])('fallbacks-end: a device stays away from the east after %s was misconfigured: %s', (target, summary) => {
+  const recording = start()
+    .start('bad-configuration', 1, { targets: [target] })
+    .heal()
+    .final();
+  play(play(recording, { node: 'west' }), { node: 'west' });
+  expect(summaryOf(FALLBACKS_END.check(recording.history()))).toBe(summary);
+});
+
+test.each([
+  [30_000, undefined, 'vacuous'],
+  [20_000, ['east'], 'vacuous'],
+  [20_000, undefined, 'violated lasting-fallback'],
+])(
+  'fallbacks-end: fallbacks 21 ms apart, with a fill time of %d µs and the core %j: %s',
+  (fillMicros, core, summary) => {
+    const { check } = fallbacksEnd({ fillMicros, maxAgeMicros: 100_000, maxFallbackPages: 1 });
+    const recording = play(play(start().heal(core).final(), FALLBACK), FALLBACK);
+    expect(summaryOf(check(recording.history()))).toBe(summary);
+  },
+);
+
+test('fallbacks-end: a gateway may serve the allowed number of fallback pages', () => {
+  expect(summaryOf(FALLBACKS_END.check(browse(start().heal().final(), [], POPULAR).history()))).toBe('vacuous');
+});
+
 test('fallbacks-end: a gateway personalizes some of its final pages', () => {
   const summary = (second: object): string =>
     summaryOf(FALLBACKS_END.check(browse(browse(start().heal().final(), [], POPULAR), [], second).history()));
@@ -87,4 +116,11 @@ test.each([
     .observe('east', 'registry', { expired: ['east-profiles'] })
     .history();
   expect(summaryOf(REGISTRY_RECOVERY.check(history))).toBe(summary);
+});
+
+test('valid-answers: a final page may have an outdated order if only a core healed', () => {
+  const recording = play(play(start()), { encoding: '1080p' }, 'roma').heal(['east', 'east-profiles']).final();
+  const activity = { profile: 'ada', views: ['dark', 'roma'] };
+  recording.perform(0, 'activity', { profile: 'ada' }, activity, { node: 'east-profiles' });
+  expect(summaryOf(VALID_ANSWERS.check(browse(recording, ['dark', 'roma'], PERSONAL).history()))).toBe('holds');
 });

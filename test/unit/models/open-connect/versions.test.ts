@@ -27,3 +27,17 @@ test.each([
   const { check } = timelyReleases({ withinMicros: 1_000_000 });
   expect(summaryOf(check(watched(version, [], millis).history()))).toBe(expected);
 });
+
+test.each([
+  [900, 'vacuous'],
+  [1_100, 'violated stale-beyond-bound'],
+])('an old version, %d ms after a fault on another server: %s', (millis, expected) => {
+  const recording = new Recording().perform(0, 'publish', { title: 'roma', version: 1 });
+  recording
+    .start('pause', 1, { targets: ['s3'] })
+    .wait(2_000)
+    .stop('pause', 1)
+    .wait(millis);
+  recording.perform(1, 'watch', { title: 'roma' }, { title: 'roma', version: 0 });
+  expect(summaryOf(timelyReleases({ withinMicros: 1_000_000 }).check(recording.history()))).toBe(expected);
+});

@@ -58,6 +58,13 @@ describe('workflow-results', () => {
     expect(summary(...arrived, { ...decided(5, timer(2, 2e9)), at: 65e6 })).toBe('violated stalled-workflow');
   });
 
+  test('a command has no deadline if only a core healed', () => {
+    const events = [...waiting, signaled('driver-arrived'), decided(5)];
+    const recording = new Recording().perform(0, 'start-workflow', START).heal(['s1', 's2']).final().wait(70_000);
+    recording.perform(0, 'read-history', W, { ...W, events });
+    expect(summaryOf(workflowResults(RULES).check(recording.history()))).toBe('holds');
+  });
+
   test('a pass carries every ride into its next run, and does not outlive a cancellation', () => {
     const again = (rides: number): object => ({
       type: 'continue-as-new',

@@ -6,8 +6,8 @@ import { Recording } from '../../../../helpers/recording.ts';
 const { check } = enforcedCapacity({ clockErrorPercent: 1 });
 const ABOVE = 'violated accepted-above-capacity';
 
-function recovered(): Recording {
-  return new Recording().planned({ writesPerSecond: 3, partitionWritesPerSecond: 2 }).heal().final();
+function recovered(core?: readonly string[]): Recording {
+  return new Recording().planned({ writesPerSecond: 3, partitionWritesPerSecond: 2 }).heal(core).final();
 }
 
 /** The verdict on successful writes of these one-letter keys, each of which was throttled once. */
@@ -29,5 +29,6 @@ test('a partition has its own limit, which a new leader starts again', () => {
 });
 
 test('writes during faults have no limit', () => {
+  expect(verdictFor('axax', 0, recovered(['s1', 's2']))).toBe('vacuous');
   expect(verdictFor('aaaaa', 0, new Recording())).toBe('vacuous');
 });

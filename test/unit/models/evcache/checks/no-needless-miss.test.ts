@@ -53,8 +53,9 @@ test.each([
     'violated needless-miss',
     written(briefly(unread(), 'crash', 's1', 's2').wait(1_100)),
   ],
-  ['after a restart just before it', 'vacuous', written(briefly(unread(), 'crash', 's1'))],
-  ['just after messages were late', 'vacuous', briefly(written(), 'delay', 's2')],
+  ['after a restart just before it', 'vacuous', written(briefly(unread(), 'crash', 's1').wait(900))],
+  ['900 ms after messages were late', 'vacuous', briefly(written(), 'delay', 's2').wait(900)],
+  ['1,100 ms after messages were late', 'violated needless-miss', briefly(written(), 'delay', 's2').wait(1_100)],
   [
     'if one zone has restarted and another is cut off',
     'vacuous',
@@ -123,4 +124,18 @@ test.each([
     .perform(0, 'put', ['k', 1])
     .perform(0, 'get', ['k', null], ['k', []]);
   expect(summaryOf(checkNoNeedlessMiss(recording.history()))).toBe(expected);
+});
+
+test.each([
+  [900, 'holds'],
+  [1_100, 'violated needless-refusal'],
+])('a server refuses a write %d ms after its disk stalled: %s', (millis, expected) => {
+  const recording = briefly(cache(), 'stalled-disk', 's2').wait(millis);
+  recording.perform(0, 'put', ['k', 2], ['k', 2], { refusedBy: ['s2'] });
+  expect(summaryOf(checkNoNeedlessMiss(recording.history()))).toBe(expected);
+});
+
+test('a zone may stay empty if only a core healed', () => {
+  const recording = restarted('s1').heal(['s1', 's2']).final().observe('s1', 'cached', { entries: {} });
+  expect(summaryOf(checkNoNeedlessMiss(recording.history()))).toBe('holds');
 });

@@ -20,6 +20,7 @@ test.each([
   ['partial under load', search(after('hot-key', 0), { isDegraded: true }), 'violated partial-answer'],
   ['repeated for the second search', search(search(calm()), { isStale: true }), 'violated needless-repeat'],
   ['repeated for the third search', search(search(search(calm())), { isStale: true }), 'holds'],
+  ['repeated under load', search(after('hot-key', 0), { isStale: true }), 'holds'],
   ['repeated for a crowd', search(calm(), { isStale: true, value: { crowd: 9 } }), 'holds'],
 ])('%s', (_, recording, expected) => {
   expect(summaryOf(check(recording.history()))).toBe(expected);

@@ -27,7 +27,8 @@ function paused(forMillis: number, thenMillis: number): Recording {
 }
 
 test('a long fault justifies a declaration, a short one does not', () => {
-  expect(summaryOf(checkDetectorAccuracy(paused(150, 10).history()))).toBe('holds');
+  expect(summaryOf(checkDetectorAccuracy(paused(100, 10).history()))).toBe('holds');
+  expect(summaryOf(checkDetectorAccuracy(paused(99, 10).history()))).toBe('violated hasty-death');
   const verdict = checkDetectorAccuracy(paused(49, 10).history());
   expect(summaryOf(verdict)).toBe('violated hasty-death');
   expect(messageOf(verdict)).toBe(

@@ -23,6 +23,7 @@ test.each([
   ['a crash is detected', 'holds', suspected().wait(500).observe('s1', 'member', s5('faulty'))],
   ['nobody suspects a crashed node', 'violated unnoticed-absence', crashed()],
   ['a short crash', 'vacuous', crashed().wait(900).stop('crash', 1)],
+  ['only three nodes still run', 'vacuous', crashed().start('crash', 2, { targets: ['s4'] })],
   ['a crash while messages are lost', 'vacuous', crashed().start('loss', 2, { targets: ['s1'] })],
   ['a restarted node does not know the crashed one', 'holds', crashed(cluster().observe('s1', 'start', null))],
   ['a suspicion never ends', 'violated endless-suspicion', suspected()],

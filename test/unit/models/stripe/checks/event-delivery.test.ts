@@ -31,15 +31,16 @@ test('a statement that is repeated under its number is one application', () => {
   expect(verdictFor([[0, 'a', 1], [1, 'a', 2], [1, 'a', 2]], 'a')).toBe('holds'); // prettier-ignore
 });
 
-test('an event after the recovery is late, unless its payment was requested again', () => {
-  const verdictWith = (isRepeated: boolean): string => {
+test('an event after the recovery is late, unless its payment was requested again or only a core healed', () => {
+  const verdictWith = (isRepeated: boolean, core?: readonly string[]): string => {
     const recording = new Recording().invoke(1, 'charge', order('a')).complete(1, 'info');
-    applied(recording, 0, 'a', 1).heal().final();
+    applied(recording, 0, 'a', 1).heal(core).final();
     if (isRepeated) recording.perform(2, 'charge', order('a'));
     applied(recording, 1, 'a', 2).perform(0, 'journal', null, { entries: [entry('a')] });
     return summaryOf(checkEventDelivery(recording.history()));
   };
   expect(verdictWith(false)).toBe('violated late-event');
+  expect(verdictWith(false, ['s1', 's2'])).toBe('holds');
   expect(verdictWith(true)).toBe('holds');
 });
 

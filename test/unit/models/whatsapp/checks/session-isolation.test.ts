@@ -20,12 +20,13 @@ test.each([
   expect(summaryOf(checkSessionIsolation(recording.history()))).toBe(summary);
 });
 
-test('a server closes the session of a device that hung up, within eight seconds of the heal', () => {
-  const verdictAfter = (millis: number): string => {
-    const healed = new Recording().observe('c1', 'hung-up', { session: 'a' }).wait(5_000).heal();
+test('a server closes the session of a device that hung up, within eight seconds of a full heal', () => {
+  const verdictAfter = (millis: number, core?: readonly string[]): string => {
+    const healed = new Recording().observe('c1', 'hung-up', { session: 'a' }).wait(5_000).heal(core);
     const reported = healed.wait(millis).observe('chat-1', 'open-sessions', { sessions: ['a', 'b'] });
     return summaryOf(checkSessionIsolation(reported.history()));
   };
   expect(verdictAfter(7_000)).not.toMatch('violated');
+  expect(verdictAfter(9_000, ['chat-1'])).not.toMatch('violated');
   expect(verdictAfter(9_000)).toBe('violated leaked-session');
 });
