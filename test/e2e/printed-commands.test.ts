@@ -32,7 +32,7 @@ async function followFailure(
   return [...new Set(commands.map((command) => command.split(' ')[2]!))].sort().join(' ');
 }
 
-test.each([
+test.each<readonly [string, string]>([
   ['a search', `run ${BUG} --faults crash --seeds 1..3 --workers 1 --out 'my results' ${REPORTERS}`],
   ['a replayed seed', `replay ${BUG} --faults everything --seed 2`],
   ['an exhaustive search', 'run synod --variant ignores-accepted --exhaustive --max-faults 1'],

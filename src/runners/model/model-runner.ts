@@ -6,7 +6,12 @@ import type { RunContext, Runner } from '../../definition/systems/system.ts';
 import { supportsInSimulation } from '../../nemesis/faults/catalogue.ts';
 import { withGuards } from '../../simulation/guards.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import { NO_TIMEOUT, type StepTimeout, withStepTimeout } from '../../support/endless-loops/step-timeout.ts';
+import {
+  NO_TIMEOUT,
+  type StepTimeout,
+  TIMEOUTS_PER_RUN,
+  withStepTimeout,
+} from '../../support/endless-loops/step-timeout.ts';
 import { StuckError } from '../../support/endless-loops/stuck-error.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
@@ -16,8 +21,6 @@ const STEPS_PER_OPERATION = 5_000;
 const STEPS_PER_SECOND = 100_000;
 const MIN_STEPS = 1_000_000;
 const SLICES_PER_TIMEOUT = 10;
-/** The time limit of a whole run of `MIN_STEPS`, as a multiple of the step timeout. */
-const TIMEOUTS_PER_RUN = 60;
 
 /** Saved here because the real clock is forbidden during a run. */
 const realMillis = Date.now;

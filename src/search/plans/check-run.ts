@@ -12,6 +12,7 @@ import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { capabilitiesOf } from '../../runners/runner-of.ts';
+import { TIMEOUTS_PER_RUN, withStepTimeout } from '../../support/endless-loops/step-timeout.ts';
 import { keepWithinFaultModel } from '../../nemesis/within-fault-model.ts';
 import { whyNotAsPlanned } from './dropped-operations.ts';
 import { countErrorsWithoutFaults } from './errors-without-faults.ts';
@@ -30,7 +31,12 @@ export interface CheckedRun {
  * the result, so this is where its secrets are redacted.
  */
 export function checkRun(system: System, original: Run): CheckedRun {
-  const check = (history: History): ClaimResult => checkClaim(history, claimFor(system, original));
+  const check = (history: History): ClaimResult => {
+    const decide = (): ClaimResult => checkClaim(history, claimFor(system, original));
+    if (system.runner !== undefined) return decide();
+    // A model's own checks can loop too. Their limit is long, because a hard history can take minutes.
+    return withStepTimeout(history.invocations.length, (timeout) => timeout.run(decide), TIMEOUTS_PER_RUN);
+  };
   const { run, claimResult: verdicts } =
     system.secrets === undefined
       ? { run: original, claimResult: check(original.history) }

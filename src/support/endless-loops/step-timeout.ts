@@ -10,6 +10,9 @@ const DEFAULT_SECONDS = 5;
 const OPERATIONS_PER_TIMEOUT = 10_000;
 const MAX_TIMEOUT_MILLIS = 2 ** 32 - 1;
 
+/** The time limit of a whole run or of its checks, as a multiple of the step timeout. */
+export const TIMEOUTS_PER_RUN = 60;
+
 /** Runs one step of a computation under a timeout. */
 export interface StepTimeout {
   readonly millis: number;
@@ -22,12 +25,13 @@ export interface StepTimeout {
  * There is no timeout in a browser or under a debugger.
  *
  * @param operations the size of the run
+ * @param multiple how many times the usual timeout a step may take
  * @throws StuckError from `timeout.run`, with the model's stack in the message
  */
-export function withStepTimeout<T>(operations: number, compute: (timeout: StepTimeout) => T): T {
+export function withStepTimeout<T>(operations: number, compute: (timeout: StepTimeout) => T, multiple = 1): T {
   if (typeof process === 'undefined' || process.getBuiltinModule('node:inspector').url() !== undefined)
     return compute(NO_TIMEOUT);
-  const factor = Math.max(1, Math.ceil(operations / OPERATIONS_PER_TIMEOUT));
+  const factor = multiple * Math.max(1, Math.ceil(operations / OPERATIONS_PER_TIMEOUT));
   const millis = Math.min(factor * maxStepMillis(DEFAULT_SECONDS), MAX_TIMEOUT_MILLIS);
   try {
     return compute({ millis, run: (step) => runAsScript(step, millis) });

@@ -2,6 +2,7 @@
 import type { Plan } from '../../../src/definition/plan.ts';
 import type { System } from '../../../src/definition/systems/system.ts';
 import { drawMajority } from '../../../src/nemesis/core.ts';
+import { FAULT_SEPARATOR } from '../../../src/nemesis/fault-separator.ts';
 import { behaviorOf, definitionOf, type Fault, FAULTS, isDiskDamage } from '../../../src/nemesis/faults/catalogue.ts';
 import { whyInvalid } from '../../../src/nemesis/invalid-faults.ts';
 import type { Grudge } from '../../../src/nemesis/partition-shapes.ts';
@@ -31,7 +32,8 @@ export function buildPlan(system: System, outline: Outline): Plan {
     system: system.name,
     variant: null,
     seed: outline.seed,
-    preset: 'none',
+    // Pages and file names describe a plan's faults by this name.
+    preset: [...new Set(faults.map(({ kind }) => kind))].join(FAULT_SEPARATOR) || 'none',
     outsideFaultModel: null,
     durationMicros: Math.max(endMicros, ...faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros)),
     topology,

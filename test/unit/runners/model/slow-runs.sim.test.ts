@@ -1,7 +1,8 @@
 // The timeout for endless loops must not change or fail a run that is only slow.
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { System } from '../../../../src/definition/systems/system.ts';
 import { SYNOD } from '../../../../src/models/synod/system.ts';
+import { checkRun } from '../../../../src/search/plans/check-run.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulate } from '../../../../src/search/plans/run-plan.ts';
 
@@ -22,6 +23,16 @@ function runBlocking(millisIn: (attempt: number) => number): { digest: string; a
 
 test('a run may take longer than the timeout while its events complete', () => {
   expect(runBlocking(() => 6_000 / expected.events)).toEqual({ digest: expected.digest, attempts: 1 });
+});
+
+test('a check gets more time than a step, but cannot loop forever', () => {
+  vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.005');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const check = (): never => {
+    for (;;);
+  };
+  const claim = { ...SYNOD.claim, guarantees: [{ ...SYNOD.claim.guarantees[0]!, check }] };
+  expect(() => checkRun({ ...SYNOD, claim }, expected)).toThrow('the model is stuck; it computed for 0.3 s');
 });
 
 test('a run that was suspended beyond the timeout is repeated', () => {
