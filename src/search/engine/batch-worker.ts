@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { workerData } from 'node:worker_threads';
 import type { PlanRequest } from '../../definition/plan.ts';
 import { loadCatalog } from '../../runners/catalog.ts';
@@ -10,7 +11,9 @@ const { modules, deadline } = workerData as BatchWorkerData;
 const { systems } = await loadCatalog(modules);
 
 /** Entry point of a worker thread. */
-export default function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
+export default async function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {
+  // Lets the previous batch send its result first, since this one may be stuck.
+  await setImmediate();
   return runBatch(systems, hasPassed(deadline) ? [] : requests);
 }
 
