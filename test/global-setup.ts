@@ -2,7 +2,7 @@
 import type { TestProject } from 'vitest/node';
 import { refreshBuild } from '../src/support/fresh-build.ts';
 
-export default function setup(project: TestProject): void {
+export function setup(project: TestProject): void {
   refreshBuild();
   project.onTestsRerun(refreshBuild);
 }
