@@ -3,7 +3,7 @@ import { copyFileSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { shellWord } from '../../src/support/shell-words.ts';
-import { followCommands } from '../helpers/printed-commands.ts';
+import { commandsIn, documentsIn, followCommands, paste } from '../helpers/printed-commands.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { fullOnly, inFullRun } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -73,6 +73,11 @@ inFullRun(() => {
     const cwd = temporaryFolder();
     symlinkSync(resolve('examples'), join(cwd, 'examples'));
     const expectedCode = (command: string): number => (/\.json|--variant|examples/.test(command) ? 1 : 0);
-    expect(await followCommands(cwd, 'npx capcheck tour', expectedCode, EFFORT)).toContain('npx capcheck list');
+    const { output } = await paste(cwd, 'npx capcheck tour --seeds 1..1');
+    // Following each case to its explanation would take many minutes, and the tests above cover those steps.
+    const commands = new Set([output, ...documentsIn(cwd)].flatMap(commandsIn));
+    expect(commands).toContain('npx capcheck list');
+    for (const command of commands)
+      expect(await paste(cwd, command), command).toMatchObject({ code: expectedCode(command) });
   });
 });

@@ -66,7 +66,8 @@ export async function followCommands(
   return [...commands.values()].slice(1);
 }
 
-function documentsIn(folder: string): readonly string[] {
+/** The contents of all pages and JUnit files below a folder. */
+export function documentsIn(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((path) => /\.(html|xml)$/.test(path))
     .map((path) => readFileSync(join(folder, path), 'utf8'));
