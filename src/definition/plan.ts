@@ -1,4 +1,4 @@
-import type { Interruption, Race } from '../checkers/atomicity/experiment.ts';
+import type { Experiment } from '../checkers/atomicity/experiment.ts';
 import type { SavedChanges } from '../history/lost-changes.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
@@ -65,7 +65,7 @@ export interface Plan {
   /** Replaces `posix` as the file system of all hosts that have it. */
   readonly fileSystem?: 'ordered';
   /** For an atomicity test. Without it, a run derives all its experiments from the calls of the operations. */
-  readonly experiments?: readonly (Race | Interruption)[];
+  readonly experiments?: readonly Experiment[];
 }
 
 /** A time at which the run gets a new seed. Steady latencies end there. */

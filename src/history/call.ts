@@ -41,7 +41,7 @@ export interface Call {
   readonly isCompound?: true;
   /** The SQL functions that it calls, in lower case. `?` stands for code that its text does not show, as with `EXECUTE`. */
   readonly functions?: readonly string[];
-  /** Set if a queue such as BullMQ updates its own records. With `dequeue`, a worker ends a job or begins the next one. */
+  /** Set if a queue such as BullMQ updates its own records. The reply to a `dequeue` may hand a job to a worker. */
   readonly queue?: 'bookkeeping' | 'dequeue';
   /** Unique in a run; shared by all calls of a transaction, including its first and last. Absent outside of one. */
   readonly transaction?: number;

@@ -12,6 +12,7 @@ interface DiskKernel extends Scheduler {
   readonly nowMicros: number;
   nextLabel(): number;
   scheduleAction(delayMicros: number, label: number, action: () => void): void;
+  expectWork(delayMicros: number): void;
 }
 
 const UNSYNCED = purposeOf('unsynced write');
@@ -165,6 +166,7 @@ export class Disk {
     };
     const isSlowed = this.slowMicros > 0;
     if (isSlowed) this.#slowed.add(finish);
+    this.#kernel.expectWork(latency);
     this.#kernel.scheduleAction(latency, label, () => {
       if (!isSlowed || this.#slowed.delete(finish)) finish();
     });

@@ -1,3 +1,4 @@
+import { Activity } from './activity.ts';
 import { Future } from './future.ts';
 import { Coverage } from './coverage.ts';
 import { Digest, type EventLog, EventRing } from './digest.ts';
@@ -16,6 +17,8 @@ import type { Trace } from './trace.ts';
 
 const REMEMBERED_EVENTS = 256;
 const NO_NODE = 0xffff;
+/** Programs cannot sleep for less. Shorter timers stand for work, such as `setImmediate` or a thread pool's job. */
+const MIN_SLEEP_MICROS = 1_000;
 
 /** Called around each event. `before` returns false to keep the event from happening now. */
 interface EventHooks {
@@ -38,6 +41,7 @@ export class Kernel implements Scheduler {
   readonly ring: EventRing = new EventRing(REMEMBERED_EVENTS);
   readonly coverage: Coverage = new Coverage();
   readonly tally: Tally = new Tally();
+  readonly activity: Activity = new Activity();
   readonly trace: Trace | undefined;
   /** Set before the run, to apply planned deviations or to watch its progress. */
   hooks: EventHooks | undefined = undefined;
@@ -129,6 +133,7 @@ export class Kernel implements Scheduler {
   resetTime(): void {
     this.#queue.advance(this.nowMicros);
     this.trace?.advance(this.nowMicros);
+    this.activity.untilMicros -= this.nowMicros;
     this.setupMicros += this.nowMicros;
     this.nowMicros = 0;
   }
@@ -145,6 +150,7 @@ export class Kernel implements Scheduler {
     const timer = new Timer(this.#queue, node, action);
     const event = new QueuedEvent(EventKind.Timer, node, label, timer);
     timer.slot = this.#queue.push(this.#timeIn(node?.clock.trueDuration(delayMicros) ?? delayMicros), event);
+    if (delayMicros < MIN_SLEEP_MICROS) this.expectWork(delayMicros);
     this.trace?.scheduled(timer);
     return timer;
   }
@@ -155,6 +161,7 @@ export class Kernel implements Scheduler {
     const { node, label } = runner;
     const event = new QueuedEvent(EventKind.Resume, node, label, runner, undefined, value, waitNumber);
     this.#queue.push(this.nowMicros, event);
+    this.expectWork(0);
   }
 
   /**
@@ -206,6 +213,12 @@ export class Kernel implements Scheduler {
 
   schedule(delayMicros: number, event: QueuedEvent): void {
     this.#queue.push(this.#timeIn(delayMicros), event);
+    this.expectWork(delayMicros);
+  }
+
+  /** Declares that an event that is scheduled with this delay is work, and not a sleep. See `Activity`. */
+  expectWork(delayMicros: number): void {
+    this.activity.add(this.nowMicros + delayMicros);
   }
 
   /** Removes and returns the events that a node has missed while it was paused. */

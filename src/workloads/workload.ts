@@ -48,6 +48,7 @@ export type AtomicOperation<Setup = Untyped> = (context: AtomicContext<Setup>) =
 /** The arguments of `workloads.atomic`. */
 export interface AtomicOperations extends Accepted {
   readonly operations: Readonly<Record<string, AtomicOperation>>;
+  readonly readers: readonly string[];
   readonly reset?: AtomicOperation;
   readonly repairMillis?: number;
   /** Set if it uses an option of an earlier version. It is refused when it runs, so the other tests of its file still work. */

@@ -10,9 +10,9 @@ const VIOLATED = /atomicity +violated.*exit 1$/s;
 test.for([
   ['never-works', /atomicity +unknown.*broken never succeeded.*409.*exit 2/s],
   ['only-reads', /atomicity +vacuous.*exit [^01]/s],
-  ['early-reply', /jobs of addLater \+ addLater share a connection.*exit [12]/s],
+  ['early-reply', /job of addLater \+ job of addLater.*exit 1/s],
   ['single-thread', /atomicity +unknown.*one request at a time.*exit 2/s],
-  ['job-on-shared-connection', /addAtOnce \+ (job of )?addSoon.*exit [12]/s],
+  ['job-on-shared-connection', /addAtOnce \+ job of addSoon.*exit 1/s],
   ['restarts', HOLDS],
   ['coarse-time', HOLDS],
   ['sweeper', HOLDS],

@@ -9,7 +9,7 @@ test.for([
   ['cache-with-reset', /atomicity +holds.*exit 0/s],
   ['shared-connection', /^(?=.*addUnlocked in count)(?=.*renew in until)(?=.*extend in pass).*exit 1/s],
   ...fullOnly([
-    ['one-mutex', /atomicity +holds.*one request at a time.*exit 0/s],
+    ['one-mutex', /atomicity +holds.*handled one at a time.*exit 0/s],
     ['two-mutexes', /lost-update.*exit 1/s],
   ]),
 ] as const)('a counter: %s', async ([variant, expected], context) => {

@@ -1,9 +1,11 @@
 // Trials from short forms. Requests are written as `pay0 cancel1:409`: operation, caller, and any status of failure or `timeout`.
 import { atomicity } from '../../src/checkers/atomicity/atomicity.ts';
+import { inOrder, plainActor } from '../../src/checkers/atomicity/experiment.ts';
 import {
   EXPERIMENTER,
   FIRST_TRIAL,
   LAST_TRIAL,
+  type Limits,
   repliesOf,
   type Reply,
   type Row,
@@ -48,42 +50,52 @@ export function serial(text: string, changes: readonly RowChange[]): Trial {
     };
   });
   const trial: Trial = {
-    experiment: {
-      kind: 'serial',
-      actors: replies.map(({ operation, caller, instance }) => ({ operation, caller, instance })),
-    },
-    actors: replies,
+    experiment: inOrder(...replies.map(plainActor)),
+    actors: replies.map((reply, i) => ({
+      ...reply,
+      turns: [i + 1, i + 1],
+      accesses: [],
+      hasWritten: changes.length > 0,
+    })),
     changes,
     drawn: [[state.firstId, state.nextId - 1]],
     startMillis: state.nowMillis,
     endMillis: state.nowMillis + 20,
     isDisturbed: false,
     reads: changes.map(({ table }) => table).filter((table) => table !== 'log'),
-    unlockedRows: [],
   };
   state.nowMillis += 10_000;
   state.firstId = state.nextId;
   return trial;
 }
 
+const COMMIT = { name: 'COMMIT', occurrence: 0 };
+
+/** The first request is preempted while the others run. */
 export function race(text: string, changes: readonly RowChange[], calls: readonly TrialCall[] = []): Trial {
   const trial = serial(text, changes);
-  const steps = [{ actor: 0, until: { name: 'COMMIT', occurrence: 0 } }];
-  return { ...trial, isDisturbed: true, calls, experiment: { ...trial.experiment, kind: 'race', before: [], steps } };
-}
-
-export function interruption(text: string, changes: readonly RowChange[], calls: readonly TrialCall[] = []): Trial {
-  const trial = race(text, changes, calls);
-  const actors = trial.experiment.actors.slice(0, 1);
+  const { actors, experiment } = trial;
+  const steps = experiment.steps.with(0, { actor: 0, until: COMMIT });
   return {
     ...trial,
-    experiment: { kind: 'interruption', actors, at: { name: 'COMMIT', occurrence: 0 }, loses: 'call' },
+    isDisturbed: true,
+    calls,
+    actors: actors.with(0, { ...actors[0]!, turns: [1, actors.length + 1], heldTurn: 1 }),
+    experiment: { ...experiment, kind: 'race', subjects: [...actors.keys()], steps },
   };
+}
+
+/** The first request loses a call, and any further request is its retry. */
+export function interruption(text: string, changes: readonly RowChange[], calls: readonly TrialCall[] = []): Trial {
+  const trial = serial(text, changes);
+  const actors = trial.experiment.actors.slice(0, 1);
+  const steps = [{ actor: 0, until: COMMIT, loses: 'call' }] as const;
+  return { ...trial, isDisturbed: true, calls, experiment: { kind: 'interruption', actors, subjects: [0], steps } };
 }
 
 /** Sets further fields of the replies, in their order. */
 export function withReplies(trial: Trial, ...fields: readonly Partial<Reply>[]): Trial {
-  return { ...trial, actors: repliesOf(trial).map((reply, i) => ({ ...reply, ...fields[i] })) };
+  return { ...trial, actors: trial.actors.map((reply, i) => ({ ...reply, ...fields[i] })) };
 }
 
 export const times = (count: number, make: (i: number) => Trial): Trial[] =>
@@ -103,6 +115,8 @@ export function statement(actor: number, sql: string, fields: Partial<TrialCall>
     to: 'db',
     connection: actor,
     actor,
+    turn: 0,
+    occurrence: 0,
     reply: { text: '', rows: 1 },
     ...sqlRequest(sql, 'postgres'),
     ...fields,
@@ -111,15 +125,19 @@ export function statement(actor: number, sql: string, fields: Partial<TrialCall>
 
 interface Options extends Partial<Accepted> {
   readonly scope?: Partial<Scope>;
+  readonly limits?: Partial<Limits>;
   readonly isCutOff?: boolean;
 }
 
-export function checkTrials(trials: readonly Trial[], { scope, isCutOff = false, ...accepted }: Options = {}) {
+export function checkTrials(trials: readonly Trial[], { scope, limits, isCutOff = false, ...accepted }: Options = {}) {
   const operations = [...new Set(trials.flatMap(repliesOf).map(({ operation }) => operation))];
   const entries: (readonly [string, unknown])[] = [
-    [FIRST_TRIAL, { operations, omitted: [], hasInterruptions: true, isCase: false, ...scope }],
+    [
+      FIRST_TRIAL,
+      { operations, omitted: [], readers: [], tickingTables: [], hasInterruptions: true, isCase: false, ...scope },
+    ],
     ...trials.map((trial) => [TRIAL, trial] as const),
-    ...(isCutOff ? [] : [[LAST_TRIAL, { gaps: [], untested: [] }] as const]),
+    ...(isCutOff ? [] : [[LAST_TRIAL, { gaps: [], untested: [], rareJobs: [], ...limits }] as const]),
   ];
   const history = new History(operationsOf(...entries.map(([f, value]) => [EXPERIMENTER, 'info', f, value] as const)));
   const guarantee = atomicity({ accept: [], ...accepted });

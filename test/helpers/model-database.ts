@@ -1,7 +1,7 @@
 // Runs two handlers of a generated service on a model of READ COMMITTED with row locks, one call at a time.
 import type { CallPoint } from '../../src/checkers/atomicity/experiment.ts';
 import type { TrialCall } from '../../src/checkers/atomicity/trial.ts';
-import type { UsualCall } from '../../src/runners/experiments/profile.ts';
+import type { DataCall } from '../../src/runners/experiments/data-call.ts';
 import type { GeneratedService, Statement } from './generated-services.ts';
 
 type Step = { readonly statement?: Statement; readonly transaction?: number };
@@ -14,13 +14,16 @@ class Session {
   readonly locks = new Set<string>();
   readonly uncommitted = new Map<string, number>();
   wasBlocked = false;
+  /** The turn in which its latest call was released. A blocked call keeps that turn. */
+  turn = 0;
 }
 
 export class ModelDatabase {
-  readonly calls: (UsualCall & TrialCall)[] = [];
+  readonly calls: (DataCall & TrialCall)[] = [];
   readonly #rows = new Map<string, number>();
   readonly #sessions = [new Session(), new Session()];
   readonly #service: GeneratedService;
+  #turn = 0;
 
   constructor(service: GeneratedService) {
     this.#service = service;
@@ -59,7 +62,7 @@ export class ModelDatabase {
     for (let turn = 0; turn < 6; turn++) this.run((first + turn) % 2);
   }
 
-  #callOf(actor: number, { statement, transaction }: Step): UsualCall & TrialCall {
+  #callOf(actor: number, { statement, transaction }: Step): DataCall & TrialCall {
     const { verb = 'commit', table } = statement ?? {};
     const kind = verb === 'commit' ? verb : ['read', 'lock', 'check'].includes(verb) ? 'read' : 'write';
     const name = `${verb} ${table}`;
@@ -69,6 +72,7 @@ export class ModelDatabase {
       to: 'db',
       connection: actor,
       actor,
+      turn: this.#turn + 1,
       name,
       text: name,
       kind,
@@ -82,7 +86,7 @@ export class ModelDatabase {
     };
   }
 
-  #execute(actor: number, call: UsualCall & TrialCall): boolean {
+  #execute(actor: number, call: DataCall & TrialCall): boolean {
     const session = this.#sessions[actor]!;
     const { steps, seen, locks, uncommitted, wasBlocked } = session;
     const { statement, transaction } = steps[0]!;
@@ -90,6 +94,7 @@ export class ModelDatabase {
     const fires = call.kind === 'write' && table === 2 && this.#service.hasTrigger;
     const needed =
       call.kind === 'write' || call.locks ? [table, ...(fires ? [1] : [])].map((one) => `${one} ${row}`) : [];
+    if (!wasBlocked) session.turn = ++this.#turn;
     session.wasBlocked = needed.some((key) => this.#sessions[1 - actor]!.locks.has(key));
     if (session.wasBlocked) return false;
     for (const key of needed) locks.add(key);
@@ -106,7 +111,7 @@ export class ModelDatabase {
     if (fires) uncommitted.set(`1 ${row}`, read(1) + read(0));
     if (verb === 'check' && read(table) !== value) steps.splice(0, Infinity, ...(transaction ? [{ transaction }] : []));
     const reply = { text: '', rows: 1, checksum: call.kind === 'read' ? read(table) : 0 };
-    this.calls.push({ ...call, reply, ...(wasBlocked && { fate: 'blocked' }) });
+    this.calls.push({ ...call, turn: session.turn, reply, ...(wasBlocked && { fate: 'blocked' }) });
     if (transaction !== undefined && statement !== undefined) return true;
     for (const [key, number] of uncommitted) this.#rows.set(key, number);
     uncommitted.clear();

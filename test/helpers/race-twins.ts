@@ -13,16 +13,25 @@ export const TWINS: Readonly<Record<string, string>> = {
   'both-booked': 'book + book: double success',
   'both-saved': 'save + save: double success',
   'cache-500': 'create + create: unexpected error',
+  'chatty-job': 'comment + comment: lost update in orders',
+  'claim-star': 'lost update in budget',
+  'cold-cache': 'unexpected error',
   collection: 'link + link',
+  'concurrent-batch': 'concurrent parts of poller',
   'deadlock-500': 'fetch + send: unexpected error',
   deferred: 'append + append',
   duplicate: 'duplicate insert in downloads',
+  'expired-lease': 'poller with a slow call: repeated write in accounts',
   'function-reads': 'extra row in enrolments',
+  'graphile-seats': 'in reservations',
   'idempotency-key': 'extra row in orders',
   'idempotency-lease': 'extra row in effect:parcel',
+  'idle-operation': 'vote',
   'job-before-commit': 'job of write + write',
+  'job-crash': 'in products',
   'job-dies': 'job of start + job of start',
   'job-error': 'job of deliver + job of deliver',
+  'json-set': 'join + join: lost update in rooms',
   'last-one-out': 'finish + finish: wrong value in orders',
   'late-lost-update': 'job of rate + job of rate',
   'lost-update': 'move + rename: lost update in sources',
@@ -41,35 +50,51 @@ export const TWINS: Readonly<Record<string, string>> = {
   pipeline: 'add + add',
   'poller-request': 'poller + withdraw: lost update in articles',
   'poller-twice': 'poller + poller: extra row in effect:mail',
+  pop: 'take + take',
   positions: 'top + top',
   procedure: 'take + take',
   'procedure-writes-first': 'take + take',
+  projection: 'in projections',
   'random-pick': 'assign + assign',
   'reader-500': 'board + join: unexpected error',
   'reader-total': 'move + total: wrong reply',
   rebuild: 'reset + reset',
   'refused-but-applied': 'take + take: failed but applied',
   'request-job': 'assign + job of upload',
+  reschedule: 'move interrupted',
   'retry-by-client': 'pay interrupted',
   'retry-inside': 'repeated write in effect:charge',
   'retry-unrecorded': 'pay interrupted',
   saga: 'book interrupted',
   'saga-grace': 'book interrupted',
+  'save-after-reply': 'in session:*',
   schemas: 'north + south',
   'serialization-500': 'restock + restock: unexpected error',
   'shared-variable': 'show + show: wrong reply',
   'skip-locked': 'claim + claim',
   'skip-locked-edit': 'claim + claim',
+  'skip-locked-hides': 'in accounts',
+  'sleeping-job': 'lost update in accounts',
   'stale-cache': 'rename + show',
+  'stale-owner': 'in job:*',
+  stock: 'lost update in stock',
+  sweeper: 'checkout + poller',
   'trigger-check': 'extra row in bookings',
   'trigger-counter': 'wrong value in topics',
   'trigger-reads': 'add + reprice: wrong value in lines',
   'unique-500': 'view + view: unexpected error',
+  'upsert-unlocked': 'in people',
   'wrong-reply': 'draw + draw: wrong reply',
 };
 
-/** An amount that grows with time, or a random choice, cannot be compared exactly. */
-const UNKNOWN: readonly string[] = ['accrual/correct', 'random-pick/buggy'];
+/** The variants with other exit codes than 1 for `buggy` and 0 for `correct`. */
+const EXITS: Readonly<Record<string, RegExp>> = {
+  // An amount that grows with time, or a random choice, cannot be compared exactly.
+  'accrual/correct': /exit 2$/,
+  'random-pick/buggy': /exit [12]$/,
+  // An operation that never changes anything has not been tested.
+  'idle-operation/buggy': /exit 2$/,
+};
 
 export async function expectTwins(context: TestContext, name: string, command: 'run' | 'live' = 'run'): Promise<void> {
   const needs = [serverOf('postgres'), serverOf('redis')];
@@ -78,6 +103,6 @@ export async function expectTwins(context: TestContext, name: string, command: '
     runVariant(context, file, variant, { command, needs, env: { CAPCHECK_REDIS: 'server' } });
   const buggy = await run('buggy');
   expect(buggy).toContain(TWINS[name]);
-  expect(buggy).toMatch(UNKNOWN.includes(`${name}/buggy`) ? /exit [12]$/ : /exit 1$/);
-  expect(await run('correct')).toMatch(UNKNOWN.includes(`${name}/correct`) ? /exit 2$/ : /exit 0$/);
+  expect(buggy).toMatch(EXITS[`${name}/buggy`] ?? /exit 1$/);
+  expect(await run('correct')).toMatch(EXITS[`${name}/correct`] ?? /exit 0$/);
 }

@@ -22,8 +22,11 @@ test('a missing lock is found on MariaDB, beside a busy worker', async (context)
 const TWINS = [
   'advisory',
   'attempt-counter',
+  'cold-cache',
+  'job-crash',
   'job-dies',
   'procedure',
+  'projection',
   'reader-total',
   'request-job',
   'retry-inside',

@@ -5,13 +5,20 @@ import { IS_FULL } from '../helpers/scale.ts';
 
 /** One for each way of scheduling. */
 const SAMPLE = [
+  'cold-cache',
+  'concurrent-batch',
   'deadlock-500',
+  'job-before-commit',
+  'job-crash',
   'job-dies',
   'late-lost-update',
   'poller-request',
   'procedure-writes-first',
   'shared-variable',
   'stale-cache',
+  'stale-owner',
+  'sweeper',
+  'upsert-unlocked',
 ];
 
 test.for(IS_FULL ? Object.keys(TWINS) : SAMPLE)('%s is found, and its correct twin is not', (name, context) =>

@@ -27,8 +27,8 @@ const DAMAGES: readonly Damage[] = [
  * @experimental
  */
 export interface AcceptedDifference<Name extends string = string> {
-  /** Two names, in any order, for the races of a pair. One name for its interruptions, and its races with background work. */
-  readonly operations?: readonly [Name] | readonly [Name, Name];
+  /** Two or three names, in any order, for their races. One name for its interruptions, and its races with background work. */
+  readonly operations?: readonly [Name] | readonly [Name, Name] | readonly [Name, Name, Name];
   /** As in the finding: a table, a pattern of Redis keys such as `cache:*`, `effect:NAME` or `reply:OPERATION`. */
   readonly table?: string;
   /** A column, or a field of one such as `body.total`. Missing and extra rows are then still reported. */
@@ -56,7 +56,10 @@ export function entriesOf({ accept, baseline }: Accepted): readonly AcceptedDiff
 /** Whether an entry concerns an experiment. One that names operations does not excuse serial runs that differ. */
 export function appliesTo({ operations }: AcceptedDifference, experiment: Experiment): boolean {
   if (operations === undefined) return true;
-  return experiment.kind !== 'serial' && [...operations].sort().join() === operationsOf(experiment).join();
+  const names = operationsOf(experiment);
+  // A race of three requests repeats the known differences of each pair among them.
+  const pairs = names.length === 3 ? names.map((_, i) => names.toSpliced(i, 1)) : [];
+  return experiment.kind !== 'serial' && [names, ...pairs].some((one) => one.join() === [...operations].sort().join());
 }
 
 export function covers(
@@ -88,8 +91,8 @@ export function checkEntry(field: string, entry: AcceptedDifference): void {
   if (![table, column].every((name) => name === undefined || isText(name)))
     throw new TypeError(`${field} must have one name in "table", and one in "column".`);
   if (damage !== undefined) parseName('damage', damage, DAMAGES);
-  if (operations !== undefined && !(Array.isArray(operations) && [1, 2].includes(operations.length)))
-    throw new TypeError(`${field} must list two "operations" for a race, or one for an interruption.`);
+  if (operations !== undefined && !(Array.isArray(operations) && [1, 2, 3].includes(operations.length)))
+    throw new TypeError(`${field} must list two or three "operations" for a race, or one for an interruption.`);
 }
 
 function isText(value: unknown): boolean {

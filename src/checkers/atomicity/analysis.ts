@@ -26,7 +26,7 @@ export function analyze(history: History, accepted: Accepted): Analysis | undefi
   if (scope === undefined) return undefined;
   const limits = history.observations(LAST_TRIAL)[0]?.value as Limits | undefined;
   const trials = new Map(history.observations(TRIAL).map(({ value, index }) => [value as Trial, index]));
-  const specification = new Specification(entriesOf(accepted));
+  const specification = new Specification(entriesOf(accepted), scope.tickingTables);
   for (const trial of trials.keys()) specification.add(trial);
   const compared = [...trials.keys()].filter(isComparable).flatMap((trial) => specification.compare(trial) ?? []);
   const experiments = byExperiment(compared);

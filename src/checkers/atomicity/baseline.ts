@@ -46,13 +46,13 @@ export function unusedAmong(entries: readonly AcceptedDifference[], analysis: An
       ({ trial, accepted }) => accepted.some((one) => covers(entry, one)) && appliesTo(entry, trial.experiment),
     );
   const isTested = ({ operations }: AcceptedDifference): boolean =>
-    (scope.hasInterruptions || operations?.length === 2) &&
+    (scope.hasInterruptions || (operations?.length ?? 0) > 1) &&
     !scope.omitted.some((name) => operations?.includes(name) ?? true);
   return entries.filter((entry) => isTested(entry) && !isUsed(entry));
 }
 
 function entriesOfTrial({ trial, differences }: Comparison, { diagnosis }: Finding): readonly AcceptedDifference[] {
-  const operations = operationsOf(trial.experiment) as readonly [string] | readonly [string, string];
+  const operations = operationsOf(trial.experiment) as NonNullable<AcceptedDifference['operations']>;
   const reason = `known: ${words(diagnosis.kind)}`;
   return differences.map(({ table, column, damage }) => ({
     operations,

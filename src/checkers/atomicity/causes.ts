@@ -97,8 +97,8 @@ function suspectOf(finding: Finding): string {
   if (kind === 'lost-write') return `ignores the failure of ${first!.kind === 'commit' ? 'a commit' : first!.name}`;
   if (inData(main).length === 0) return `${kind} of ${first?.name ?? tablesOf(main).join()}`;
   const damage = placesOf(main).join();
-  if (experiment.kind === 'interruption') return `losing ${experiment.at.name} damages ${damage}`;
-  const [held] = experiment.kind === 'race' ? experiment.steps : [];
+  const held = experiment.steps.find(({ until }) => until !== undefined);
+  if (experiment.kind === 'interruption') return `losing ${held!.until!.name} damages ${damage}`;
   if (held?.until === undefined) return `${nameExperiment(experiment)} damages ${damage}`;
   // Operations that share a write share its code. A commit or a query says less.
   const isWrite = finding.trial.calls!.some((call) => call.kind === 'write' && call.name === held.until!.name);

@@ -3,12 +3,11 @@ import { sameValue } from '../../history/canonical.ts';
 import type { AnomalyKind } from './anomalies.ts';
 import { CallLog, includes } from './call-log.ts';
 import { type Difference, inData, unchanged } from './differences.ts';
-import type { Race } from './experiment.ts';
+import { type Experiment, isRequest, ordersAlone } from './experiment.ts';
 import { areAlike } from './masks.ts';
-import { inOrder } from './orders.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
-import { repliesOf, type Trial, type TrialCall } from './trial.ts';
+import type { Trial, TrialCall } from './trial.ts';
 
 export interface Diagnosis {
   readonly kind: AnomalyKind;
@@ -35,7 +34,7 @@ export function classify({ trial, differences }: Comparison, specification: Spec
   const found =
     experiment.kind === 'race'
       ? diagnoseRace(log, data, sidesOf(experiment, specification))
-      : (repeatedWrite(log, calls) ?? interruptedWrite(log, trial));
+      : (repeatedWrite(log, calls) ?? repeatedJob(log, trial, data) ?? interruptedWrite(log, trial));
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
@@ -50,12 +49,13 @@ function diagnoseReplies(differences: readonly Difference[], calls: readonly Tri
   };
 }
 
-function sidesOf({ before, actors }: Race, specification: Specification): Sides {
-  const sideOf = (i: number): Side => {
-    const run = specification.runsOf(inOrder(...before, actors[i]!)).at(-1);
-    return { actor: before.length + i, alone: run === undefined ? [] : specification.outcomeOf(run).rows };
-  };
-  return [sideOf(0), sideOf(1)];
+/** The preempted actor, and the last one that ran meanwhile. */
+function sidesOf(race: Experiment, specification: Specification): Sides {
+  const sides = ordersAlone(race).map((order, i): Side => {
+    const run = specification.runsOf(order).at(-1);
+    return { actor: race.subjects[i]!, alone: run === undefined ? [] : specification.outcomeOf(run).rows };
+  });
+  return [sides[0]!, sides.at(-1)!];
 }
 
 function diagnoseRace(log: CallLog, differences: readonly Difference[], [one, other]: Sides): Diagnosis | undefined {
@@ -140,10 +140,28 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
 function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Diagnosis | undefined {
   const lost = calls.find(({ fate }) => fate === 'reply-lost');
   if (lost === undefined) return undefined;
-  const writes = log.writesOf(0);
+  const writes = log.writesOf(lost.actor);
   const first = writes.find((call) => log.commitOf(call) === log.commitOf(lost));
   const second = writes.find((call) => call.text === first?.text && log.commitOf(call) > log.commitOf(lost));
   return second && { kind: 'repeated-write', calls: [first!, second] };
+}
+
+/** An interrupted job and a later attempt have both committed the same write. */
+function repeatedJob(
+  log: CallLog,
+  { experiment, actors }: Trial,
+  differences: readonly Difference[],
+): Diagnosis | undefined {
+  const position = experiment.subjects[0]!;
+  if (isRequest(actors[position]!)) return undefined;
+  for (const { table } of differences) {
+    const later = actors.flatMap(({ isLate }, i) => (isLate ? log.writesOf(i, table) : []));
+    for (const write of log.writesOf(position, table)) {
+      const twin = later.find(({ text }) => text === write.text);
+      if (twin !== undefined) return { kind: 'repeated-write', table, calls: [write, twin] };
+    }
+  }
+  return undefined;
 }
 
 function interruptedWrite(log: CallLog, trial: Trial): Diagnosis | undefined {
@@ -152,7 +170,9 @@ function interruptedWrite(log: CallLog, trial: Trial): Diagnosis | undefined {
   const lost = calls[at];
   if (lost === undefined) return undefined;
   const isResent = calls.slice(at + 1).some(({ text, name }) => text === lost.text && name === lost.name);
-  if (repliesOf(trial)[0]!.outcome === 'ok' && !isResent) return { kind: 'lost-write', calls: [lost] };
-  const kept = log.writesOf(0).filter((call) => calls.indexOf(call) < at);
+  const kept = log.writesOf(lost.actor).filter((call) => calls.indexOf(call) < at);
+  const sender = trial.actors[lost.actor]!;
+  const isAcknowledged = isRequest(sender) ? sender.outcome === 'ok' : kept.length === 0;
+  if (isAcknowledged && !isResent) return { kind: 'lost-write', calls: [lost] };
   return kept.length === 0 ? undefined : { kind: 'partial-write', calls: [...kept, lost] };
 }

@@ -63,6 +63,7 @@ function describeReplies({ trial }: Comparison): string {
   const told = replies.map(nameOutcome);
   if (trial.experiment.kind === 'interruption' || told.length === 1)
     return `the client was told ${told.join(', then ')}`;
+  if (told.length > 2) return `the clients were told ${told.join(', ')}`;
   if (told[0] === told[1]) return `both clients were told ${told[0]}`;
   const [one, other] = replies.map(({ operation }) => operation);
   return one === other

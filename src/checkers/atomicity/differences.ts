@@ -1,6 +1,6 @@
 import { groupBy } from '../../support/group-by.ts';
 import type { Damage } from './accept.ts';
-import { areAlike, isTime } from './masks.ts';
+import { areAlike, isBlank, isTime } from './masks.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
 import { withReferences } from './references.ts';
 
@@ -26,10 +26,16 @@ export function compareRows(
   isTolerated: (difference: Difference) => boolean,
 ): readonly Difference[] {
   const found = compareValues(actual, expected);
-  const differences = withoutRewrites(found);
+  const differences = withoutRewrites(found).filter((one) => !isImplied(one, found));
   if (!differences.every(isTolerated)) return differences;
   const linked = (rows: readonly MaskedRow[]): readonly MaskedRow[] => withReferences(without(rows, found));
   return [...differences, ...compareValues(linked(actual), linked(expected))];
+}
+
+/** An empty object that gains a field differs only in that field, so that accepting the field is enough. */
+function isImplied({ column, actual, expected }: Difference, all: readonly Difference[]): boolean {
+  if (column === undefined || ![actual!, expected!].every((row) => isBlank(cellAfter(row, column)))) return false;
+  return all.some((other) => other.actual === actual && other.column?.startsWith(`${column}.`));
 }
 
 /** Leaves out the columns with differences, and the tables with missing or extra rows. */
@@ -72,33 +78,49 @@ function comparePair(actual: MaskedRow, expected: MaskedRow): readonly Differenc
   if (actual.cells === null)
     return expected.cells === null ? [] : [{ table, damage: 'missing-row', actual: undefined, expected }];
   if (expected.cells === null) return [{ table, damage: 'extra-row', actual, expected: undefined }];
-  return [...new Set([...actual.cells.keys(), ...expected.cells.keys()])]
+  return compareColumns(actual, expected, [...actual.cells.keys(), ...expected.cells.keys()]);
+}
+
+function compareColumns(actual: MaskedRow, expected: MaskedRow, columns: readonly string[]): readonly Difference[] {
+  const { table } = actual.change;
+  return [...new Set(columns)]
     .filter((column) => !areAlike(cellAfter(actual, column), cellAfter(expected, column)))
     .map((column) => ({ table, column, damage: 'wrong-value', actual, expected }));
 }
 
-/** Many services replace a set of rows whole. An old row equals a copy of it that only has a new id and new times. */
+/**
+ * Many services replace a set of rows whole. An old row equals a copy that only has a new id. If the copy also has other
+ * times, those are reported as they would be after an UPDATE.
+ */
 function withoutRewrites(differences: readonly Difference[]): readonly Difference[] {
   const rest = new Set(differences);
-  const whole = differences.filter(({ column }) => column === undefined);
-  for (const one of whole) {
-    const copy = whole.find(
-      (other) => rest.has(other) && other.damage !== one.damage && isCopy(rowOf(other), rowOf(one)),
-    );
-    if (copy !== undefined && rest.delete(copy)) rest.delete(one);
+  const extra = differences.filter(({ damage }) => damage === 'extra-row');
+  const missing = differences.filter(({ damage }) => damage === 'missing-row');
+  const pairs = extra.flatMap((one) =>
+    missing.flatMap((other) => {
+      const changes = compareCopies(one.actual!, other.expected!);
+      return changes === undefined ? [] : [{ one, other, changes }];
+    }),
+  );
+  for (const { one, other, changes } of pairs.sort((a, b) => a.changes.length - b.changes.length)) {
+    if (!rest.has(one) || !rest.has(other)) continue;
+    rest.delete(one);
+    rest.delete(other);
+    for (const change of changes) rest.add(change);
   }
   return [...rest];
 }
 
-function isCopy(copy: MaskedRow, old: MaskedRow): boolean {
-  const { table, key } = old.change;
-  if (copy.identity !== undefined || old.identity === undefined || copy.change.table !== table) return false;
-  return [...old.columns, ...copy.columns].every((column) => {
-    const cell = cellAfter(copy, column);
-    const original = cellAfter(old, column);
-    const isNewId = key.length === 1 && key[0] === column && cell.generated.some(({ kind }) => kind !== 'text');
-    return isNewId || areAlike(cell, original) || (isTime(cell) && isTime(original));
-  });
+/** The times that differ between an old row and its new copy, in either order. Undefined if the rows are not such a pair. */
+function compareCopies(actual: MaskedRow, expected: MaskedRow): readonly Difference[] | undefined {
+  const { table, key } = actual.change;
+  const rows = [actual, expected];
+  const copies = rows.filter(({ identity }) => identity === undefined);
+  if (copies.length !== 1 || expected.change.table !== table) return undefined;
+  const hasNewId = key.length === 1 && cellAfter(copies[0]!, key[0]!).generated.some(({ kind }) => kind !== 'text');
+  const columns = rows.flatMap((row) => row.columns).filter((column) => !hasNewId || column !== key[0]);
+  const changes = compareColumns(actual, expected, columns);
+  return changes.every(({ column }) => rows.every((row) => isTime(cellAfter(row, column!)))) ? changes : undefined;
 }
 
 /** The row of a difference, from whichever outcome has it. */
@@ -110,7 +132,7 @@ export function rowOf({ actual, expected }: Difference): MaskedRow {
 export function isInTimestamp({ column, actual, expected }: Difference): boolean {
   if (column === undefined) return false;
   const cells = [actual!, expected!].map((row) => cellAfter(row, column));
-  return cells.every((cell) => cell.shape === 'null' || (isTime(cell) && cell.measures[0]!.low <= 0));
+  return cells.some(isTime) && cells.every((cell) => isBlank(cell) || (isTime(cell) && cell.measures[0]!.low <= 0));
 }
 
 /** Those in rows and effects, as opposed to replies. */

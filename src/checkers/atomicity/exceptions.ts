@@ -1,45 +1,164 @@
-// The differences from a serial order that are correct in every service. See docs/reference/atomicity.md.
+// The departures from a serial order that are correct in every service. See docs/reference/atomicity.md.
+import { includes } from './call-log.ts';
+import { claimOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
-import { repliesOf, type Reply, type Trial, type TrialCall } from './trial.ts';
+import { faultOf, isPoll } from './experiment.ts';
+import { isQueueRecord, isUncertainEffect, isUndoneWork } from './interrupted-jobs.ts';
+import { cellAfter, type Outcome } from './outcome.ts';
+import { isGet, repliesOf, type Reply, type Trial, type TrialCall } from './trial.ts';
 
 const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412, 423, 429]);
+
+/** The tables of a service, as its serial runs have shown them. */
+export interface ServiceFacts {
+  readonly changedTables: ReadonlySet<string>;
+  /** See `cachesIn`. */
+  readonly caches: ReadonlySet<string>;
+  /** See `Scope.tickingTables`. */
+  readonly tickingTables: readonly string[];
+}
+
+interface Context {
+  readonly trial: Trial;
+  readonly outcome: Outcome;
+  /** The run with which the trial is being compared. */
+  readonly serial: Trial;
+  readonly service: ServiceFacts;
+}
+
+/** An exception adds serial orders, or allows single differences. The rest of the trial is compared as always. */
+interface Exception {
+  /** The result counts its uses under this name. */
+  readonly name: string;
+  /** Whether the actor at a position may be missing from the order. */
+  readonly allowsAbsence?: (trial: Trial, position: number) => boolean;
+  /** The call after which that actor may wait while others run. */
+  readonly allowsWaitAfter?: (trial: Trial, position: number) => TrialCall | undefined;
+  readonly allowsDifference?: (difference: Difference, context: Context) => boolean;
+}
+
+export const EXCEPTIONS: readonly Exception[] = [
+  {
+    name: 'a request was refused as a conflict',
+    allowsDifference: (difference, context) =>
+      difference.damage === 'refusal' && isConflict(replyOf(difference, context)!),
+  },
+  {
+    name: 'a poll did nothing',
+    allowsAbsence: ({ actors }, position) => isPoll(actors[position]!) && !actors[position]!.hasWritten,
+  },
+  {
+    name: 'a job waited after claiming its work',
+    allowsWaitAfter: (trial, position) =>
+      trial.experiment.subjects.includes(position) ? claimOf(trial, position).at(-1) : undefined,
+  },
+  { name: 'SKIP LOCKED passed over a row', allowsWaitAfter: skippedLockOf },
+  {
+    name: 'both deletions succeeded',
+    allowsDifference: (difference, context) =>
+      difference.damage === 'success' && isSecondDeletion(replyOf(difference, context)!, context.trial),
+  },
+  {
+    name: 'a cache entry was missing',
+    allowsDifference: ({ damage, table }, { service }) => damage === 'missing-row' && service.caches.has(table),
+  },
+  {
+    name: 'an interrupted request failed',
+    allowsDifference(difference, context) {
+      const { experiment } = context.trial;
+      const reply = replyOf(difference, context);
+      const interrupted = experiment.actors[faultOf(experiment)?.actor ?? -1];
+      return reply !== undefined && reply.outcome !== 'ok' && reply.caller === interrupted?.caller;
+    },
+  },
+  {
+    name: 'an interrupted actor left a key that expires',
+    allowsDifference(difference, { trial, service }) {
+      const { before, expires = false, table } = rowOf(difference).change;
+      const isLeftover = difference.damage === 'extra-row' && before === null && !service.changedTables.has(table);
+      return expires && isLeftover && faultOf(trial.experiment) !== undefined;
+    },
+  },
+  {
+    name: 'a key expired during a slow call',
+    allowsDifference({ damage, expected }, { trial: { experiment } }) {
+      const delayMillis = faultOf(experiment)?.delayMillis;
+      if (damage !== 'missing-row' || !expected!.change.expires || delayMillis === undefined) return false;
+      // A key counts as gone shortly before it expires.
+      return cellAfter(expected!, '(expires)').measures.every(({ low }) => low <= 2 * delayMillis);
+    },
+  },
+  {
+    name: 'an interrupted job failed',
+    allowsDifference: (difference, { trial, serial }) => isUndoneWork(difference, trial, serial),
+  },
+  {
+    name: 'a queue recorded an interrupted job',
+    allowsDifference: (difference, { trial, serial }) => isQueueRecord(difference, trial, serial),
+  },
+  {
+    name: 'an interrupted job repeated or skipped an effect',
+    allowsDifference: (difference, { trial, serial }) => isUncertainEffect(difference, trial, serial),
+  },
+  {
+    name: 'a poller changed its own table while time passed',
+    allowsDifference: ({ table }, { trial: { actors }, service }) =>
+      service.tickingTables.includes(table) &&
+      actors.some(({ isLate }) => isLate) &&
+      actors.every(({ isLate, accesses }) => isLate ?? !accesses.some(({ writes }) => includes(writes, table))),
+  },
+];
+
+/** The exception that allows a difference, if any. */
+export function exceptionFor(difference: Difference, context: Context): Exception | undefined {
+  return EXCEPTIONS.find(({ allowsDifference }) => allowsDifference?.(difference, context));
+}
 
 /** Such a request may be missing from the order, like an aborted transaction. A refusal without a status is `Refused`. */
 export function isConflict({ outcome, status }: Reply): boolean {
   return outcome === 'refused' && (status === undefined || CONFLICTS.has(status));
 }
 
-/**
- * Whether both requests of a race are deletions, so that both may succeed. Only the method can say so: a POST that deletes
- * a row may be using up a one-time code.
- */
-export function areDeletions(trial: Trial): boolean {
-  const replies = repliesOf(trial);
-  return replies.length === 2 && replies.every(({ methods }) => methods.includes('DELETE'));
-}
-
 /** The tables in which a run of a GET request has created keys that expire. Since GET asks for no change, they are caches. */
 export function cachesIn(run: Trial): readonly string[] {
-  const isRead = ({ methods }: Reply): boolean => methods.length > 0 && methods.every((method) => method === 'GET');
-  if (!repliesOf(run).every(isRead)) return [];
+  if (!repliesOf(run).every(isGet)) return [];
   return run.changes.flatMap(({ table, before, expires }) => (expires && before === null ? [table] : []));
 }
 
-/** Whether an interrupted request has left a key behind that its store will delete, such as a lock. */
-export function isExpiringLeftover(difference: Difference, { experiment }: Trial): boolean {
-  const { before, expires = false } = rowOf(difference).change;
-  return experiment.kind === 'interruption' && difference.damage === 'extra-row' && before === null && expires;
+function replyOf({ actual }: Difference, { outcome }: Context): Reply | undefined {
+  return [...outcome.replies].find(([, { change }]) => change === actual?.change)?.[0];
 }
 
-/** Whether SKIP LOCKED has passed over a row of the other actor, and so returned rows that no serial run shows. */
-export function hasSkippedLocked({ calls = [] }: Trial, runs: readonly Trial[]): boolean {
-  const isLockedAt = (at: number, { actor, reads }: TrialCall): boolean =>
-    calls.slice(0, at).some((other) => {
-      const tables = other.locks ? other.reads : other.writes;
-      if (other.actor === actor || other.transaction === undefined) return false;
-      const isOpen = calls.findLastIndex(({ transaction }) => transaction === other.transaction) > at;
-      return isOpen && tables.some((table) => reads.includes(table));
-    });
-  const known = new Set(runs.flatMap(({ unlockedRows }) => unlockedRows));
-  return calls.some((call, at) => call.skipsLocked && !known.has(call.reply?.checksum ?? 0) && isLockedAt(at, call));
+/**
+ * Only the method can say that a request is a deletion, since a POST that deletes a row may be using up a one-time code. A
+ * deletion that returns a value of the row hands that value out, unless both requests have sent it themselves.
+ */
+function isSecondDeletion(reply: Reply, { experiment, actors, changes, exchanges }: Trial): boolean {
+  const deletions = repliesOf({ actors }).filter(({ methods }) => methods.includes('DELETE'));
+  if (experiment.kind !== 'race' || deletions.length < 2 || !deletions.includes(reply)) return false;
+  const sent = deletions.map((one) =>
+    wordsIn(exchanges?.[actors.findIndex((actor) => actor === one)]?.map(({ url, body }) => [url, body])),
+  );
+  const stored = wordsIn(changes.map(({ before }) => before));
+  return wordsIn(
+    withoutCounts(
+      reply.body,
+      changes.flatMap(({ before }) => Object.keys(before ?? {})),
+    ),
+  ).every((word) => !stored.includes(word) || sent.every((own) => own.includes(word)));
+}
+
+/** A 0 or 1 in a field such as `deleted` equals a value of the row only by chance. */
+function withoutCounts(body: unknown, columns: readonly string[]): unknown {
+  if (typeof body !== 'object' || body === null) return body;
+  return Object.entries(body).map(([name, value]) =>
+    (value === 0 || value === 1) && !columns.includes(name) && !/id$/i.test(name)
+      ? null
+      : withoutCounts(value, columns),
+  );
+}
+
+function wordsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string' || typeof value === 'number') return String(value).match(/[\p{L}\d]+/gu) ?? [];
+  return Object.values(value ?? {}).flatMap(wordsIn);
 }

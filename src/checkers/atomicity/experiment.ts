@@ -3,7 +3,7 @@
 /** One execution of an operation. */
 export interface Request {
   readonly operation: string;
-  /** 0 or 1. An operation may send different data for each. */
+  /** 0, 1 or 2. It identifies the request in its experiment. The operation sees it modulo 2. */
   readonly caller: number;
   /** The position of the host that `pick` returns, in a role with several. */
   readonly instance: number;
@@ -13,8 +13,10 @@ export interface Request {
 export interface Job {
   /** The role that runs it and the name of its first call, as in `worker: SELECT * FROM outbox`. */
   readonly job: string;
-  /** That of the request which has caused it. */
+  /** The caller of the request that gave it its work. */
   readonly caller: number;
+  /** The number of earlier jobs with the same name and caller, unless that is 0. */
+  readonly copy?: number;
   /** Set if it also runs without any request. */
   readonly isPoller?: true;
 }
@@ -28,8 +30,8 @@ export interface CallPoint {
   readonly occurrence: number;
 }
 
-/** One actor runs until it reaches a call, which is held; or until it ends or blocks. */
-export interface ScheduleStep {
+/** One choice of a schedule: an actor runs until it ends, blocks, or reaches the call `until`, where it is preempted. */
+export interface Step {
   /** An index into `actors`. */
   readonly actor: number;
   readonly until?: CallPoint;
@@ -37,39 +39,37 @@ export interface ScheduleStep {
   readonly holdsReply?: true;
   /** Set if the call passes, and its store holds it at this stall point, counted from 1. */
   readonly stallPoint?: number;
+  /** Set if the call is slow: this much time passes while it is held, and background work goes on. */
+  readonly delayMillis?: number;
+  /** Set if the connection is then reset, before the call or in place of its reply. A request that fails is retried. */
+  readonly loses?: 'call' | 'reply';
+  /** Set if the call is released together with the other held call, so that they overlap within their store. */
+  readonly overlaps?: true;
 }
 
-interface Actors {
-  /** Any other jobs that the requests cause run at the end, one at a time. Any other pollers are paused. */
+/**
+ * Some actors and their schedule. It begins in the state that the test's `setup` has left. After its steps, the preempted actors
+ * finish, and then any further jobs run one at a time. Pollers run only if they are listed.
+ */
+export interface Experiment {
+  /** A `serial` order defines a correct outcome. A `race` has preemptions, and an `interruption` has only a fault. */
+  readonly kind: 'serial' | 'race' | 'interruption';
   readonly actors: readonly Actor[];
-  /** If set, all background work runs freely for this long at the end. */
+  /** The indexes of the actors that are raced or interrupted. The other actors prepare their work. */
+  readonly subjects: readonly number[];
+  readonly steps: readonly Step[];
+  /** If set, this much time passes at the end, during which all background work runs. */
   readonly repairMillis?: number;
+  /** An actor's concurrent branches, as in `Promise.all`, run one after the other unless they are `interleaved`. */
+  readonly branches?: 'reversed' | 'interleaved';
+  /** Set if the services are restarted first. */
+  readonly isCold?: true;
 }
 
-/** Each actor begins after the previous one has ended. */
-export interface SerialOrder extends Actors {
-  readonly kind: 'serial';
+/** The serial order in which each actor begins after the previous one has ended. */
+export function inOrder(...actors: readonly Actor[]): Experiment {
+  return { kind: 'serial', actors, subjects: [], steps: actors.map((_, actor) => ({ actor })) };
 }
-
-/** Two actors take turns. If the last step holds one of them, both then continue at once. */
-export interface Race extends Actors {
-  readonly kind: 'race';
-  /** Requests that run first, to cause the jobs among the two. */
-  readonly before: readonly Request[];
-  /** Set if the second of those runs only after the first step, so that its job can overtake the held one. */
-  readonly isStaggered?: true;
-  readonly steps: readonly ScheduleStep[];
-}
-
-/** One request loses a connection, before a call or in place of its reply. It is retried if it fails. */
-export interface Interruption extends Actors {
-  readonly kind: 'interruption';
-  readonly at: CallPoint;
-  readonly loses: 'call' | 'reply';
-}
-
-/** Every experiment begins in the state that the test's `setup` has left. */
-export type Experiment = SerialOrder | Race | Interruption;
 
 export function isRequest<One extends Actor>(actor: One): actor is Extract<One, Request> {
   return 'operation' in actor;
@@ -79,14 +79,40 @@ export function isJob<One extends Actor>(actor: One): actor is Extract<One, Job>
   return 'job' in actor;
 }
 
-/** All actors that an experiment lists. */
-export function actorsOf(experiment: Experiment): readonly Actor[] {
-  return experiment.kind === 'race' ? [...experiment.before, ...experiment.actors] : experiment.actors;
+export function isPoll(actor: Actor): boolean {
+  return isJob(actor) && actor.isPoller === true;
+}
+
+/** The name of an operation or a job. Actors of one kind run the same code. */
+export function kindOf(actor: Actor): string {
+  return isJob(actor) ? actor.job : actor.operation;
+}
+
+/** Copies the fields that identify an actor, without its results. */
+export function plainActor(actor: Actor): Actor {
+  if (isRequest(actor)) return { operation: actor.operation, caller: actor.caller, instance: actor.instance };
+  const { job, caller, copy, isPoller } = actor;
+  return { job, caller, ...(copy && { copy }), ...(isPoller && { isPoller }) };
+}
+
+/** The step that delays or loses a call, if any. */
+export function faultOf({ steps }: Experiment): Step | undefined {
+  return steps.find(({ loses, delayMillis }) => loses ?? delayMillis);
+}
+
+/** For each subject of a race, the serial order that lacks the other subjects, and the requests of their jobs. */
+export function ordersAlone({ actors, subjects }: Experiment): readonly Experiment[] {
+  return subjects.map((own) => {
+    const others = subjects.flatMap((i) => (i === own ? [] : [actors[i]!]));
+    const isForOther = ({ caller }: Actor): boolean =>
+      caller !== actors[own]!.caller && others.some((other) => other.caller === caller);
+    return inOrder(...actors.filter((actor, i) => i === own || !(subjects.includes(i) || isForOther(actor))));
+  });
 }
 
 /** The names of the operations, sorted. */
 export function operationsOf(experiment: Experiment): readonly string[] {
-  const requests = actorsOf(experiment).filter(isRequest);
+  const requests = experiment.actors.filter(isRequest);
   return requests.map(({ operation }) => operation).sort();
 }
 
@@ -98,9 +124,14 @@ export function nameActor(actor: Actor, others: readonly Actor[]): string {
   return cause === undefined ? 'job' : `job of ${cause.operation}`;
 }
 
-/** Such as `cancel + pay`, `cancel + job of pay`, `pay interrupted`, or `pay, then cancel`. */
+/** Such as `cancel + job of pay`, `pay interrupted`, `list + list after a restart`, or `pay, then cancel`. */
 export function nameExperiment(experiment: Experiment): string {
-  const names = experiment.actors.map((actor) => nameActor(actor, actorsOf(experiment)));
-  if (experiment.kind === 'serial') return names.join(', then ') || 'no request';
-  return experiment.kind === 'race' ? names.sort().join(' + ') : `${names[0]} interrupted`;
+  const { kind, actors, subjects, steps, isCold } = experiment;
+  const nameAt = (position: number): string => nameActor(actors[position]!, actors);
+  const ending = isCold ? ' after a restart' : '';
+  if (kind === 'serial') return (steps.map(({ actor }) => nameAt(actor)).join(', then ') || 'no request') + ending;
+  const names = subjects.map(nameAt).sort().join(' + ');
+  if (faultOf(experiment)?.delayMillis !== undefined) return `${names} with a slow call`;
+  if (experiment.branches === 'interleaved') return `concurrent parts of ${names}`;
+  return kind === 'race' ? names + ending : `${names} interrupted`;
 }

@@ -1,11 +1,11 @@
 // Decides which trials that differ from all serial orders are findings.
 import { canonicalText } from '../../history/canonical.ts';
+import { isEffect } from '../../history/effects.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { classify, type Diagnosis } from './classify.ts';
 import { type Difference, placesOf, tablesOf } from './differences.ts';
-import { actorsOf, isRequest } from './experiment.ts';
+import { inOrder, isRequest } from './experiment.ts';
 import { type Harm, harmOf } from './harm.ts';
-import { inOrder, ordersOf } from './orders.ts';
 import { isReplyTable } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
@@ -33,21 +33,31 @@ export function findingOf(all: readonly Comparison[], specification: Specificati
   // Only the last repetition has source lines.
   const shown = alike.findLast(({ trial }) => trial.calls !== undefined);
   if (alike.length < MIN_REPEATS || shown === undefined || isRandom(shown, specification)) return undefined;
-  if (!ordersOf(shown.trial).every((order) => specification.repeats(order))) return undefined;
+  if (!specification.ordersOf(shown.trial).every((order) => specification.repeats(order))) return undefined;
   const diagnosis = classify(shown, specification);
   const harm = harmOf(shown, diagnosis, specification);
-  return { ...shown, diagnosis, harm, repeats: alike.length, attempts: all.filter(isImmediate).length };
+  return {
+    ...shown,
+    diagnosis,
+    harm,
+    repeats: alike.length,
+    attempts: all.filter((one) => isImmediate(one, all)).length,
+  };
 }
 
 /** The largest set of an experiment's trials that differ in the same tables; empty if background work repairs those. */
 export function repeatedAmong(all: readonly Comparison[]): readonly Comparison[] {
-  const different = all.filter((one) => isImmediate(one) && one.differences.length > 0);
+  const different = all.filter((one) => isImmediate(one, all) && one.differences.length > 0);
   const groups = groupBy(different, ({ differences }) => tablesOf(differences).join());
   const [alike = []] = [...groups.values()].sort((a, b) => b.length - a.length);
-  // Free background work also changes other tables, by amounts that depend on its timing.
-  const damaged = tablesOf(alike[0]?.differences ?? []);
+  // Rare background work may change unrelated tables meanwhile.
+  const damaged = tablesOf(
+    alike
+      .slice(0, 1)
+      .flatMap(({ differences, trial, serial }) => [...differences, ...trial.changes, ...serial.changes]),
+  );
   const isRepaired = all.some(
-    (one) => !isImmediate(one) && !one.differences.some(({ table }) => damaged.includes(table)),
+    (one) => !isImmediate(one, all) && !one.differences.some(({ table }) => isEffect(table) || damaged.includes(table)),
   );
   return isRepaired ? [] : alike;
 }
@@ -66,8 +76,8 @@ export function mayBeRandom({ trial, differences }: Comparison, specification: S
 
 /** The differences between runs of one serial order, for the orders of a trial and for each of its requests alone. */
 function serialVariation(trial: Trial, specification: Specification): readonly Difference[] {
-  const alone = actorsOf(trial.experiment).flatMap((actor) => (isRequest(actor) ? [inOrder(actor)] : []));
-  return [...ordersOf(trial), ...alone].flatMap((order): readonly Difference[] => {
+  const alone = trial.experiment.actors.flatMap((actor) => (isRequest(actor) ? [inOrder(actor)] : []));
+  return [...specification.ordersOf(trial), ...alone].flatMap((order): readonly Difference[] => {
     const [usual, ...others] = specification
       .variantsOf(order)
       .toSorted((a, b) => b.length - a.length)
@@ -82,6 +92,7 @@ function serialVariation(trial: Trial, specification: Specification): readonly D
   });
 }
 
-function isImmediate({ trial }: Comparison): boolean {
-  return trial.experiment.repairMillis === undefined;
+/** Whether a trial has had no more time for a repair than the first trial of its experiment. */
+function isImmediate({ trial }: Comparison, [first]: readonly Comparison[]): boolean {
+  return trial.experiment.repairMillis === first!.trial.experiment.repairMillis;
 }

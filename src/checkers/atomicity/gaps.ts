@@ -1,8 +1,9 @@
 // The reasons for which trials without a finding are no evidence of atomicity.
 import { covers } from './accept.ts';
 import type { Analysis } from './analysis.ts';
+import { describeIdleOperations, describeUnraced } from './coverage.ts';
 import { placesOf } from './differences.ts';
-import { nameExperiment, operationsOf, type SerialOrder } from './experiment.ts';
+import { nameExperiment, operationsOf, type Experiment } from './experiment.ts';
 import { isRandom } from './findings.ts';
 import { type Cell, isTime } from './masks.ts';
 import type { MaskedRow } from './outcome.ts';
@@ -13,7 +14,7 @@ const HIDDEN_STATE = 'If the service keeps state in memory, turn that off or cle
 
 /** A value that a serial order has changed or returned. */
 export interface Place {
-  readonly order: SerialOrder;
+  readonly order: Experiment;
   readonly table: string;
   readonly column: string;
   readonly damage: 'wrong-value';
@@ -37,6 +38,8 @@ export function describeGaps(analysis: Analysis): readonly string[] {
         `all that ${nameExperiment(order)} changes is generated, so a lost update would not show; return the data in its reply, or add ${table}.${column} to "accept"`,
     ),
     ...describeUnconfirmed(analysis),
+    ...describeIdleOperations(analysis),
+    ...describeUnraced(analysis),
   ];
   return [...new Set(gaps)];
 }
@@ -85,7 +88,7 @@ function describeUnconfirmed({ different, causes, specification }: Analysis): re
 }
 
 /** Why the runs of a serial order cannot serve as a specification; undefined if they can. */
-export function whyNotRepeatable(specification: Specification, order: SerialOrder): string | undefined {
+export function whyNotRepeatable(specification: Specification, order: Experiment): string | undefined {
   const [last, other] = specification.variantsOf(order).map(([run]) => run!);
   if (last === undefined || other === undefined) return undefined;
   const first = specification.runsOf(order)[0]!;
@@ -129,7 +132,7 @@ export function hiddenPlaces(specification: Specification): readonly Place[] {
   });
 }
 
-function placesIn(order: SerialOrder, rows: readonly MaskedRow[]): readonly Place[] {
+function placesIn(order: Experiment, rows: readonly MaskedRow[]): readonly Place[] {
   return rows.flatMap(({ change: { table }, cells }) =>
     [...(cells ?? [])].map(([column, cell]): Place => ({ order, table, column, damage: 'wrong-value', cell })),
   );

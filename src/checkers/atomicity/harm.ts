@@ -2,8 +2,7 @@
 import { isEffect } from '../../history/effects.ts';
 import type { Diagnosis } from './classify.ts';
 import { type Difference, inData, isInTimestamp, rowOf } from './differences.ts';
-import { isJob } from './experiment.ts';
-import { inOrder } from './orders.ts';
+import { isJob, ordersAlone } from './experiment.ts';
 import { isReplyTable, type MaskedRow } from './outcome.ts';
 import type { Comparison, Specification } from './specification.ts';
 import { repliesOf, type Trial } from './trial.ts';
@@ -33,9 +32,9 @@ export function harmOf(comparison: Comparison, { kind }: Diagnosis, specificatio
     : 'wrong data';
 }
 
-/** If so, and only one of their changes remains, the other is lost. */
+/** Whether the two requests, run alone, write different values. If only one change remains, the other is then lost. */
 function writeDifferentData({ experiment }: Trial, specification: Specification): boolean {
-  const [one, other] = experiment.actors.map((actor) => specification.runsOf(inOrder(actor)).at(-1));
+  const [one, other] = ordersAlone(experiment).map((order) => specification.runsOf(order).at(-1));
   if (one === undefined || other === undefined || one.changes.length === 0 || other.changes.length === 0) return false;
   return specification.compareData(one, other).some(({ column }) => column !== undefined);
 }

@@ -1,5 +1,6 @@
 // Separates a value into the parts that must be equal, those that may be renamed, and those that may vary a little.
 import { compareCanonically } from '../../history/canonical.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { distanceBetween, type Interval, isNow, nameTime, splitAtTimes, type Time } from './times.ts';
 import { endOf, extentOf, isNumber, isUuid, type Token, tokenize } from './tokens.ts';
 import type { Trial } from './trial.ts';
@@ -11,14 +12,19 @@ const SPREAD_FACTOR = 10;
 /** Shorter numbers from different counters are often equal by chance. */
 const MIN_UNIQUE_LENGTH = 5;
 
+interface Placed {
+  /** The position within a cell. In a list without order, items of the same shape share theirs, so only they can be swapped. */
+  readonly slot?: string;
+}
+
 /** A generated value. Only its equality with others in the same trial is compared. */
-export interface Generated {
+export interface Generated extends Placed {
   readonly kind: TokenKind;
   readonly value: string;
 }
 
 /** A time or a varying quantity. */
-interface Measure extends Interval {
+interface Measure extends Interval, Placed {
   readonly kind: 'time' | 'measure';
   readonly text: string;
   /** The distance within which it equals another one; undefined if their texts must be equal. */
@@ -35,8 +41,6 @@ export interface Cell {
   readonly shape: string;
   readonly generated: readonly Generated[];
   readonly measures: readonly Measure[];
-  /** Whether the order of `generated` is arbitrary. */
-  readonly isUnordered: boolean;
 }
 
 export interface MaskOptions {
@@ -48,25 +52,28 @@ export interface MaskOptions {
   readonly onShapes?: (kind: 'list' | 'text', path: string, shapes: readonly string[]) => void;
 }
 
+/** @param value undefined for a field that is absent, which differs from one that is null */
 export function mask(value: unknown, column: string, options: MaskOptions): Cell {
-  let isUnordered = false;
+  if (value === undefined) return { parts: ['<absent>'], shape: '<absent>', generated: [], measures: [] };
   const parts = mapValue<readonly Part[]>(value, column, {
-    leaf: (leaf, path) => maskLeaf(leaf, path, options),
+    leaf: (leaf, path) => maskLeaf(leaf, path, options).map(inSlot),
     list(items, path, isOrdered) {
       options.onShapes?.('list', path, items.map(shapeOf));
       if (isOrdered && !options.variation.at(path).isUnordered) return enclose('[', items, ']');
-      isUnordered = true;
-      const sorted = items.toSorted((a, b) => compareCanonically(shapeOf(a), shapeOf(b)));
-      return enclose('[', sorted, ']');
+      const groups = [...groupBy(items, shapeOf)].sort(([a], [b]) => compareCanonically(a, b));
+      return enclose(
+        '[',
+        groups.map(([, alike]) => withCommas(alike)),
+        ']',
+      );
     },
     record(fields) {
       const items = fields.map(([name, own]) => [`${JSON.stringify(name)}:`, ...own]);
       return enclose('{', items, '}');
     },
   });
-  const measures = parts.filter(isMeasure);
-  if (isUnordered) measures.sort((a, b) => a.low - b.low);
-  return { parts, shape: shapeOf(parts), generated: parts.filter(isGenerated), measures, isUnordered };
+  const measures = parts.filter(isMeasure).sort((a, b) => compareCanonically(a.slot, b.slot) || a.low - b.low);
+  return { parts, shape: shapeOf(parts), generated: parts.filter(isGenerated), measures };
 }
 
 /** Whether two values are equal, apart from the names of generated parts and within the variation of serial runs. */
@@ -80,6 +87,11 @@ export function areAlike(one: Cell, other: Cell): boolean {
 /** Whether a value is one time and nothing else. */
 export function isTime({ shape }: Cell): boolean {
   return shape === '<time>';
+}
+
+/** Whether a value is absent, null or an empty object. */
+export function isBlank({ shape }: Cell): boolean {
+  return ['<absent>', 'null', '{}'].includes(shape);
 }
 
 /** A value for reports. @param numberOf gives equal generated values the same number */
@@ -156,7 +168,15 @@ function recognize(
 }
 
 function enclose(open: string, items: readonly (readonly Part[])[], close: string): readonly Part[] {
-  return [open, ...items.flatMap((parts, i) => (i === 0 ? parts : [',', ...parts])), close];
+  return [open, ...withCommas(items.map((parts, i) => parts.map((part) => inSlot(part, i)))), close];
+}
+
+function withCommas(items: readonly (readonly Part[])[]): readonly Part[] {
+  return items.flatMap((parts, i) => (i === 0 ? parts : [',', ...parts]));
+}
+
+function inSlot(part: Part, index: number): Part {
+  return typeof part === 'string' ? part : { ...part, slot: `${index}.${part.slot ?? ''}` };
 }
 
 function shapeOf(parts: readonly Part[]): string {

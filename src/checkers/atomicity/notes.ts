@@ -1,5 +1,6 @@
 // The notes of a result: the accepted differences, and the parts that were not tested.
 import { countOf } from '../../history/text/plain-text.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { nameEntry } from './accept.ts';
 import type { Analysis } from './analysis.ts';
 import { unusedAmong } from './baseline.ts';
@@ -7,7 +8,7 @@ import { tablesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 
 export function notesOf(analysis: Analysis): readonly string[] {
-  const { accept, baseline, scope, limits, different, causes } = analysis;
+  const { accept, baseline, scope, limits, compared, different, causes } = analysis;
   const known = baseline?.entries ?? [];
   const unused = unusedAmong(accept, analysis);
   const fixed = unusedAmong(known, analysis);
@@ -16,6 +17,9 @@ export function notesOf(analysis: Analysis): readonly string[] {
     const name = nameExperiment(one!.trial.experiment);
     return again !== undefined || reported.has(name) ? [] : [`${name} in ${tablesOf(one!.differences).join(', ')}`];
   });
+  const used = compared.flatMap(({ differences, exceptions }) => (differences.length === 0 ? exceptions : []));
+  const uses = [...groupBy(used, (name) => name)].map(([name, all]) => `${name} (${countOf(all.length, 'trial')})`);
+  const rare = limits!.rareJobs.length;
   return [
     ...accept.map((entry) =>
       unused.includes(entry)
@@ -27,11 +31,13 @@ export function notesOf(analysis: Analysis): readonly string[] {
       : []),
     ...list('fixed since the baseline (remove them with --update-baseline)', fixed.map(nameEntry)),
     ...list('differed once, but not when repeated', once),
+    ...list('allowed by an exception', uses),
     ...list('not tested', [
       ...(scope.omitted.length > 0 ? [`the operations ${scope.omitted.join(', ')}`] : []),
-      ...(scope.hasInterruptions ? [] : ['interruptions']),
+      ...(scope.hasInterruptions ? [] : ['lost and slow calls']),
       ...limits!.untested,
-      'races of three requests, between threads in memory, or on files',
+      ...(rare > 0 ? [`${countOf(rare, 'kind')} of rare background work`] : []),
+      'threads in memory, files, SQLite, and bugs that serial requests share',
     ]),
   ];
 }

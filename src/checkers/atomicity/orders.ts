@@ -1,68 +1,127 @@
-import { type Actor, isJob, isRequest, type SerialOrder } from './experiment.ts';
-import { type FinishedJob, repliesOf, type Reply, type Trial } from './trial.ts';
+// The serial orders that could explain a trial.
+import { canonicalText } from '../../history/canonical.ts';
+import { EXCEPTIONS } from './exceptions.ts';
+import { type CallPoint, type Experiment, faultOf, isJob, isPoll, isRequest, plainActor } from './experiment.ts';
+import { dataCallsOf, type FinishedActor, type Trial } from './trial.ts';
 
-type Finished = Reply | FinishedJob;
+export interface Candidate {
+  readonly order: Experiment;
+  /** The names of the exceptions that allow this order. */
+  readonly exceptions: readonly string[];
+}
+
+/** An actor, or the part of it before or after a call at which it may wait. */
+interface Part {
+  readonly actor: FinishedActor;
+  readonly turns: readonly [first: number, last: number];
+  readonly until?: CallPoint;
+}
+
+/** One way in which some actors can appear in an order. */
+interface Form extends Pick<Candidate, 'exceptions'> {
+  readonly parts: readonly Part[];
+}
+
+const known = new WeakMap<Trial, readonly Candidate[]>();
 
 /**
- * The serial orders with which a trial is compared: its two actors in both orders, or any number of its attempts. There are
- * also orders without a request that has failed, and without a poll that has done nothing. Shorter orders come first.
+ * The orders of a trial's actors that keep their order in real time: an actor that had ended before another one began comes
+ * first. No client sees when a job runs, so each job may also follow its request at once. Orders without an exception come first.
  */
-export function ordersOf(trial: Trial): readonly SerialOrder[] {
-  const { experiment, actors } = trial;
-  const { repairMillis } = experiment;
-  const start = experiment.kind === 'race' ? experiment.before.length : 0;
-  const disturbed: readonly Finished[] = experiment.kind === 'race' ? actors.slice(start, start + 2) : repliesOf(trial);
-  const writers = actors.filter(isJob).filter((job) => !disturbed.includes(job) && job.hasWritten);
-  const jobs = writers.filter(({ isPoller }) => !isPoller);
-  const polls = writers.filter(({ isPoller }) => isPoller);
-  const starts = subsetsOf(disturbed)
-    .flatMap((subset) => [subset, subset.toReversed()])
-    .flatMap((middle) => [middle, ...withPolls(middle, polls)])
-    .map((middle) => [...actors.slice(0, start), ...middle]);
-  // The second request has overlapped the first job, so it may also follow that job, or fail.
-  if (experiment.kind === 'race' && experiment.isStaggered)
-    for (const request of subsetsOf([actors[1]!])) starts.push([actors[0]!, disturbed[0]!, ...request, disturbed[1]!]);
-  const orders = starts.map((first): SerialOrder => {
-    const all = areInOrder(jobs, first) ? first : [...first, ...jobs];
-    return { kind: 'serial', actors: all.map(plainActor), ...(repairMillis && { repairMillis }) };
-  });
-  const distinct = new Map(orders.map((order) => [keyOf(order), order]));
-  return [...distinct.values()].sort((a, b) => a.actors.length - b.actors.length);
+export function candidatesOf(trial: Trial): readonly Candidate[] {
+  if (known.has(trial)) return known.get(trial)!;
+  let forms: readonly Form[] = [{ parts: [], exceptions: [] }];
+  for (const position of trial.actors.keys())
+    forms = formsOf(trial, position).flatMap((own) =>
+      forms.map(({ parts, exceptions }) => ({
+        parts: [...parts, ...own.parts],
+        exceptions: [...new Set([...exceptions, ...own.exceptions])],
+      })),
+    );
+  const distinct = new Map<string, Candidate>();
+  for (const { parts, exceptions } of forms.toSorted((a, b) => a.exceptions.length - b.exceptions.length)) {
+    const sequences = linearizations(parts);
+    for (const order of [...sequences, ...sequences.map(withJobsAtOnce)].flatMap((one) => ordersFor(trial, one)))
+      if (!distinct.has(keyOf(order))) distinct.set(keyOf(order), { order, exceptions });
+  }
+  return known.set(trial, [...distinct.values()]).get(trial)!;
 }
 
 /** Equal for equal orders. */
-export function keyOf({ actors, repairMillis = 0 }: SerialOrder): string {
-  const names = actors.map((one) => `${one.caller} ${isJob(one) ? one.job : `${one.instance} ${one.operation}`}`);
-  return [repairMillis, ...names].join('\n');
+export function keyOf({ actors, steps, repairMillis = 0, isCold, branches }: Experiment): string {
+  // The rounds of a poller are interchangeable.
+  const names = actors.map((actor) => (isJob(actor) && actor.isPoller ? actor.job : actor));
+  return canonicalText([names, steps, repairMillis, isCold === true, branches === 'reversed']);
 }
 
-export function inOrder(...actors: readonly Actor[]): SerialOrder {
-  return { kind: 'serial', actors };
-}
-
-/** Pollers are released while an actor stalls, since it may wait for them. Their rounds may precede or follow each actor. */
-function withPolls(actors: readonly Finished[], polls: readonly FinishedJob[]): readonly (readonly Finished[])[] {
-  return Array.from({ length: actors.length + 1 }, (_, position) => actors.toSpliced(position, 0, ...polls));
-}
-
-function subsetsOf(actors: readonly Finished[]): readonly (readonly Finished[])[] {
-  let subsets: readonly (readonly Finished[])[] = [[]];
-  for (const actor of actors) {
-    const isOptional = isJob(actor) ? actor.isPoller === true && !actor.hasWritten : actor.outcome !== 'ok';
-    subsets = [...subsets.map((subset) => [...subset, actor]), ...(isOptional ? subsets : [])];
+function formsOf(trial: Trial, position: number): readonly Form[] {
+  const actor = trial.actors[position]!;
+  const { turns } = actor;
+  if (turns === undefined || (actor.isLate && isJob(actor))) return [{ parts: [], exceptions: [] }];
+  const forms: Form[] = [{ parts: [{ actor, turns }], exceptions: [] }];
+  // Whether a failed request may be missing is decided when its reply is compared.
+  if (isRequest(actor) && actor.outcome !== 'ok') forms.unshift({ parts: [], exceptions: [] });
+  const calls = dataCallsOf(trial, position);
+  for (const { name, allowsAbsence, allowsWaitAfter } of EXCEPTIONS) {
+    if (allowsAbsence?.(trial, position)) forms.push({ parts: [], exceptions: [name] });
+    const last = allowsWaitAfter?.(trial, position);
+    const next = last && calls[calls.indexOf(last) + 1];
+    if (last === undefined || next === undefined) continue;
+    const until = { name: next.name, occurrence: next.occurrence };
+    const start: Part = { actor, turns: [turns[0], last.turn], until };
+    forms.push({ parts: [start, { actor, turns: [next.turn, turns[1]] }], exceptions: [name] });
   }
-  return subsets;
+  return forms;
 }
 
-/** Jobs that an order does not list run in the order of their requests. */
-function areInOrder(jobs: readonly FinishedJob[], actors: readonly Finished[]): boolean {
-  const callers = actors.filter(isRequest).map(({ caller }) => caller);
-  const positions = jobs.map(({ caller }) => callers.indexOf(caller)).filter((position) => position >= 0);
-  return positions.every((position, i) => position >= (positions[i - 1] ?? 0));
+function linearizations(parts: readonly Part[]): readonly (readonly Part[])[] {
+  if (parts.length === 0) return [[]];
+  const isFirst = (part: Part): boolean =>
+    parts.every((other) => other.turns[1] >= part.turns[0] && (isPoll(part.actor) || !causes(other, part)));
+  return parts
+    .filter(isFirst)
+    .flatMap((first) => linearizations(parts.filter((one) => one !== first)).map((rest) => [first, ...rest]));
 }
 
-function plainActor(actor: Finished): Actor {
-  const { caller } = actor;
-  if (isRequest(actor)) return { operation: actor.operation, caller, instance: actor.instance };
-  return { job: actor.job, caller, ...(actor.isPoller && { isPoller: true }) };
+function causes(request: Part, { actor, turns }: Part): boolean {
+  return (
+    isRequest(request.actor) && isJob(actor) && actor.caller === request.actor.caller && request.turns[0] < turns[0]
+  );
+}
+
+function withJobsAtOnce(parts: readonly Part[]): readonly Part[] {
+  const rankOf = (part: Part): number =>
+    isRequest(part.actor) ? parts.indexOf(part) : parts.findLastIndex((other) => causes(other, part));
+  return parts.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** After a slow call, the outcome may also be one that a serial order reaches in as much time. */
+function ordersFor(trial: Trial, sequence: readonly Part[]): readonly Experiment[] {
+  const { isCold, repairMillis = 0 } = trial.experiment;
+  const parts = withoutDefaultEnd(trial, sequence).filter(
+    ({ actor, until }, i, all) => until === undefined || all[i + 1]?.actor !== actor,
+  );
+  const actors = [...new Set(parts.map(({ actor }) => actor))];
+  const orders = [repairMillis, repairMillis + (faultOf(trial.experiment)?.delayMillis ?? 0)].map(
+    (millis): Experiment => ({
+      kind: 'serial',
+      actors: actors.map(plainActor),
+      subjects: [],
+      steps: parts.map(({ actor, until }) => ({ actor: actors.indexOf(actor), ...(until && { until }) })),
+      ...(millis > 0 && { repairMillis: millis }),
+      ...(isCold && { isCold }),
+    }),
+  );
+  return trial.experiment.branches ? [...orders, { ...orders[0]!, branches: 'reversed' }] : orders;
+}
+
+/** Unlisted jobs run last, in the order of their requests. Leaving them out lets an earlier run of the order serve. */
+function withoutDefaultEnd({ actors, experiment }: Trial, parts: readonly Part[]): readonly Part[] {
+  const isUnlisted = ({ actor }: Part): boolean =>
+    isJob(actor) && !actor.isPoller && actors.indexOf(actor) >= experiment.actors.length;
+  const listed = parts.slice(0, parts.findLastIndex((part) => !isUnlisted(part)) + 1);
+  const ranks = parts.slice(listed.length).map((job) => listed.findIndex((part) => causes(part, job)));
+  return listed.every(({ actor }) => isRequest(actor)) && ranks.every((rank, i) => rank >= (ranks[i - 1] ?? -1))
+    ? listed
+    : parts;
 }

@@ -2,7 +2,7 @@
 import { canonicalText, sameValue } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { type Cell, type Generated, mask, type MaskOptions, showCell } from './masks.ts';
-import { repliesOf, type Reply, type RowChange, type Trial } from './trial.ts';
+import { repliesOf, type Reply, type Row, type RowChange, type Trial } from './trial.ts';
 import { columnsOf } from './values.ts';
 import { MIN_VARIANTS, type Variation } from './variation.ts';
 
@@ -13,7 +13,7 @@ export interface MaskedRow {
   readonly change: RowChange;
   /** Identifies a reply, or a row that existed before the trial; undefined for a new row. */
   readonly identity: string | undefined;
-  /** All columns of a new row, the changed ones of an updated row, or null for a deleted row. */
+  /** The columns that the trial has set, changed or removed; null for a deleted row. */
   readonly cells: ReadonlyMap<string, Cell> | null;
   /** All columns, before and after the change. */
   readonly columns: readonly string[];
@@ -43,12 +43,16 @@ export function outcomeOf(options: MaskOptions): Outcome {
   const numbers = new Map<string, number>();
   const numberOf = ({ value }: Generated): number => numbers.get(value) ?? numbers.set(value, numbers.size + 1).size;
   const maskRow = (change: RowChange, identity: string | undefined): MaskedRow => {
-    const before = columnsOf(change.before ?? {});
+    const before = columnsOf(change.before ?? unsetColumns(change));
     const after = columnsOf(change.after ?? {});
     const columns = [...new Set([...before.keys(), ...after.keys()])];
     const cellOf = (column: string, isOld: boolean): Cell =>
       mask((isOld ? before : after).get(column), `${change.table}.${column}`, { ...options, isOld });
-    const changed = columns.filter((column) => !sameValue(before.get(column) ?? null, after.get(column) ?? null));
+    const changed = columns.filter(
+      (column) =>
+        (before.get(column) === undefined) !== (after.get(column) === undefined) ||
+        !sameValue(before.get(column), after.get(column)),
+    );
     const cells = change.after && new Map(changed.map((column) => [column, cellOf(column, false)]));
     for (const cell of cells?.values() ?? []) cell.generated.forEach(numberOf);
     return {
@@ -64,6 +68,11 @@ export function outcomeOf(options: MaskOptions): Outcome {
     rows: trial.changes.map((change) => maskRow(change, identityOf(change))),
     replies: new Map(repliesOf(trial).map((reply) => [reply, maskRow(rowOf(reply), REPLY + reply.caller)])),
   };
+}
+
+/** A table with a key has fixed columns, so NULL in a new row means that the trial has stored nothing there. */
+function unsetColumns({ key, after }: RowChange): Row {
+  return Object.fromEntries(Object.entries(after ?? {}).filter(([, value]) => key.length > 0 && value === null));
 }
 
 function identityOf({ table, key, before }: RowChange): string | undefined {

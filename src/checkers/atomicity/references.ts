@@ -2,6 +2,7 @@ import CRC32 from 'crc-32';
 import { groupBy } from '../../support/group-by.ts';
 import type { Cell } from './masks.ts';
 import type { MaskedRow } from './outcome.ts';
+import { DAY } from './times.ts';
 
 /** The length of the chains of references that are followed. */
 const MAX_DEPTH = 3;
@@ -19,8 +20,8 @@ export function withReferences(all: readonly MaskedRow[]): readonly MaskedRow[] 
       [...places].map(([value, own]) => [value, CRC32.str(String(own.map(({ place }) => place).sort()))]),
     );
     const refine = (cell: Cell): Cell => {
-      const own = cell.generated.map(({ value }) => colours.get(value)!);
-      return { ...cell, shape: cell.shape + String(cell.isUnordered ? own.sort((a, b) => a - b) : own) };
+      const own = cell.generated.map(({ value, slot }) => `${slot} ${colours.get(value)}`);
+      return { ...cell, shape: cell.shape + String(own.sort()) };
     };
     rows = rows.map((row) => ({
       ...row,
@@ -32,11 +33,18 @@ export function withReferences(all: readonly MaskedRow[]): readonly MaskedRow[] 
 }
 
 function placesIn(row: MaskedRow): readonly { readonly value: string; readonly place: string }[] {
-  const content = cellsOf(row).map(([column, { shape }]) => `${column} ${shape}`);
+  const content = cellsOf(row).map(([column, cell]) => `${column} ${cell.shape} ${fixedTimesIn(cell).join()}`);
   const name = row.identity ?? CRC32.str(row.change.table + String(content.sort()));
-  return cellsOf(row).flatMap(([column, { generated, isUnordered }]) =>
-    generated.map(({ value }, i) => ({ value, place: `${name} ${column} ${isUnordered ? '' : i}` })),
+  return cellsOf(row).flatMap(([column, { generated }]) =>
+    generated.map(({ value, slot }) => ({ value, place: `${name} ${column} ${slot}` })),
   );
+}
+
+/** Two rows may differ only in a date. Times within a day are left out, since another trial may take them for the current time. */
+function fixedTimesIn({ measures }: Cell): readonly string[] {
+  return measures
+    .filter(({ tolerance, low }) => tolerance === undefined && Math.abs(low) > DAY)
+    .map(({ text }) => text);
 }
 
 function cellsOf({ cells }: MaskedRow): readonly (readonly [string, Cell])[] {

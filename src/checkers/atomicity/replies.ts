@@ -1,6 +1,5 @@
 import type { Damage } from './accept.ts';
 import type { Difference } from './differences.ts';
-import { areDeletions, isConflict } from './exceptions.ts';
 import type { MaskedRow, Outcome } from './outcome.ts';
 import type { Reply, Trial } from './trial.ts';
 
@@ -18,8 +17,6 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
   const { kind } = trial.experiment;
   const others = [...serial.replies];
   for (const [i, [reply, actual]] of [...own.replies].entries()) {
-    // An interrupted request may fail, whether or not it has taken effect.
-    if (kind === 'interruption' && reply.outcome !== 'ok') continue;
     const [twin, expected] =
       (kind === 'serial' ? others[i] : others.findLast(([one]) => one.caller === reply.caller)) ?? [];
     if (reply.outcome === 'ok' && twin?.outcome === 'ok') {
@@ -28,7 +25,7 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
       continue;
     }
     const damage = damageOf(reply, twin);
-    if (damage === undefined || (damage === 'success' && kind === 'race' && areDeletions(trial))) continue;
+    if (damage === undefined) continue;
     paired.differences.push({ table: actual.change.table, damage, actual, expected });
   }
   return paired;
@@ -38,6 +35,6 @@ export function pairReplies(trial: Trial, own: Outcome, serial: Outcome): Paired
 function damageOf(reply: Reply, twin: Reply | undefined): Damage | undefined {
   if (reply.outcome === 'ok') return 'success';
   if (twin?.outcome === 'ok') return 'failure-with-effect';
-  if (isConflict(reply) || (reply.outcome === twin?.outcome && reply.status === twin.status)) return undefined;
+  if (reply.outcome === twin?.outcome && reply.status === twin.status) return undefined;
   return reply.outcome === 'refused' ? 'refusal' : 'error';
 }

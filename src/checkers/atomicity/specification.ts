@@ -2,9 +2,9 @@
 // Automatic Linearizability Checker", PLDI 2010.
 import { type AcceptedDifference, appliesTo, covers } from './accept.ts';
 import { compareRows, type Difference, isInTimestamp, rowOf } from './differences.ts';
-import { cachesIn, hasSkippedLocked, isExpiringLeftover } from './exceptions.ts';
-import type { SerialOrder } from './experiment.ts';
-import { inOrder, keyOf, ordersOf } from './orders.ts';
+import { cachesIn, exceptionFor, type ServiceFacts } from './exceptions.ts';
+import { type Experiment, inOrder } from './experiment.ts';
+import { candidatesOf, keyOf } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type Outcome, outcomeOf } from './outcome.ts';
 import { pairReplies } from './replies.ts';
 import type { Trial } from './trial.ts';
@@ -18,6 +18,8 @@ export interface Comparison {
   readonly differences: readonly Difference[];
   /** The further differences, which the user has accepted. */
   readonly accepted: readonly Difference[];
+  /** The names of the exceptions that this comparison relies on. */
+  readonly exceptions: readonly string[];
 }
 
 const NO_REQUEST: Trial = {
@@ -29,29 +31,32 @@ const NO_REQUEST: Trial = {
   endMillis: 0,
   isDisturbed: false,
   reads: [],
-  unlockedRows: [],
 };
 
 /** The outcomes of serial orders. The experiments consult it as it grows, and the checker builds it again from the history. */
-export class Specification {
+export class Specification implements ServiceFacts {
   readonly variation: Variation = new Variation();
   /** The tables that queries read, in lower case. */
   readonly readTables: Set<string> = new Set();
-  readonly #changedTables = new Set<string>();
-  readonly #caches = new Set<string>();
+  readonly changedTables: Set<string> = new Set();
+  readonly caches: Set<string> = new Set();
+  readonly tickingTables: readonly string[];
+  /** The keys of the orders that have had a disturbed run. */
+  readonly #disturbed = new Set<string>();
   readonly #accepted: readonly AcceptedDifference[];
   readonly #runs = new Map<string, readonly Trial[]>();
   /** Both are valid until more is learned. */
   #outcomes = new WeakMap<Trial, Outcome>();
   #variants = new WeakMap<readonly Trial[], readonly (readonly Trial[])[]>();
 
-  constructor(accepted: readonly AcceptedDifference[]) {
+  constructor(accepted: readonly AcceptedDifference[], tickingTables: readonly string[]) {
+    this.tickingTables = tickingTables;
     this.#accepted = accepted;
   }
 
-  /** The serial orders that have run while background work was under control. */
-  get orders(): readonly SerialOrder[] {
-    const all = [...this.#runs.values()].map(([run]) => run!.experiment as SerialOrder);
+  /** The serial orders that have run without time for a repair. */
+  get orders(): readonly Experiment[] {
+    const all = [...this.#runs.values()].map(([run]) => run!.experiment);
     return all.filter(({ repairMillis }) => repairMillis === undefined);
   }
 
@@ -59,26 +64,29 @@ export class Specification {
   add(run: Trial): void {
     const { experiment: order } = run;
     if (order.kind !== 'serial') return;
+    if (run.isDisturbed) return void this.#disturbed.add(keyOf(order));
     const earlier = this.runsOf(order);
     this.#runs.set(keyOf(order), [...earlier, run]);
     learnValues(this.variation, run, earlier);
     if (earlier.length > 0) this.#forget();
     if (order.repairMillis !== undefined) return;
     for (const table of run.reads) this.readTables.add(table);
-    for (const { table } of run.changes) this.#changedTables.add(table);
-    for (const table of cachesIn(run)) this.#caches.add(table);
+    for (const { table } of run.changes) this.changedTables.add(table);
+    for (const table of cachesIn(run)) this.caches.add(table);
     if (earlier.length === 0 || this.compareWith(run, earlier.at(-1)!).differences.length === 0) return;
     learnShapes(this.variation, this.runsOf(order));
     this.#forget();
   }
 
   /** The order without any actor needs no run, and always repeats. */
-  runsOf(order: SerialOrder): readonly Trial[] {
-    return order.actors.length === 0 ? [NO_REQUEST, NO_REQUEST] : (this.#runs.get(keyOf(order)) ?? []);
+  runsOf(order: Experiment): readonly Trial[] {
+    return order.actors.length === 0 && order.repairMillis === undefined
+      ? [NO_REQUEST, NO_REQUEST]
+      : (this.#runs.get(keyOf(order)) ?? []);
   }
 
   /** The runs of a serial order, grouped by their outcome. The latest run and its group come first. */
-  variantsOf(order: SerialOrder): readonly (readonly Trial[])[] {
+  variantsOf(order: Experiment): readonly (readonly Trial[])[] {
     const runs = this.runsOf(order);
     if (this.#variants.has(runs)) return this.#variants.get(runs)!;
     const variants: Trial[][] = [];
@@ -92,44 +100,59 @@ export class Specification {
   }
 
   /** Whether most runs of a serial order have had an outcome that another run had too. */
-  repeats(order: SerialOrder): boolean {
+  repeats(order: Experiment): boolean {
     const unique = this.variantsOf(order).filter(({ length }) => length === 1);
     return 2 * unique.length < this.runsOf(order).length;
   }
 
+  /** Whether the service has shown that it cannot run the actors in this order, as when they share a connection. */
+  isImpossible(order: Experiment): boolean {
+    return this.#disturbed.has(keyOf(order)) && this.runsOf(order).length === 0;
+  }
+
+  /** The serial orders that could explain a trial, the likeliest first. */
+  ordersOf(trial: Trial): readonly Experiment[] {
+    return candidatesOf(trial).flatMap(({ order }) => (this.isImpossible(order) ? [] : [order]));
+  }
+
   /** Compares a trial with the runs of all its serial orders. Undefined if none of them has run. */
   compare(trial: Trial): Comparison | undefined {
-    const orders = ordersOf(trial);
     const comparisons: Comparison[] = [];
-    for (const order of orders)
+    for (const { order, exceptions } of candidatesOf(trial))
       for (const [run] of this.variantsOf(order).toSorted((a, b) => b.length - a.length)) {
-        const comparison = this.compareWith(trial, run!);
-        if (comparison.differences.length + comparison.accepted.length === 0) return comparison;
+        const own = this.compareWith(trial, run!);
+        const comparison = { ...own, exceptions: [...exceptions, ...own.exceptions] };
+        if (own.differences.length + own.accepted.length + comparison.exceptions.length === 0) return comparison;
         comparisons.push(comparison);
       }
     const [nearest] = comparisons.sort(
       (a, b) => sizeOf(a.differences) - sizeOf(b.differences) || sizeOf(a.accepted) - sizeOf(b.accepted),
     );
-    const runs = orders.flatMap((order) => this.runsOf(order));
-    return nearest && hasSkippedLocked(trial, runs) ? { ...nearest, differences: [], accepted: [] } : nearest;
+    return nearest;
   }
 
   compareWith(trial: Trial, serial: Trial): Comparison {
     const entries = this.#accepted.filter((entry) => appliesTo(entry, trial.experiment));
     const isAccepted = (difference: Difference): boolean => entries.some((entry) => covers(entry, difference));
-    const isCorrect = (difference: Difference): boolean =>
-      (difference.damage === 'missing-row' && this.#caches.has(difference.table)) ||
-      (isExpiringLeftover(difference, trial) && !this.#changedTables.has(difference.table));
     const own = this.outcomeOf(trial);
     const other = this.outcomeOf(serial);
+    const context = { trial, serial, outcome: own, service: this };
+    const isCorrect = (difference: Difference): boolean => exceptionFor(difference, context) !== undefined;
     const replies = pairReplies(trial, own, other);
     const rows = compareRows(
       [...own.rows, ...replies.actual],
       [...other.rows, ...replies.expected],
       (difference) => isCorrect(difference) || isAccepted(difference),
     );
-    const all = [...rows, ...replies.differences].filter((difference) => !isCorrect(difference));
-    return { trial, serial, differences: all.filter((one) => !isAccepted(one)), accepted: all.filter(isAccepted) };
+    const all = [...rows, ...replies.differences];
+    const wrong = all.filter((difference) => !isCorrect(difference));
+    return {
+      trial,
+      serial,
+      differences: wrong.filter((one) => !isAccepted(one)),
+      accepted: wrong.filter(isAccepted),
+      exceptions: [...new Set(all.flatMap((one) => exceptionFor(one, context)?.name ?? []))],
+    };
   }
 
   /** All differences between the rows and effects of two trials, whatever their requests are. */

@@ -15,7 +15,7 @@ export interface Time extends Interval {
 }
 
 const SECOND = 1_000;
-const DAY = 86_400_000;
+export const DAY = 86_400_000;
 const UNITS = Object.entries({ d: DAY, h: 3_600_000, min: 60_000, s: SECOND, ms: 1 });
 /** A number that would be a time further away than this is taken for something else. */
 const MAX_DISTANCE = 11 * 365 * DAY;

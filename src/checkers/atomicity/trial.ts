@@ -1,7 +1,7 @@
 // The results of experiments, as a history has them. All of this is plain data.
 import type { Call, CallReply } from '../../history/call.ts';
 import type { Exchange } from '../../history/exchange.ts';
-import { type Experiment, isRequest, type Job, type Request } from './experiment.ts';
+import { type CallPoint, type Experiment, isRequest, type Job, type Request } from './experiment.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -30,40 +30,62 @@ export interface Reply extends Request {
   readonly methods: readonly string[];
 }
 
-export interface FinishedJob extends Job {
-  /** Whether it has changed data or recorded an effect. */
-  readonly hasWritten: boolean;
+/** The data calls of one actor that use the same tables. Names are in lower case, and `*` stands for any table. */
+export interface Access {
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+  readonly count: number;
 }
 
+/** The part of an actor in a trial. Time is counted in the scheduler's turns, each of which has one event. */
+export interface Activity {
+  /** Its first and last turn; absent for a job that never appeared. */
+  readonly turns?: readonly [first: number, last: number];
+  /** For a job that another actor has caused, the turn in which that happened. */
+  readonly readyTurn?: number;
+  /** The turn after which it was first preempted. */
+  readonly heldTurn?: number;
+  readonly accesses: readonly Access[];
+  /** Whether it has changed data or recorded an effect. */
+  readonly hasWritten: boolean;
+  /** Set if it ran only because time passed, as during a slow call or a repair. */
+  readonly isLate?: true;
+}
+
+export type FinishedActor = (Reply & Activity) | (Job & Activity);
+
 /** A call in a trial. */
-export interface TrialCall extends Call {
+export interface TrialCall extends Call, CallPoint {
+  /** The turn in which it was released. */
+  readonly turn: number;
   /** The index of its sender in `actors`. */
   readonly actor: number;
   /** Set if several actors were running, and nothing showed which of them had sent it. */
   readonly isGuessed?: true;
   readonly reply?: CallReply;
   /** `held` by the schedule, `blocked` until the other actor continued, or lost by an interruption. */
-  readonly fate?: 'held' | 'held-halfway' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
+  readonly fate?: 'held' | 'slow' | 'held-halfway' | 'reply-held' | 'blocked' | 'lost' | 'reply-lost';
 }
 
 /** One execution of an experiment: the value of an observation `TRIAL`. */
 export interface Trial {
   readonly experiment: Experiment;
   /** Those of the experiment, followed by any retries and further jobs. */
-  readonly actors: readonly (Reply | FinishedJob)[];
+  readonly actors: readonly FinishedActor[];
   readonly changes: readonly RowChange[];
   /** The ranges of values that sequences have handed out. */
   readonly drawn: readonly (readonly [first: number, last: number])[];
   /** The time of day, in milliseconds since 1970. */
   readonly startMillis: number;
   readonly endMillis: number;
-  /** Whether its two actors have overlapped, or its call was lost. A schedule misses if a call is not made. */
+  /**
+   * Whether an actor was preempted or interrupted. A race misses if its call is not made. A serial order is disturbed if a lock
+   * or a shared connection has forced conflicting calls to interleave; it then defines no correct outcome.
+   */
   readonly isDisturbed: boolean;
   /** The tables that its calls other than inserts read, in lower case. */
   readonly reads: readonly string[];
-  /** The checksums of the replies to statements with SKIP LOCKED. */
-  readonly unlockedRows: readonly number[];
-  /** In the order in which the stores executed them. Only for trials that matched no serial order at their time. */
+  /** In the order of execution. Omitted if a serial order plainly explains the trial, since calls would fill the history. */
   readonly calls?: readonly TrialCall[];
   /** The HTTP requests of each actor. Only together with `calls`. */
   readonly exchanges?: readonly (readonly Exchange[])[];
@@ -76,6 +98,10 @@ export interface Scope {
   /** The other operations of the test. */
   readonly omitted: readonly string[];
   readonly hasInterruptions: boolean;
+  /** The operations that the test declares as readers. */
+  readonly readers: readonly string[];
+  /** The tables that pollers keep changing while the service is idle. */
+  readonly tickingTables: readonly string[];
   /** Set if the plan lists its experiments. */
   readonly isCase: boolean;
 }
@@ -86,6 +112,8 @@ export interface Limits {
   readonly gaps: readonly string[];
   /** The parts of the service that no trial has covered. */
   readonly untested: readonly string[];
+  /** The background work that ran too rarely to be raced, with the tables that it may write. */
+  readonly rareJobs: readonly { readonly job: string; readonly writes: readonly string[] }[];
 }
 
 /** The process of the following observations. */
@@ -100,5 +128,19 @@ export function repliesOf({ actors }: Pick<Trial, 'actors'>): readonly Reply[] {
 
 /** A request without a reply may still be running, so the state after it is not final. */
 export function isComparable(trial: Trial): boolean {
-  return trial.isDisturbed && repliesOf(trial).every(({ outcome }) => outcome !== 'timeout');
+  return (
+    trial.experiment.kind !== 'serial' &&
+    trial.isDisturbed &&
+    repliesOf(trial).every(({ outcome }) => outcome !== 'timeout')
+  );
+}
+
+/** Whether a request has asked for no change. */
+export function isGet({ methods }: Reply): boolean {
+  return methods.length > 0 && methods.every((method) => method === 'GET' || method === 'HEAD');
+}
+
+/** The reads, writes and commits of one actor. */
+export function dataCallsOf({ calls = [] }: Trial, actor: number): readonly TrialCall[] {
+  return calls.filter((call) => call.actor === actor && ['read', 'write', 'commit'].includes(call.kind));
 }

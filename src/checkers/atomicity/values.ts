@@ -20,23 +20,29 @@ export function mapValue<Result>(given: unknown, path: string, mapping: Mapping<
   if (typeof value !== 'object' || value === null) return mapping.leaf((value ?? null) as Leaf, path);
   if (isRecord(value)) {
     const names = Object.keys(value).sort();
-    return mapping.record(names.map((name) => [name, mapValue(value[name], `${path}.${name}`, mapping)]));
+    return mapping.record(names.map((name) => [name, mapValue(value[name], `${path}.${quoteName(name)}`, mapping)]));
   }
   const items = Array.isArray(value) ? value : Object.entries(value).map(([key, item]) => ({ key, item }));
   const mapped = items.map((item) => mapValue(item, path, mapping));
   return mapping.list(mapped, path, Array.isArray(value));
 }
 
-/** The columns of a row, with one for each field of an object, as in `settings.theme`. */
+/** The columns of a row, with one for each field of an object, as in `settings.theme`. An empty object is a value. */
 export function columnsOf(row: Row): ReadonlyMap<string, unknown> {
   const columns = new Map<string, unknown>();
   const add = (name: string, given: unknown): void => {
     const value = parseIfJson(given);
-    if (isRecord(value)) for (const field of Object.keys(value)) add(`${name}.${field}`, value[field]);
-    else columns.set(name, value);
+    const fields = isRecord(value) ? Object.entries(value) : [];
+    for (const [field, content] of fields) add(`${name}.${quoteName(field)}`, content);
+    if (fields.length === 0) columns.set(name, value);
   };
-  for (const name of Object.keys(row)) add(name, row[name]);
+  for (const name of Object.keys(row)) add(quoteName(name), row[name]);
   return columns;
+}
+
+/** Without quotes, the field `a.b` would have the same path as the field `b` of `a`. */
+function quoteName(name: string): string {
+  return /[."]/.test(name) ? JSON.stringify(name) : name;
 }
 
 function isRecord(value: unknown): value is Row {

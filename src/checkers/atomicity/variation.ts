@@ -2,7 +2,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { distanceBetween, splitAtTimes, type Time } from './times.ts';
 import { isNumber, isUuid, type Token, tokenize } from './tokens.ts';
 import type { Row, RowChange, Trial } from './trial.ts';
-import { mapValue } from './values.ts';
+import { columnsOf, mapValue } from './values.ts';
 
 /**
  * `id`: a value of a sequence. `number`: an id from elsewhere. `text`: any other token, such as a random code. `quantity`: a
@@ -128,7 +128,7 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
 }
 
 function leavesOf(row: Row, table: string): readonly { readonly path: string; readonly text: string }[] {
-  return Object.entries(row).flatMap(([column, content]) =>
+  return [...columnsOf(row)].flatMap(([column, content]) =>
     mapValue<ReturnType<typeof leavesOf>>(content, `${table}.${column}`, {
       leaf: (value, path) => (value === null || typeof value === 'boolean' ? [] : [{ path, text: String(value) }]),
       list: (items) => items.flat(),

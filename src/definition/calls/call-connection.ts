@@ -1,5 +1,5 @@
 import type { Call, CallReply } from '../../history/call.ts';
-import type { HeldCall, UnsentReply } from './interceptor.ts';
+import type { HeldCall, HeldMessage, UnsentReply } from './interceptor.ts';
 import type { ClientPart, Protocol, Request } from './protocol.ts';
 import { lineOf } from './source-line.ts';
 import { Splitter } from './splitter.ts';
@@ -20,7 +20,9 @@ interface Owner {
   /** The folder of the test file. */
   readonly directory: string;
   readonly nextTransaction: () => number;
+  turn(): number;
   onCall(held: HeldCall): void;
+  onPush(message: HeldMessage): void;
   onOpaque(): void;
 }
 
@@ -41,16 +43,16 @@ export class CallConnection {
   readonly #unanswered: Forwarded[] = [];
   /** Output is collected, so that parts which arrived together are sent in one write. */
   readonly #output = { toServer: [] as Buffer[], toClient: [] as Buffer[] };
-  /** For each write of the client with unread bytes, its source and the offset of its end. */
-  readonly #sources: { readonly source: string | undefined; readonly end: number }[] = [];
+  /** For each write of the client with unread bytes, its source, its turn and the offset of its end. */
+  readonly #sources: { readonly source: string | undefined; readonly turn: number; readonly end: number }[] = [];
   #readBytes = 0;
-  /** The number of parts in the output to the client that precede the reply to the first unanswered call. */
+  /** The number of parts in `#sink` that precede the reply to the first unanswered call. */
   #earlierParts = 0;
   #held: Request | undefined = undefined;
   /** The request whose reply is to be lost. The connection is reset when that reply arrives. */
   #doomed: Request | undefined = undefined;
-  /** The request whose reply must wait, with all that follow it. */
-  #delayed: { readonly request: Request; readonly parts: Buffer[] } | undefined = undefined;
+  /** The stalled replies, oldest first, each with the output that has arrived behind it. */
+  readonly #stalls: { readonly parts: Buffer[]; isReleased: boolean }[] = [];
   #flush: ClientPart['flush'] = undefined;
   #client: 'open' | 'ending' | 'ended' = 'open';
   #server: 'open' | 'ending' | 'ended' = 'open';
@@ -75,7 +77,7 @@ export class CallConnection {
     if (this.#isClosed) return;
     for (const [bytes, source] of writes) {
       this.#splitter.client.push(bytes);
-      this.#sources.push({ source, end: this.#readBytes + this.#splitter.client.length });
+      this.#sources.push({ source, turn: this.#owner.turn(), end: this.#readBytes + this.#splitter.client.length });
     }
     this.#advance();
   }
@@ -128,28 +130,37 @@ export class CallConnection {
     if (first === undefined || (first.request.reply === undefined && mayGetReply)) return false;
     this.#unanswered.shift();
     if (first.request === this.#doomed) this.#reset();
-    first.onEnd(first.request.reply, this.#unsentReply(first.request));
-    this.#earlierParts = this.#output.toClient.length;
+    first.onEnd(first.request.reply, this.#unsentReply());
+    this.#earlierParts = this.#sink.length;
     return true;
   }
 
-  #unsentReply(request: Request): UnsentReply | undefined {
-    const { toClient } = this.#output;
-    if (this.#isClosed || this.#delayed !== undefined || toClient.length === this.#earlierParts) return undefined;
+  /** Receives the output to the client, which must not overtake a stalled reply. */
+  get #sink(): Buffer[] {
+    return this.#stalls.at(-1)?.parts ?? this.#output.toClient;
+  }
+
+  #unsentReply(): UnsentReply | undefined {
+    const sink = this.#sink;
+    if (this.#isClosed || sink.length === this.#earlierParts) return undefined;
     return {
+      isQueued: this.#stalls.length > 0,
       lose: () => {
-        toClient.length = this.#earlierParts;
+        sink.length = this.#earlierParts;
         this.#reset();
       },
-      stall: () => this.#delay(request, toClient.splice(this.#earlierParts)),
+      stall: () => this.#stall(sink.splice(this.#earlierParts)),
     };
   }
 
-  #delay(request: Request, parts: Buffer[]): () => void {
-    this.#delayed ??= { request, parts };
+  #stall(parts: Buffer[]): () => void {
+    const stall = { parts, isReleased: false };
+    this.#stalls.push(stall);
     return () => {
-      for (const part of this.#delayed?.parts ?? []) this.#earlierParts = this.#output.toClient.push(part);
-      this.#delayed = undefined;
+      stall.isReleased = true;
+      while (this.#stalls[0]?.isReleased)
+        for (const part of this.#stalls.shift()!.parts) this.#output.toClient.push(part);
+      this.#earlierParts = this.#sink.length;
       this.#advance();
     };
   }
@@ -190,9 +201,10 @@ export class CallConnection {
         source !== undefined && { source: lineOf(source, this.#owner.directory) },
         this.#transactions.add(request),
       ),
+      turn: this.#sources[0]!.turn,
+      queuedTurns: () => this.#sources.map(({ turn }) => turn),
       forward: (onEnd) => release(() => send(onEnd, false)),
       loseReply: (onEnd) => release(() => send(onEnd, true)),
-      holdReply: () => this.#delay(request, []),
       lose: () => release(() => this.#reset()),
     };
   }
@@ -200,11 +212,13 @@ export class CallConnection {
   #readServer(): boolean {
     const next = this.#splitter.nextOfServer();
     if (next === undefined) return false;
-    const [{ isInterim, isInTransaction }, bytes] = next;
-    const delayed = this.#delayed;
-    if (delayed && (delayed.parts.length > 0 || (!isInterim && this.#unanswered[0]?.request === delayed.request)))
-      delayed.parts.push(bytes);
-    else if (isInterim || !this.#isLosingReply) this.#output.toClient.push(bytes);
+    const [{ isInterim, isInTransaction, isPush }, bytes] = next;
+    const deliver = (): void => {
+      if (isInterim || !this.#isLosingReply) this.#sink.push(bytes);
+      this.#advance();
+    };
+    if (isPush) this.#owner.onPush({ host: this.#identity.from, connection: this.#identity.connection, deliver });
+    else deliver();
     // The transaction status in a reply is out of date if the client has already sent further requests.
     if (isInTransaction !== undefined && !this.#held && this.#unanswered.every(({ request }) => request.reply))
       this.#transactions.setOpen(isInTransaction);
@@ -222,7 +236,7 @@ export class CallConnection {
     }
     const direction = this.#output.toServer.length > 0 ? 'toServer' : 'toClient';
     const parts = this.#output[direction].splice(0);
-    if (direction === 'toClient') this.#earlierParts = 0;
+    if (direction === 'toClient' && this.#stalls.length === 0) this.#earlierParts = 0;
     if (parts.length > 0) this.#transport[direction](parts.length === 1 ? parts[0]! : Buffer.concat(parts));
     return parts.length > 0;
   }
@@ -230,7 +244,7 @@ export class CallConnection {
   /** Passes on the end of a stream, after any incomplete message. */
   #endStream(): boolean {
     const { client, server } = this.#splitter;
-    if (this.#server === 'ending' && this.#delayed === undefined) {
+    if (this.#server === 'ending' && this.#stalls.length === 0) {
       this.#server = 'ended';
       this.#splitter.end();
       if (this.#doomed !== undefined) return true;

@@ -3,12 +3,14 @@ import type { Call } from '../../history/call.ts';
 import { hostsOf, type Test } from '../tests/test.ts';
 import { CallConnection, type Transport } from './call-connection.ts';
 import { httpProtocol } from './http-protocol.ts';
-import type { CallSource, HeldCall } from './interceptor.ts';
+import type { CallSource, HeldCall, HeldMessage } from './interceptor.ts';
 
 /** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
 export class CallLayer implements CallSource {
   /** Called when `findsSources` changes. */
   onFindsSources: ((isOn: boolean) => void) | undefined = undefined;
+  onEarlierReply?: NonNullable<CallSource['onEarlierReply']>;
+  turn = 0;
   #findsSources = false;
   readonly #directory: string;
   readonly #nodes: Test['nodes'];
@@ -16,6 +18,7 @@ export class CallLayer implements CallSource {
   readonly #roles: ReadonlyMap<string, string>;
   readonly #opaqueHosts = new Set<string>();
   #onCall: ((held: HeldCall) => void) | undefined = undefined;
+  #onPush: ((message: HeldMessage) => void) | undefined = undefined;
   #connections = 0;
   #transactions = 0;
 
@@ -38,8 +41,9 @@ export class CallLayer implements CallSource {
     return [...this.#opaqueHosts].sort();
   }
 
-  intercept(onCall: (held: HeldCall) => void): void {
+  intercept(onCall: (held: HeldCall) => void, onPush?: (message: HeldMessage) => void): void {
     this.#onCall = onCall;
+    this.#onPush = onPush;
   }
 
   roleOf(server: string): string {
@@ -60,7 +64,10 @@ export class CallLayer implements CallSource {
     return new CallConnection({ from, to, connection: ++this.#connections }, protocol, transport, {
       directory: this.#directory,
       nextTransaction: () => ++this.#transactions,
-      onCall: (held) => (this.#onCall ? this.#onCall(held) : held.forward(() => undefined)),
+      onCall: (held) =>
+        this.#onCall ? this.#onCall(held) : held.forward((...end) => this.onEarlierReply?.(held.call, ...end)),
+      onPush: (message) => (this.#onPush ? this.#onPush(message) : message.deliver()),
+      turn: () => this.turn,
       onOpaque: () => void this.#opaqueHosts.add(to),
     });
   }

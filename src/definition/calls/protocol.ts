@@ -30,6 +30,8 @@ export interface ClientPart extends Part {
 export interface ServerPart extends Part {
   /** Set if the client needs this part to complete its request, as with `100 Continue`. */
   readonly isInterim?: boolean;
+  /** Set for a notification that answers no request, and that the protocol allows between any two parts. */
+  readonly isPush?: boolean;
   /** Whether the session is now in a transaction, if this part says so. */
   readonly isInTransaction?: boolean | undefined;
 }

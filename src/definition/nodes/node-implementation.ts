@@ -128,6 +128,8 @@ export interface Machine {
   monotonicMicros(): number;
   /** Calls `action` after a duration on the host's own oscillator. */
   after(micros: number, action: () => void): { cancel(): void };
+  /** Declares that a timer with this delay stands for work, so that the host does not count as quiescent until then. */
+  expectWork(micros: number): void;
   /**
    * Accepts TCP connections. Returns a function that stops listening.
    *

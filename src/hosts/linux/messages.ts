@@ -57,7 +57,7 @@ const TYPES = [
   'path', // whether it is a folder that is listed; text: an absolute path that a program uses
   'failure', // text: why the session has ended
   'internal-error', // text: the place of a bug that has ended the session
-  'idle', // values: number of stops in the step; double: monotonic time of the next step in microseconds
+  'idle', // values: stops in the step, whether a thread can run; double: monotonic time of the next step in microseconds
 ] as const;
 
 const HEADER_BYTES = 24;

@@ -56,6 +56,8 @@ export interface StepListener {
 export class Session {
   /** How often its threads have stopped so far, mostly at system calls. */
   stops = 0;
+  /** Whether the last step has ended before all threads waited. */
+  isBusy = false;
   readonly #onPath: PathListener | undefined;
   readonly #pid: number;
   readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
@@ -110,6 +112,7 @@ export class Session {
       else if (report.type === 'idle') {
         wakeMicros = report.bytes.readDoubleLE();
         this.stops += report.values[0];
+        this.isBusy = report.values[1] === 1;
       } else listener.onReport(report);
     });
     return wakeMicros;

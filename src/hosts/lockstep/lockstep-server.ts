@@ -15,6 +15,9 @@ export interface LockstepOptions extends ServerCommand {
 /** Less output than this cannot have filled a socket's buffer, however small its writes were. */
 const MAY_FILL_BUFFER_BYTES = 1024;
 
+/** A store's extension pauses for less than this to imitate computing: see `sleep_in_simulation`. */
+export const MAX_PAUSE_MICROS = 4_000;
+
 interface Link {
   readonly socket: UnixSocket;
   readonly peer: Peer;
@@ -27,13 +30,13 @@ interface Link {
  * After each input, every process that can continue does so, in a fixed order, until all are idle.
  */
 export class LockstepServer {
-  readonly #machine: Clocks & Pick<Machine, 'after'>;
+  readonly #machine: Clocks & Pick<Machine, 'after' | 'expectWork'>;
   readonly #options: LockstepOptions;
   readonly #scheduler: Scheduler;
   readonly #links = new Set<Link>();
   #timer: { readonly deadline: number; cancel(): void } | undefined = undefined;
 
-  constructor(workspace: Workspace, machine: Clocks & Pick<Machine, 'after'>, options: LockstepOptions) {
+  constructor(workspace: Workspace, machine: Clocks & Pick<Machine, 'after' | 'expectWork'>, options: LockstepOptions) {
     this.#machine = machine;
     this.#options = options;
     this.#scheduler = new Scheduler(workspace, options, machine, options.seed);
@@ -141,11 +144,13 @@ export class LockstepServer {
 
   #setTimer(): void {
     const deadline = Math.min(...this.#scheduler.idleProcesses().map((process) => process.deadline));
+    const micros = deadline - this.#scheduler.now;
+    if (micros < MAX_PAUSE_MICROS) this.#machine.expectWork(micros);
     if (deadline === this.#timer?.deadline) return;
     this.#timer?.cancel();
     this.#timer = undefined;
     if (deadline === Infinity) return;
-    const timer = this.#machine.after(deadline - this.#scheduler.now, () => {
+    const timer = this.#machine.after(micros, () => {
       this.#timer = undefined;
       this.#step();
     });

@@ -1,12 +1,12 @@
 // The dependency relation of the reduction: the pairs of calls whose order can change the outcome.
-import { isSamePoint, type UsualCall, usesData } from './profile.ts';
+import { isSamePoint, type DataCall, usesData } from './data-call.ts';
 
 type Tables = readonly string[];
 
 /** The calls of an actor in the two serial orders of a pair. */
 export interface Side {
-  readonly asFirst: readonly UsualCall[];
-  readonly asSecond: readonly UsualCall[];
+  readonly asFirst: readonly DataCall[];
+  readonly asSecond: readonly DataCall[];
 }
 
 /** A position in `callsOf` each side. */
@@ -28,19 +28,19 @@ const ANY = '*';
 const ADVISORY_LOCK = '(lock)';
 
 /** The calls that an actor makes first, followed by those that it only makes after the other one. */
-export function callsOf({ asFirst, asSecond }: Side): readonly UsualCall[] {
+export function callsOf({ asFirst, asSecond }: Side): readonly DataCall[] {
   return [...asFirst, ...asSecond.filter((call) => !asFirst.some((one) => isSamePoint(one, call)))];
 }
 
 /** Whether one actor writes or locks a table that the other uses. If not, they behave alike in any schedule. */
-export function shareData(ones: readonly UsualCall[], others: readonly UsualCall[]): boolean {
-  const affects = (own: readonly UsualCall[], rest: readonly UsualCall[]): boolean =>
+export function shareData(ones: readonly DataCall[], others: readonly DataCall[]): boolean {
+  const affects = (own: readonly DataCall[], rest: readonly DataCall[]): boolean =>
     overlap(own.flatMap(locksOf), [...rest.flatMap(readsOf), ...rest.flatMap(writesOf)]);
   return affects(ones, others) || affects(others, ones);
 }
 
 /** Whether an actor reads a table that the other one writes, and then writes that table itself, as in a lost update. */
-export function readsThenWrites(own: readonly UsualCall[], others: readonly UsualCall[]): boolean {
+export function readsThenWrites(own: readonly DataCall[], others: readonly DataCall[]): boolean {
   const written = others.flatMap(({ writes }) => writes);
   return own.some(({ kind, reads, locks }, i) => {
     const later = own.slice(i + 1).flatMap(({ writes, assigns }) => (assigns ? writes : []));
@@ -79,7 +79,7 @@ function accessesOf(side: Side, other: Side): readonly Access[] {
   // Once the other actor has seen a change of this one, it may write what it does not write when it runs first.
   const seen = callsOf(other).flatMap((call) => (isAffected(call, other, own) ? readsOf(call) : []));
   const influence = own.findIndex((tables) => overlap(tables, seen));
-  const observed = (call: UsualCall): Tables =>
+  const observed = (call: DataCall): Tables =>
     isAffected(call, side, published) || (influence >= 0 && calls.indexOf(call) > influence) ? readsOf(call) : [];
   return calls.map((call) => {
     const unit = transactionOf(call, side);
@@ -96,7 +96,7 @@ function accessesOf(side: Side, other: Side): readonly Access[] {
 }
 
 /** A call is unaffected if it has the same reply before and after the other actor, and no state in between could change that. */
-function isAffected(call: UsualCall, { asFirst, asSecond }: Side, published: readonly Tables[]): boolean {
+function isAffected(call: DataCall, { asFirst, asSecond }: Side, published: readonly Tables[]): boolean {
   if (!usesData(call)) return false;
   const at = asFirst.findIndex((one) => isSamePoint(one, call));
   const first = asFirst[at]?.reply;
@@ -113,7 +113,7 @@ function isAffected(call: UsualCall, { asFirst, asSecond }: Side, published: rea
 }
 
 /** The calls of a call's transaction, in either order of the actors. */
-function transactionOf(call: UsualCall, { asFirst, asSecond }: Side): readonly UsualCall[] {
+function transactionOf(call: DataCall, { asFirst, asSecond }: Side): readonly DataCall[] {
   if (call.transaction === undefined) return [call];
   const twin = asSecond.find((one) => isSamePoint(one, call))?.transaction ?? call.transaction;
   return [...asFirst, ...asSecond].filter(
@@ -121,21 +121,21 @@ function transactionOf(call: UsualCall, { asFirst, asSecond }: Side): readonly U
   );
 }
 
-function publishedBy(call: UsualCall, side: Side): Tables {
+function publishedBy(call: DataCall, side: Side): Tables {
   if (call.kind === 'commit') return transactionOf(call, side).flatMap(writesOf);
   return call.transaction === undefined ? writesOf(call) : [];
 }
 
-function readsOf({ kind, reads, writes, runsCode, locks }: UsualCall): Tables {
+function readsOf({ kind, reads, writes, runsCode, locks }: DataCall): Tables {
   if (runsCode || (kind === 'write' && writes.length === 0)) return [ANY];
   return reads.length > 0 || kind !== 'read' ? reads : [locks ? ADVISORY_LOCK : ANY];
 }
 
-function writesOf({ kind, writes, runsCode }: UsualCall): Tables {
+function writesOf({ kind, writes, runsCode }: DataCall): Tables {
   return runsCode || (kind === 'write' && writes.length === 0) ? [ANY] : writes;
 }
 
-function locksOf(call: UsualCall): Tables {
+function locksOf(call: DataCall): Tables {
   return call.locks ? [...readsOf(call), ...writesOf(call)] : writesOf(call);
 }
 

@@ -4,6 +4,8 @@ import type { Operation } from '../../history/operation.generated.ts';
 /** All that experiments need from a runner, besides the timers and sockets of the process in which they run. */
 export interface Environment {
   readonly calls: CallSource;
+  /** Whether time is virtual, so that waiting costs almost nothing. */
+  readonly isSimulated: boolean;
   /** A monotonic clock that also works in the callbacks of `calls`. */
   nowMillis(): number;
   /** Calls a function in the process of the experiments. In the simulation, the callbacks of `calls` run outside of it. */
@@ -19,6 +21,19 @@ export interface Environment {
   takeEffects(): readonly Pick<Operation, 'f' | 'value'>[];
   /** Waits for services that have exited, and are being restarted. */
   awaitReady(): Promise<void>;
+  /**
+   * Waits until all nodes and the test's own client have stopped reacting: every call that was sent has reached `calls`,
+   * and every reply and effect has arrived. It does not wait for timers, held calls or locks. If a service never rests,
+   * the wait ends after a bound, which shrinks each time.
+   */
+  settle(): Promise<void>;
+  /**
+   * Kills the hosts of all services, but not their dependencies, starts them with the same disks, and waits until they
+   * are ready. The caller must let all calls pass meanwhile. The history gets no crash or exit.
+   *
+   * @throws ServiceError if a host does not become ready
+   */
+  restart(): Promise<void>;
   /** The hosts of services that have an SQLite file open, or have written one. It searches their files, so call it once. */
   sqliteHosts(): readonly string[];
   progress(message: string): void;

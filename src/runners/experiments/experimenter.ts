@@ -4,26 +4,29 @@ import { classify } from '../../checkers/atomicity/classify.ts';
 import { summarize } from '../../checkers/atomicity/describe.ts';
 import type { Difference } from '../../checkers/atomicity/differences.ts';
 import {
+  type Actor,
   type Experiment,
+  faultOf,
   isJob,
-  isRequest,
-  type Job,
+  isPoll,
+  kindOf,
   nameExperiment,
   operationsOf,
-  type Request,
-  type SerialOrder,
+  ordersAlone,
 } from '../../checkers/atomicity/experiment.ts';
 import { type Finding, findingOf, mayBeRandom, MIN_REPEATS, repeatedAmong } from '../../checkers/atomicity/findings.ts';
 import { whyNotRepeatable } from '../../checkers/atomicity/gaps.ts';
-import { inOrder, ordersOf } from '../../checkers/atomicity/orders.ts';
+import { keyOf } from '../../checkers/atomicity/orders.ts';
 import { cellAfter } from '../../checkers/atomicity/outcome.ts';
 import { type Comparison, Specification } from '../../checkers/atomicity/specification.ts';
-import { EXPERIMENTER, isComparable, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
+import { EXPERIMENTER, isComparable, type Scope, type Trial, TRIAL } from '../../checkers/atomicity/trial.ts';
 import { overlap } from './conflicts.ts';
-import type { Pace } from './scheduler.ts';
+import type { DataCall } from './data-call.ts';
+import type { Scheduler } from './scheduler/scheduler.ts';
+import { runTrial, type TrialResult } from './scheduler/trial-run.ts';
+import type { Contest } from './search/contests.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
-import { IDLE_MILLIS, TICK_MILLIS } from './timing.ts';
-import { runTrial, type TrialResult } from './trial-run.ts';
+import { PAUSE_MILLIS, TICK_MILLIS } from './timing.ts';
 
 /** The most trials of one experiment, and of a serial order that does not repeat. */
 const MAX_TRIALS = 8;
@@ -33,91 +36,112 @@ const MAX_RANDOM_RUNS = 16;
 /** Thrown to end the experiments when the user has interrupted the run. */
 export class Stopped extends Error {}
 
-export interface Examined extends TrialResult {
-  /** Whether it has differed from all serial orders, even if only in accepted ways. */
-  readonly differs: boolean;
-}
-
 /** Performs and records trials, and adds those that the checker will need to decide about them. */
 export class Experimenter {
   readonly service: ServiceUnderTest;
   readonly specification: Specification;
   readonly findings: Finding[] = [];
-  /** See `Limits.gaps`. */
-  readonly gaps: Set<string> = new Set();
+  readonly scheduler: Scheduler;
+  /** See `Limits.untested`. */
+  readonly untested: Set<string> = new Set();
+  /** The plain serial runs in which the search has not looked for actors to race yet. */
+  readonly unexplored: TrialResult[] = [];
+  trialCount = 0;
+  /** The number of schedules that were left out for lack of budget. */
+  skipped = 0;
+  /** The latest run of each serial order. */
+  readonly #latest = new Map<string, TrialResult>();
+  readonly #serialCalls = new Set<string>();
   /** The differences that need no further confirmation. */
   readonly #confirmed = new Set<string>();
+  /** The kinds of the subjects of each race that has differed from all serial orders, even if only in accepted ways. */
+  readonly #differing = new Set<string>();
 
-  constructor(service: ServiceUnderTest) {
-    this.service = service;
-    this.specification = new Specification(entriesOf(service.test.workload.atomic!));
+  constructor(scheduler: Scheduler, { tickingTables }: Scope) {
+    this.scheduler = scheduler;
+    this.service = scheduler.service;
+    this.specification = new Specification(entriesOf(this.service.test.workload.atomic!), tickingTables);
   }
 
-  async runOrder(order: SerialOrder, pace: Pace = 'usual'): Promise<TrialResult> {
-    const result = await this.#run(order, pace);
-    this.#record(result.trial, false);
-    if (result.hasOverlappingJob && order.actors.filter(isRequest).length > 1) await this.#checkSerial(result.trial);
+  async runOrder(order: Experiment): Promise<TrialResult> {
+    const result = await this.#run(order);
+    // The calls of a single operation show what its interrupted jobs should have done.
+    this.#record(result.trial, operationsOf(order).length === 1 && result.trial.actors.some(isJob));
+    const earlier = this.unexplored.indexOf(this.#latest.get(keyOf(order))!);
+    if (earlier >= 0) this.unexplored.splice(earlier, 1);
+    if (!order.isCold && !order.repairMillis && order.steps.every(({ until }) => !until)) this.unexplored.push(result);
+    this.#latest.set(keyOf(order), result);
+    for (const { actor, calls } of result.runs) for (const call of calls) this.#serialCalls.add(nameCall(actor, call));
     return result;
   }
 
-  /** Jobs that share a connection overlap even in a serial order. It is trusted only if it ends as when each job runs at once. */
-  async #checkSerial(run: Trial): Promise<void> {
-    const requests = run.experiment.actors.filter(isRequest);
-    const pollers = run.experiment.actors.filter((actor) => isJob(actor) && actor.isPoller);
-    const jobsOf = (request: Request): readonly Job[] =>
-      this.service.profiles.of(request)?.jobs.map((job) => ({ job, caller: request.caller })) ?? [];
-    if (pollers.length + requests.flatMap(jobsOf).length === 0) return;
-    for (const some of [requests, requests.toReversed()]) {
-      const order = inOrder(...some.flatMap((request) => [request, ...jobsOf(request), ...pollers]));
-      await this.#runOnce(order);
-      if (this.specification.compareData(run, this.specification.runsOf(order).at(-1)!).length === 0) return;
-    }
-    this.gaps.add(
-      `the jobs of ${operationsOf(run.experiment).join(' + ')} share a connection, and give another result when they overlap; to test them, give each job its own connection`,
-    );
+  /** The latest run of a serial order. It runs only if it has none. */
+  async observe(order: Experiment): Promise<TrialResult> {
+    return this.#latest.get(keyOf(order)) ?? this.runOrder(order);
+  }
+
+  /** Whether such an actor has made this call in some serial run. */
+  isOnSerialPath(actor: Actor, call: DataCall): boolean {
+    return this.#serialCalls.has(nameCall(actor, call));
+  }
+
+  /** Whether a race of any two of the subjects has already shown a difference. */
+  hasDiffered(work: Contest | Experiment): boolean {
+    const subjects = 'kind' in work ? work.subjects.map((i) => work.actors[i]!) : [work.first, work.second];
+    const groups = [subjects, ...subjects.map((_, i) => subjects.toSpliced(i, 1))];
+    return groups.some((group) => this.#differing.has(group.map(kindOf).sort().join()));
   }
 
   /** Runs a serial order until its outcomes repeat. Returns whether it can serve as a specification. */
-  async stabilize(order: SerialOrder): Promise<boolean> {
+  async stabilize(order: Experiment): Promise<boolean> {
     const { specification } = this;
     const count = (): number => specification.runsOf(order).length;
     const isStable = (): boolean => specification.repeats(order) && !whyNotRepeatable(specification, order);
     const limit = Math.max(MAX_TRIALS, specification.repeats(order) ? count() + 1 : 0);
-    while (!isStable() && count() < limit) {
+    for (let runs = count(); !isStable() && runs < limit && !specification.isImpossible(order); runs++) {
       // If two runs differ in a duration in seconds, a third one at once would make it look constant.
       if (count() === 2) await this.service.waiter.sleep(TICK_MILLIS);
-      await this.runOrder(order, 'careful');
+      await this.runOrder(order);
     }
     return isStable();
   }
 
   /** Performs an experiment, confirms any new difference, and returns its first trial. */
-  async perform(experiment: Experiment): Promise<Examined> {
-    const result = await this.#run(experiment, 'usual');
+  async perform(experiment: Experiment): Promise<TrialResult> {
+    const result = await this.#run(experiment);
     const first = await this.#compareAndRecord(result.trial);
-    if (first === undefined || first.differences.length === 0)
-      return { ...result, differs: Boolean(first?.accepted.length) };
+    if (first === undefined || first.differences.length + first.accepted.length === 0) return result;
+    const { kind, actors, subjects } = experiment;
     // The name of an anomaly depends on what each actor does without the other.
-    if (experiment.kind === 'race')
-      for (const actor of experiment.actors) await this.#runOnce(inOrder(...experiment.before, actor));
+    if (kind === 'race' && first.differences.length > 0)
+      for (const order of ordersAlone(experiment)) await this.observe(order);
     const isKnown = (): boolean => this.#keysOf(first).every((key) => this.#confirmed.has(key));
     if (!isKnown()) await this.#confirm(first);
-    return { ...result, differs: isKnown() };
+    if (kind === 'race' && isKnown())
+      this.#differing.add(
+        subjects
+          .map((i) => kindOf(actors[i]!))
+          .sort()
+          .join(),
+      );
+    return result;
   }
 
   /** Repeats an experiment, and then its serial orders, in case the service has changed meanwhile. */
   async #confirm(first: Comparison): Promise<void> {
     const { specification, service } = this;
     const { experiment } = first.trial;
-    const orders = ordersOf(first.trial).filter(({ actors }) => actors.length > 0);
+    const orders = specification.ordersOf(first.trial).filter(({ actors }) => actors.length > 0);
     if (!orders.every((order) => specification.repeats(order))) return;
     const trials = [first.trial];
+    let runs = 2;
     const compared = (): readonly Comparison[] => trials.filter(isComparable).map((one) => specification.compare(one)!);
     const repeats = (): number => repeatedAmong(compared()).length;
     const repeat = async (again: Experiment): Promise<void> => {
-      trials.push((await this.#run(again, 'careful')).trial);
+      trials.push((await this.#run(again)).trial);
       service.environment.calls.findsSources = false;
-      await this.#compareAndRecord(trials.at(-1)!);
+      // Live, each run with a repair takes seconds.
+      await this.#compareAndRecord(trials.at(-1)!, again === experiment || service.environment.isSimulated);
     };
     for (const repairMillis of this.#repairTimes(first))
       if (repeats() > 0) await repeat({ ...experiment, repairMillis });
@@ -129,8 +153,8 @@ export class Experimenter {
     if (repeats() < 2) return;
     const mayBeChance = (): boolean =>
       attempts > MIN_REPEATS || first.differences.every(isReordering) || mayBeRandom(first, specification);
-    do for (const order of orders) await this.runOrder(order, 'careful');
-    while (repeats() > 0 && mayBeChance() && specification.runsOf(orders.at(-1)!).length < MAX_RANDOM_RUNS);
+    do for (const order of orders) await this.runOrder(order);
+    while (repeats() > 0 && mayBeChance() && ++runs < MAX_RANDOM_RUNS);
     for (const order of orders) await this.stabilize(order);
     const finding = findingOf(compared(), specification);
     if (repeats() >= MIN_REPEATS) for (const key of this.#keysOf(finding ?? first)) this.#confirmed.add(key);
@@ -141,19 +165,23 @@ export class Experimenter {
   }
 
   /** Runs serial orders until one explains a trial: first those that have never run, and then again, to learn what varies. */
-  async #compareAndRecord(trial: Trial): Promise<Comparison | undefined> {
-    const orders = isComparable(trial) ? ordersOf(trial) : [];
+  async #compareAndRecord(trial: Trial, mayRepeat = true): Promise<Comparison | undefined> {
+    const orders = isComparable(trial) ? this.specification.ordersOf(trial) : [];
     let comparison = orders.length === 0 ? undefined : this.specification.compare(trial);
     const steps = [
-      ...orders.map((order) => () => this.#runOnce(order)),
-      ...orders.flatMap((order) => (order.repairMillis ? [] : [() => this.stabilize(order)])),
+      ...orders.map((order) => () => this.observe(order)),
+      ...(mayRepeat ? orders : []).map((order) => () => this.stabilize(order)),
     ];
     for (const step of steps) {
       if (comparison !== undefined && this.#isExplained(comparison)) break;
       await step();
       comparison = this.specification.compare(trial);
     }
-    this.#record(trial, Boolean(comparison?.differences.length) || trial.unlockedRows.length > 0);
+    this.#record(
+      trial,
+      comparison !== undefined &&
+        [comparison.differences, comparison.accepted, comparison.exceptions].some(({ length }) => length > 0),
+    );
     return comparison;
   }
 
@@ -163,23 +191,23 @@ export class Experimenter {
     const { rows, replies } = this.specification.outcomeOf(serial);
     const cells = [...rows, ...replies.values()].flatMap((row) => [...(row.cells?.values() ?? [])]);
     const isCertain = cells.every(({ generated }) => generated.every(({ kind }) => kind === 'id' || kind === 'uuid'));
-    return isCertain || this.specification.runsOf(serial.experiment as SerialOrder).length > 1;
+    return isCertain || this.specification.runsOf(serial.experiment).length > 1;
   }
 
-  /** The times that background work gets to finish or undo an interrupted request, or to retry a job. A short one comes first. */
+  /** The times that background work gets to finish or undo an interrupted request, or to retry a job. Live, a short one comes first. */
   #repairTimes({ trial, differences }: Comparison): readonly number[] {
-    const { traffic, profiles, test } = this.service;
-    const { repairMillis } = test.workload.atomic!;
+    const { experiment, actors } = trial;
+    const { repairMillis } = this.service.test.workload.atomic!;
     const tables = [...trial.changes, ...differences].map(({ table }) => table.toLowerCase());
-    const isPolled = [...traffic.pollers.keys()].some((job) =>
-      profiles.of({ job, caller: 0 })?.calls.some(({ reads, runsCode }) => runsCode || overlap(reads, tables)),
-    );
+    const polls = [...this.scheduler.stage.pollers.values()].flatMap(({ calls }) => calls);
+    const isPolled = polls.some(({ reads, runsCode }) => runsCode || reads.length === 0 || overlap(reads, tables));
     const hasFailedJob =
       trial.changes.some(({ isRetried }) => isRetried) ||
-      trial.calls!.some(({ actor, reply }) => isJob(trial.actors[actor]!) && reply?.isError);
-    if (!hasFailedJob && !(trial.experiment.kind === 'interruption' && (isPolled || repairMillis))) return [];
+      trial.calls!.some(({ actor, reply, fate }) => isJob(actors[actor]!) && (reply?.isError ?? fate === 'lost'));
+    const isRepairable = faultOf(experiment) ? isPolled || repairMillis !== undefined : isPolled && actors.some(isPoll);
+    if (experiment.repairMillis !== undefined || !(hasFailedJob || isRepairable)) return [];
     const limit = this.service.repairMillis;
-    return limit > IDLE_MILLIS ? [IDLE_MILLIS, limit] : [limit];
+    return limit > PAUSE_MILLIS && !this.service.environment.isSimulated ? [PAUSE_MILLIS, limit] : [limit];
   }
 
   #keysOf(comparison: Comparison): readonly string[] {
@@ -189,25 +217,23 @@ export class Experimenter {
     return comparison.differences.map(({ table, column, damage }) => [subject, table, column, damage].join());
   }
 
-  async #runOnce(order: SerialOrder): Promise<void> {
-    if (this.specification.runsOf(order).length === 0) await this.runOrder(order);
-  }
-
-  async #run(experiment: Experiment, pace: Pace): Promise<TrialResult> {
+  #run(experiment: Experiment): Promise<TrialResult> {
     if (this.service.environment.isStopped?.()) throw new Stopped();
-    const { profiles } = this.service;
-    const result = await runTrial(this.service, experiment, pace);
-    for (const [i, actor] of result.trial.actors.entries())
-      if (isJob(actor) && (experiment.kind === 'serial' || !profiles.of(actor)))
-        profiles.learn(actor, result.profiles[i]!);
-    return result;
+    this.trialCount++;
+    return runTrial(this.scheduler, experiment);
   }
 
   /** The calls of all trials would be most of the history. */
-  #record({ calls, exchanges, ...trial }: Trial, needsCalls: boolean): void {
+  #record(whole: Trial, needsCalls: boolean): void {
+    const { calls: _calls, exchanges: _exchanges, ...rest } = whole;
+    const trial = needsCalls ? whole : rest;
     this.specification.add(trial);
-    this.service.environment.record(EXPERIMENTER, 'info', TRIAL, needsCalls ? { ...trial, calls, exchanges } : trial);
+    this.service.environment.record(EXPERIMENTER, 'info', TRIAL, trial);
   }
+}
+
+function nameCall(actor: Actor, { name, occurrence }: DataCall): string {
+  return [kindOf(actor), name, occurrence > 0].join();
 }
 
 /** Whether two values may differ only in the order of a list, which may be sorted by random ids. */

@@ -1,40 +1,43 @@
+import { isRequest, kindOf, nameExperiment } from '../../checkers/atomicity/experiment.ts';
 import type { Limits } from '../../checkers/atomicity/trial.ts';
 import { hostsOf, isDependency, isSupervised } from '../../definition/tests/test.ts';
 import { countOf } from '../../history/text/plain-text.ts';
-import type { PairResult } from './pair-races.ts';
-import { requestOf } from './pairs.ts';
-import { hasSteps, type Profile } from './profile.ts';
+import { hasSteps, writtenBy } from './data-call.ts';
+import type { Experimenter } from './experimenter.ts';
+import type { ActorRun, TrialResult } from './scheduler/trial-run.ts';
+import type { Operation } from './search/operations.ts';
+import { hasIntruded } from './search/races.ts';
 import type { ServiceUnderTest } from './service-under-test.ts';
 
-/** The parts that the experiments could not cover. @param results those of all pairs, with their names */
+/** The parts that the experiments could not cover. */
 export async function limitsOf(
-  service: ServiceUnderTest,
-  operations: readonly string[],
-  results: readonly (readonly [string, PairResult])[],
+  experimenter: Experimenter,
+  operations: readonly Operation[],
+  races: readonly TrialResult[],
 ): Promise<Limits> {
-  const { test, traffic, environment } = service;
-  const profiles = operations.map((name) => service.profiles.of(requestOf(name, 0))!);
-  const namesOf = (fits: (result: PairResult) => unknown): readonly string[] => [
-    ...new Set(results.flatMap(([name, result]) => (fits(result) ? [name] : []))),
+  const { service, scheduler, skipped } = experimenter;
+  const { test, environment } = service;
+  const runs = operations.flatMap(({ alone }) => alone.runs);
+  const complete = races.filter((race) => race.runs.every(({ calls }) => calls.length > 0));
+  const namesOf = (some: readonly TrialResult[]): readonly string[] => [
+    ...new Set(some.map(({ trial }) => nameExperiment(trial.experiment))),
   ];
-  const interleaved = namesOf(({ isSequential }) => isSequential === false);
-  const sequential = namesOf(({ isSequential }) => isSequential).filter((name) => !interleaved.includes(name));
+  const interleaved = namesOf(complete.filter(hasIntruded));
+  const preempted = complete.filter(({ trial }) => trial.actors.some(({ heldTurn }) => heldTurn));
+  const sequential = namesOf(preempted).filter((name) => !interleaved.includes(name));
+  const ofRequests = namesOf(preempted.filter(({ trial }) => trial.experiment.actors.every(isRequest)));
   // In Node, that takes a deliberate lock. Other servers often have a single thread by default.
   const isSingleThreaded =
-    sequential.length > 0 &&
-    interleaved.length === 0 &&
+    ofRequests.length > 0 &&
+    ofRequests.every((name) => sequential.includes(name)) &&
     Object.values(test.nodes).some((node) => isSupervised(node) && !isDependency(node));
-  const skipped = results.reduce((sum, [, result]) => sum + result.skipped, 0);
-  const rare = [...traffic.seen].filter((job) => !traffic.jobs.has(job) || traffic.rare.has(job));
 
   const gaps = [
-    ...(await describeStores(service, profiles)),
-    ...namesOf(({ detached }) => detached).map(
-      (name) => `${name} could not be raced, since the calls of a request could not be told from those of a job`,
-    ),
+    ...(await describeStores(service, runs)),
+    ...[...scheduler.endless].map((job) => `background work did not end within "timeoutMillis" (${job})`),
   ];
-  const untested = [...describeNodes(service, profiles)];
-  const usesSqlServer = profiles.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
+  const untested = [...describeNodes(service, runs), ...experimenter.untested];
+  const usesSqlServer = runs.some(({ calls }) => calls.some(({ reply }) => reply?.rows !== undefined));
   for (const host of environment.sqliteHosts())
     if (usesSqlServer) untested.push(`the data that ${host} keeps in SQLite`);
     else
@@ -43,32 +46,36 @@ export async function limitsOf(
     gaps.push(
       'the service handled one request at a time; give it more threads or connections, or a "count" of 2 and use pick()',
     );
-  else if (sequential.length > 0)
-    untested.push(`${sequential.join(', ')}, which the service handled one request at a time`);
-  if (profiles.some(({ calls }) => calls.some(({ runsCode }) => runsCode)))
+  else if (sequential.length > 0) untested.push(`${sequential.join(', ')}, which the service handled one at a time`);
+  if (runs.some(({ calls }) => calls.some(({ runsCode }) => runsCode)))
     untested.push('races between consecutive reads or locks within a procedure or a trigger');
-  if (skipped > 0) untested.push(`${countOf(skipped, 'long schedule')} (add --exhaustive)`);
-  if (rare.length > 0) untested.push(`${countOf(rare.length, 'kind')} of rare background work`);
-  return { gaps, untested };
+  if (skipped > 0) untested.push(`${countOf(skipped, 'schedule')} beyond the budget (add --exhaustive)`);
+  untested.push(`timers of more than ${service.longestPeriodMillis / 1_000} s`);
+  const rareJobs = [...scheduler.rareJobs]
+    .filter(([job]) => !runs.some(({ actor }) => kindOf(actor) === job))
+    .map(([job, writes]) => ({ job, writes }));
+  for (const { job, calls, isRare } of scheduler.stage.pollers.values())
+    if (isRare) rareJobs.push({ job, writes: writtenBy(calls) });
+  return { gaps, untested, rareJobs };
 }
 
-function describeNodes({ test, environment }: ServiceUnderTest, profiles: readonly Profile[]): readonly string[] {
+function describeNodes({ test, environment }: ServiceUnderTest, runs: readonly ActorRun[]): readonly string[] {
   return Object.entries(test.nodes).flatMap(([role, node]) => {
     if (node.save !== undefined) return [];
     if (node.isStore) return [`the data of ${role} (only postgres(), mariadb() and redis() are compared)`];
     if (hostsOf(test, role).some((host) => environment.calls.opaqueHosts.includes(host)))
       return [`the calls to ${role}, whose protocol is unknown`];
-    if (node.count > 1 && !isDependency(node) && !profiles.some(({ picksHost }) => picksHost))
+    if (node.count > 1 && !isDependency(node) && !runs.some(({ picksHost }) => picksHost))
       return [`requests to different hosts of ${role} (use pick('${role}'))`];
     return [];
   });
 }
 
-async function describeStores(service: ServiceUnderTest, profiles: readonly Profile[]): Promise<readonly string[]> {
+async function describeStores(service: ServiceUnderTest, runs: readonly ActorRun[]): Promise<readonly string[]> {
   const { test, environment } = service;
   const stores = Object.keys(test.nodes).flatMap((role) => (test.nodes[role]!.save ? hostsOf(test, role) : []));
   return [
-    ...stores.flatMap((host) => whyNoOverlap(service, host, profiles) ?? []),
+    ...stores.flatMap((host) => whyNoOverlap(service, host, runs) ?? []),
     ...stores
       .filter((host) => environment.calls.opaqueHosts.includes(host))
       .map((host) => `some calls to ${host} could not be read; turn off encryption and compression in its clients`),
@@ -78,9 +85,9 @@ async function describeStores(service: ServiceUnderTest, profiles: readonly Prof
   ];
 }
 
-function whyNoOverlap(service: ServiceUnderTest, host: string, profiles: readonly Profile[]): string | undefined {
+function whyNoOverlap(service: ServiceUnderTest, host: string, runs: readonly ActorRun[]): string | undefined {
   const snapshot = service.snapshotOf(host);
-  const calls = profiles.flatMap((profile) => profile.calls).filter(({ to }) => to === host);
+  const calls = runs.flatMap((run) => run.calls).filter(({ to }) => to === host);
   if (snapshot?.hasOneSession && calls.some((call) => call.transaction !== undefined || hasSteps(call)))
     return `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``;
   if (snapshot?.stallWrites !== undefined && snapshot.stallStatement === undefined && calls.some(hasSteps))

@@ -10,22 +10,26 @@ import type { Exchange } from '../../history/exchange.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { within } from '../../support/within.ts';
 import type { AtomicContext, AtomicOperations } from '../../workloads/workload.ts';
-import type { ActiveActor } from './active-actor.ts';
 import { type Environment, Waiter } from './environment.ts';
-import { type Profile, Profiles, usesData } from './profile.ts';
 import { describeFailure, describeResult, type Ending, isClosedConnection } from './reply.ts';
-import { REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS, STORE_TIMEOUT_MILLIS, TICK_MILLIS } from './timing.ts';
-import { Traffic } from './traffic.ts';
+import { LEASE_MILLIS, REPAIR_MILLIS, STORE_TIMEOUT_MILLIS } from './timing.ts';
 
 const MAX_ERROR_LENGTH = 240;
+const NOTIFICATION = /^(notify [^;]*|s?publish .*|select pg_notify ?\([^();]*\))$/i;
 
-/** The nodes of a test after its `setup`: their operations, their traffic and their data. */
+/** Collects what a request does. */
+interface Sender {
+  /** The hosts that `pick` has passed over. */
+  readonly avoided: Set<string>;
+  readonly exchanges: Exchange[];
+  readonly calls: readonly unknown[];
+}
+
+/** The nodes of a test after its `setup`: their operations and their data. */
 export class ServiceUnderTest {
   readonly test: ServiceTest;
   readonly environment: Environment;
   readonly waiter: Waiter;
-  readonly traffic: Traffic;
-  readonly profiles: Profiles = new Profiles();
   /** Gets each HTTP request that an operation sends. */
   onExchange: ((exchange: Exchange) => void) | undefined = undefined;
   readonly #atomic: AtomicOperations;
@@ -33,17 +37,16 @@ export class ServiceUnderTest {
   readonly #setup: unknown;
   readonly #snapshots = new Map<string, Snapshot>();
   /** The process of each caller in the history. */
-  readonly #processes = [0, 1];
+  readonly #processes = [0, 1, 2];
+  readonly #footprints = new WeakMap<Call, Footprint>();
   readonly #listen = (exchange: unknown): void => this.onExchange?.(exchange as Exchange);
   #running = 0;
 
   /** @param atomic the operations as the calling process has loaded them */
   constructor(test: ServiceTest, atomic: AtomicOperations, setup: unknown, environment: Environment) {
-    const roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
     this.test = test;
     this.environment = environment;
     this.waiter = new Waiter(environment);
-    this.traffic = new Traffic(environment, this.waiter, (host) => roles.get(host)!);
     this.#atomic = atomic;
     this.#contract = new ClientContract(test, { connects: 0, writes: 0 });
     this.#setup = setup;
@@ -51,6 +54,20 @@ export class ServiceUnderTest {
 
   get repairMillis(): number {
     return this.#atomic.repairMillis ?? REPAIR_MILLIS;
+  }
+
+  /** The longest period of a poller that is raced. Waiting is free in the simulation. */
+  get longestPeriodMillis(): number {
+    return Math.max(this.repairMillis, this.environment.isSimulated ? LEASE_MILLIS : 0);
+  }
+
+  /** The delay of a request's slow call. The request must still end within its timeout. */
+  get slowRequestMillis(): number {
+    return Math.min(this.repairMillis, Math.ceil(this.test.timeoutMillis / 2));
+  }
+
+  get hasReset(): boolean {
+    return this.#atomic.reset !== undefined;
   }
 
   /** Saves the data of each store. The first host of a role is its primary. */
@@ -65,7 +82,6 @@ export class ServiceUnderTest {
 
   /** Returns how the stores differ from their saved data, and undoes that. */
   async restore(): Promise<Pick<Trial, 'changes' | 'drawn'>> {
-    this.traffic.hasWritten = false;
     const restoring = [...this.#snapshots].map(([host, snapshot]) =>
       this.#attempt(`restoring the data of ${host}`, () => snapshot.restore()),
     );
@@ -75,43 +91,9 @@ export class ServiceUnderTest {
 
   /** Calls the workload's `reset`. */
   async reset(): Promise<void> {
-    const { reset } = this.#atomic;
-    if (reset === undefined) return;
-    const context = this.#contextOf({ caller: 0, instance: 0 }, new Set());
-    const { traffic } = this;
-    traffic.listener = {
-      claim(held) {
-        const isOwn = !traffic.pollers.has(traffic.jobOf(held.call));
-        if (isOwn) traffic.send(held, 'forward');
-        return isOwn;
-      },
-    };
-    // It may make the same call as a poller, or share a connection with one.
-    await this.#unblock(
-      this.#attempt('"reset"', async () => reset(context)),
-      STALL_MILLIS,
+    await this.#attempt('"reset"', async () =>
+      this.#atomic.reset!(this.#contextOf({ caller: 0, instance: 0 }, new Set())),
     );
-    traffic.listener = undefined;
-  }
-
-  /** Waits for services that have exited. The calls with which they start again must not be held like jobs. */
-  awaitReady(): Promise<void> {
-    return this.#unblock(this.environment.awaitReady(), TICK_MILLIS);
-  }
-
-  /** Waits for some work, and lets all calls pass if it takes longer than `millis`. */
-  async #unblock(work: Promise<unknown>, millis: number): Promise<void> {
-    let hasEnded = false;
-    const isDone = (): boolean => hasEnded;
-    const done = work.finally(() => {
-      hasEnded = true;
-      this.waiter.notify();
-    });
-    const release = async (): Promise<void> => {
-      await this.waiter.until(isDone, millis);
-      while (!isDone()) await this.traffic.runFreely(STALL_MILLIS, STEP_MILLIS);
-    };
-    await Promise.all([done, release()]);
   }
 
   /** The effects since the last call, as new rows. */
@@ -138,22 +120,19 @@ export class ServiceUnderTest {
     ).flat();
   }
 
-  /** The behaviour of an actor in one trial. */
-  profileOfRun(active: ActiveActor): Profile {
-    const { tailMillis, hasEffects, jobs, jobDelayMillis, needsJobs, hasDequeued } = active;
-    const calls = active.calls
-      .filter(({ call }) => usesData(call) || call.kind === 'commit' || this.#footprintOf(call).runsCode)
-      .map(({ call, occurrence, reply }) => ({ ...call, ...this.#footprintOf(call), occurrence, reply }));
-    const durationMillis = active.activeMillis - active.startMillis;
-    const picksHost = active.avoided.size > 0;
-    return { calls, durationMillis, tailMillis, hasEffects, jobs, jobDelayMillis, needsJobs, hasDequeued, picksHost };
+  isStore(host: string): boolean {
+    return this.test.nodes[roleOf(this.test, host)]!.isStore === true;
   }
 
-  /** Another service counts as one table. */
-  #footprintOf(call: Call): Footprint {
-    const { to, kind } = call;
-    const isStore = this.test.nodes[roleOf(this.test, to)]!.isStore === true;
-    if (!isStore) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
+  footprintOf(call: Call): Footprint {
+    return this.#footprints.get(call) ?? this.#footprints.set(call, this.#findFootprint(call)).get(call)!;
+  }
+
+  /** Another service counts as one table, and so do the notifications of a store. */
+  #findFootprint(call: Call): Footprint {
+    const { to, kind, name } = call;
+    if (!this.isStore(to)) return { reads: [to], writes: kind === 'write' ? [to] : [], runsCode: false };
+    if (NOTIFICATION.test(name)) return { reads: [], writes: [to], runsCode: false };
     const [reads, writes] = [call.reads, call.writes].map((tables) => tables.map((table) => table.toLowerCase()));
     return this.#snapshots.get(to)?.footprintOf?.(call) ?? { reads: reads!, writes: writes!, runsCode: false };
   }
@@ -164,7 +143,7 @@ export class ServiceUnderTest {
   }
 
   /** Performs and records a request. It never throws. */
-  async perform(request: Request, { avoided, exchanges, calls }: ActiveActor): Promise<Reply> {
+  async perform(request: Request, { avoided, exchanges, calls }: Sender): Promise<Reply> {
     const { operation, caller } = request;
     const process = this.#processes[caller]!;
     const call = async (): Promise<Ending> =>
@@ -192,12 +171,12 @@ export class ServiceUnderTest {
   }
 
   #contextOf({ caller, instance }: Omit<Request, 'operation'>, avoided: Set<string>): AtomicContext {
-    const { setup, pick, hosts } = this.#contract.context(caller, this.#setup, (names) => {
+    const { setup, pick, hosts } = this.#contract.context(caller % 2, this.#setup, (names) => {
       const picked = names[instance % names.length]!;
       for (const name of names) if (name !== picked) avoided.add(name);
       return picked;
     });
-    return { setup, caller, pick, hosts };
+    return { setup, caller: caller % 2, pick, hosts };
   }
 
   async #attempt<T>(what: string, action: () => Promise<T>): Promise<T> {

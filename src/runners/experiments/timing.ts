@@ -1,16 +1,16 @@
-// All durations of the experiments. Waits also grow with the measured duration of each operation.
+// The durations of the experiments. Quiescence is observed, so these matter only while the service waits on a timer.
 
-/** Time for calls and replies that are already on their way. */
-export const IN_FLIGHT_MILLIS = 3;
-/** Time for a service or a store to take its next step. A call that takes longer may be waiting for a lock. */
+/** The shortest wait for something that no callback announces. */
 export const STEP_MILLIS = 15;
-/** An actor that takes this much longer than usual is waiting for something, such as a mutex. */
+/** An actor that is silent for this long while another one is preempted is waiting for it, as on a mutex. */
 export const STALL_MILLIS = 250;
-/** Time for a clock with whole seconds to advance, and for PostgreSQL to detect a deadlock. */
+/** Time for a clock with whole seconds to advance. */
 export const TICK_MILLIS = 1_050;
-/** The time for which the idle service is watched, and the longest pause within a job. */
-export const IDLE_MILLIS: number = 2 * TICK_MILLIS;
-/** The default time in which background work must repair an interrupted request. */
+/** The time for which the scheduler usually waits to tell a pause from the end of an actor. */
+export const PAUSE_MILLIS: number = 2 * TICK_MILLIS;
+/** The default time that background work gets for a repair. */
 export const REPAIR_MILLIS = 10_000;
+/** Outlasts the leases and the periods of 30 and 60 seconds that most queues and cron jobs have. */
+export const LEASE_MILLIS = 65_000;
 /** For saving and restoring data. */
 export const STORE_TIMEOUT_MILLIS = 120_000;

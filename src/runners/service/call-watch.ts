@@ -57,7 +57,7 @@ export class CallWatch {
     const forward = (): void =>
       held.forward((reply, unsent) => {
         if (reply === undefined) counts.failed++;
-        else if (unsent !== undefined) offer('reply', keyOf(`${sortOf(reply)} to`), unsent);
+        else if (unsent?.isQueued === false) offer('reply', keyOf(`${sortOf(reply)} to`), unsent);
       });
     if (!offer('request', requestKey, { lose: () => held.lose(), stall: () => forward })) forward();
   }

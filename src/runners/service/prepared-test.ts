@@ -103,6 +103,7 @@ export class PreparedTest {
           test,
           plan,
           calls,
+          operator,
           onProgress,
           isStopped: this.#isStopped,
           supervised: this.#deployment.supervised,

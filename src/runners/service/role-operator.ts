@@ -120,6 +120,11 @@ export class RoleOperator implements Operator {
     return { listeners: this.#cluster.listeners(), micros };
   }
 
+  /** Waits for a supervised role that was started again. Resolves with the problem, if it does not become ready. */
+  awaitRestart(role: string): Future<Failure | undefined> {
+    return this.#host.spawn('restart', this.#awaitRole(role));
+  }
+
   /** Simulates the migrations of all roles. @throws ServiceError if one fails */
   migrate(): void {
     for (const [role, hosts] of this.#options.migrators)

@@ -1,10 +1,21 @@
 import type { CallSource } from '../../definition/calls/interceptor.ts';
+import { startOrderOf } from '../../definition/nodes/role-life.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOptions } from '../../definition/run.ts';
-import { allHosts, type ServiceTest, supervisedRolesOf } from '../../definition/tests/test.ts';
+import { ServiceError } from '../../definition/tests/service-error.ts';
+import {
+  allHosts,
+  hostsOf,
+  isDependency,
+  isSupervised,
+  type ServiceTest,
+  supervisedRolesOf,
+  type TestContent,
+} from '../../definition/tests/test.ts';
 import { isEffect } from '../../history/effects.ts';
 import { outside } from '../../hosts/node/process/context.ts';
 import type { Host } from '../../simulation/host.ts';
+import type { Kernel } from '../../simulation/kernel.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
@@ -13,12 +24,18 @@ import type { Environment } from '../experiments/environment.ts';
 import { Stopped } from '../experiments/experimenter.ts';
 import { runExperiments } from '../experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../experiments/service-under-test.ts';
+import { Patience } from '../patience.ts';
 import { runSetup } from '../run-setup.ts';
 import type { Cluster } from './cluster.ts';
 import type { SupervisedHosts } from './commands/supervised-role.ts';
 import { awaitStart } from './readiness.ts';
+import type { RoleOperator } from './role-operator.ts';
 import { runTask } from './setup-phase.ts';
 import { spawnTestProcess } from './test-process.ts';
+
+/** Computing takes no virtual time, so only thousands of round trips or disk writes reach the upper bound. */
+const MAX_SETTLE_MILLIS = 2_000;
+const MIN_SETTLE_MILLIS = 20;
 
 interface Options {
   readonly test: ServiceTest;
@@ -26,6 +43,7 @@ interface Options {
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly calls: CallSource;
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
+  readonly operator: RoleOperator | undefined;
   readonly onProgress: RunOptions['onProgress'];
   readonly isStopped: () => boolean;
 }
@@ -36,20 +54,63 @@ interface Options {
  *
  * @throws ServiceError as `runExperiments`, and if `setup` fails
  */
-export function simulateExperiments(
+export function simulateExperiments(simulation: Simulation, cluster: Cluster, options: Options): void {
+  const { test, plan } = options;
+  simulation.recorder.record('nemesis', 'info', 'topology', plan.topology);
+  withEnvironment(simulation, cluster, options, async (environment, { workload, setup }) => {
+    const result = await runSetup({ ...test, ...(setup && { setup }) }, plan);
+    await runExperiments(new ServiceUnderTest(test, (workload as Workload).atomic!, result, environment), plan);
+  });
+}
+
+/** Simulates until `use` has ended. It runs in a simulated process, and gets that process's copy of the test. */
+export function withEnvironment(
   simulation: Simulation,
   cluster: Cluster,
-  { test, plan, sharedModules, calls, supervised, onProgress, isStopped }: Options,
+  { test, sharedModules, calls, supervised, operator, onProgress, isStopped }: Omit<Options, 'plan'>,
+  use: (environment: Environment, content: TestContent) => Promise<void>,
 ): void {
   const { kernel, recorder } = simulation;
   let seen = 0;
+  const patience = new Patience(MIN_SETTLE_MILLIS, MAX_SETTLE_MILLIS);
+
+  /** Returns the problem, if a host does not become ready. */
+  const restart = function* (host: Host, listeners: readonly string[]): Task<string | undefined> {
+    // Other hosts must not boot within an event of the test's process.
+    yield* host.sleep(0);
+    const roles = startOrderOf(test).filter((role) => !isDependency(test.nodes[role]!));
+    const services = roles.flatMap((role) => hostsOf(test, role));
+    for (const name of services) simulation.crash(simulation.nodeNamed(name));
+    // As in the first start, only an operator lets a role wait for the one before it.
+    for (const group of operator === undefined ? [roles] : roles.map((role) => [role])) {
+      const hosts = group.flatMap((role) => hostsOf(test, role));
+      for (const name of hosts) simulation.restart(simulation.nodeNamed(name));
+      const command = group.find((role) => isSupervised(test.nodes[role]!));
+      if (command === undefined) {
+        const awaited = hosts.filter((name) => listeners.includes(name));
+        const start = yield* awaitStart(test, host, cluster, awaited, false, hosts);
+        const missing = awaited.find((name) => !start.listeners.includes(name));
+        if (missing !== undefined) return `${missing} does not listen.`;
+      } else {
+        const failure = yield* host.wait(operator!.awaitRestart(command), Infinity, 'a restart');
+        if (failure !== undefined) return failure.message;
+      }
+    }
+    return undefined;
+  };
+
   const perform = function* (host: Host): Task<PromiseSettledResult<void>> {
     if (supervisedRolesOf(test).length === 0) yield* awaitStart(test, host, cluster, allHosts(test), true);
     const listeners = cluster.listeners();
     const { process, load } = spawnTestProcess(cluster.machineOf(host), test, sharedModules);
     const enter = (action: () => void): void => outside(() => void process.call(action));
+    const run = <T>(name: string, task: Task<T>): Promise<T> =>
+      new Promise((resolve) =>
+        outside(() => host.spawn(name, task).onResolved((result) => enter(() => resolve(result)))),
+      );
     const environment: Environment = {
       calls,
+      isSimulated: true,
       enter,
       isStopped,
       nowMillis: () => kernel.nowMicros / MICROS_PER_MILLI,
@@ -58,23 +119,31 @@ export function simulateExperiments(
         recorder.operations.slice(seen, (seen = recorder.operations.length)).filter(({ f }) => isEffect(f)),
       async awaitReady() {
         if (listeners.every((name) => cluster.listeners().includes(name))) return;
-        await new Promise<void>((resolve) =>
-          outside(() =>
-            host.spawn('restart', awaitStart(test, host, cluster, listeners, false)).onResolved(() => enter(resolve)),
-          ),
-        );
+        await run('restart', awaitStart(test, host, cluster, listeners, false));
+      },
+      settle: async () => patience.learn(await run('settle', settle(kernel, host, patience.millis))),
+      async restart() {
+        const problem = await run('restart', restart(host, listeners));
+        if (problem !== undefined) throw new ServiceError(`after a restart, ${problem}`);
       },
       sqliteHosts: () => outside(() => [...supervised.values()].flatMap((hosts) => hosts.sqliteHosts())),
       progress: (message) => outside(() => onProgress?.(message)),
     };
-    const done = process.call(async () => {
-      const { workload, setup } = await load();
-      const result = await runSetup({ ...test, ...(setup && { setup }) }, plan);
-      await runExperiments(new ServiceUnderTest(test, (workload as Workload).atomic!, result, environment), plan);
-    });
+    const done = process.call(async () => use(environment, await load()));
     return (yield* host.wait(done, Infinity, 'the experiments to end'))!;
   };
-  recorder.record('nemesis', 'info', 'topology', plan.topology);
   const outcome = runTask(simulation, perform);
   if (outcome.status === 'rejected' && !(outcome.reason instanceof Stopped)) throw outcome.reason;
+}
+
+/** Waits until all scheduled work has ended without causing more. Returns false if the time is up first. */
+function* settle(kernel: Kernel, host: Host, maxMillis: number): Task<boolean> {
+  const { activity } = kernel;
+  const deadline = kernel.nowMicros + maxMillis * MICROS_PER_MILLI;
+  while (kernel.nowMicros < deadline) {
+    const { count } = activity;
+    yield* host.sleep(activity.untilMicros - kernel.nowMicros);
+    if (activity.count === count) return true;
+  }
+  return false;
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import { operationsOf } from '../../checkers/atomicity/experiment.ts';
+import { faultOf, operationsOf } from '../../checkers/atomicity/experiment.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { HasSource } from '../../definition/systems/code-source.ts';
@@ -234,6 +234,16 @@ export function validateCase(systems: readonly System[], path: string, given: un
     throw new CaseError(path, 'field "plan.experiments" applies only to atomicity tests.');
   if (plan.operations.length > 0 && capabilitiesOf(system).runsExperiments)
     throw new CaseError(path, 'field "plan.operations" must be empty in an atomicity test.');
+  for (const experiment of plan.experiments ?? []) {
+    const { kind, actors, subjects, steps } = experiment;
+    if ([...subjects, ...steps.map(({ actor }) => actor)].some((position) => position >= actors.length))
+      throw new CaseError(
+        path,
+        `field "plan.experiments" refers to an actor beyond the ${actors.length} that it lists.`,
+      );
+    if (kind === 'interruption' && faultOf(experiment) === undefined)
+      throw new CaseError(path, 'an interruption in "plan.experiments" needs a step with "loses" or "delayMillis".');
+  }
   for (const name of plan.experiments?.flatMap(operationsOf) ?? [])
     lookUp(path, 'experiments', () => parseName('operation', name, Object.keys(system.claim.operations)));
   checkReferences(path, plan, system);

@@ -2,7 +2,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { Interruption, Race } from '../../checkers/atomicity/experiment.ts';
 import { TRIAL, type Trial } from '../../checkers/atomicity/trial.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { createMonitor } from '../../checkers/core/online/create-monitor.ts';
@@ -217,7 +216,7 @@ function writeCauses(caseFile: string, { run: { plan, history }, result }: Check
   for (const [i, { guarantee, anomaly }] of violationsOf(result).entries()) {
     const entry = history.observations(TRIAL).find(({ index }) => index === anomaly.operations[0]);
     if (anomaly.cause === undefined || entry === undefined) continue;
-    const experiments = [(entry.value as Trial).experiment as Race | Interruption];
+    const experiments = [(entry.value as Trial).experiment];
     const expected = { guarantee, kind: anomaly.kind };
     writeCase(causeFile(caseFile, plan, i), { format: 'capcheck-case/1', plan: { ...plan, experiments }, expected });
   }

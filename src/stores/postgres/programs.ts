@@ -34,13 +34,13 @@ export function initdb(data: string, prefix: readonly string[] = []): void {
 }
 
 /** Like `initdb`, but copies an earlier result of the same server if there is one. The copy belongs to the current user. */
-export function initdbFromCache(data: string): void {
+export function initdbFromCache(data: string, prefix: readonly string[] = []): void {
   const folder = optionalCacheFolder('initdb');
-  if (folder === undefined) return initdb(data);
+  if (folder === undefined) return initdb(data, prefix);
   const server = pathOf('postgres');
   const { size, mtimeMs } = statSync(server);
   const image = cached(cacheEntryAt(join(folder, 'cluster'), [server, `${size} ${mtimeMs}`, ...INITDB_FLAGS]), () => {
-    initdb(data);
+    initdb(data, prefix);
     return readImage(data);
   });
   if (!existsSync(data)) writeImage(data, image);

@@ -176,6 +176,7 @@ class PostgresConversation implements Conversation {
     const message = messageAt(input, 0);
     if (message === undefined) return undefined;
     const length = sizeOf(message);
+    if (message.type === 'A') return { length, text: this.#readAnswer(message), isPush: true };
     if (message.type !== 'Z') return { length, text: this.#readAnswer(message), isInterim: message.type === 'G' };
     answer(this.#pending.shift());
     return { length, isInTransaction: message.body.toString() !== 'I' };

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { chownSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
 import { ServiceError } from '../../definition/tests/service-error.ts';
@@ -12,7 +12,7 @@ import { formatFlags } from '../command-store.ts';
 import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { readLockWaits } from './lock-waits.ts';
-import { initdb, pathOf } from './programs.ts';
+import { initdbFromCache, pathOf } from './programs.ts';
 import { encodeQuery, messageReader, rowsOf } from './wire.ts';
 
 const PRIVATE_MEMORY = 'src/stores/postgres/private-memory.c';
@@ -38,6 +38,7 @@ const SETTINGS = {
 const STOPPED_CLOCKS = {
   wallClockMicros: () => EPOCH_MICROS,
   monotonicMicros: () => 0,
+  expectWork: () => undefined,
   after: () => ({ cancel: () => undefined }),
 };
 
@@ -76,7 +77,10 @@ export function realPostgres(initialize: (query: Query) => void): PostgresEngine
 
   const preload = workspace.path('private-memory.so');
   compileLibrary([PRIVATE_MEMORY], preload);
-  initdb(data, ['env', `LD_PRELOAD=${preload}`]);
+  initdbFromCache(data, ['env', `LD_PRELOAD=${preload}`]);
+  const { uid, gid } = statSync(workspace.folder);
+  for (const path of ['', ...readdirSync(data, { recursive: true, encoding: 'utf8' })])
+    chownSync(join(data, path), uid, gid);
   const templates = withServer((server) => {
     const query = connect(server);
     initialize(query);

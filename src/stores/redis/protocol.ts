@@ -4,6 +4,7 @@ import { redisRequest } from './command.ts';
 import { parseValue, showReply, type Value } from './resp.ts';
 
 const SUBSCRIPTION = /^([ps]?)(un)?subscribe$/;
+const MESSAGE = /^[ps]?message$/;
 
 /** RESP2 and RESP3. */
 export const redisProtocol: Protocol = () => new RedisConversation();
@@ -37,7 +38,8 @@ class RedisConversation implements Conversation {
     if (value === undefined) return undefined;
     const text = abbreviate(showReply(value), MAX_LINE_LENGTH);
     const request = this.#endsReply(value) ? this.#unanswered.shift()?.request : undefined;
-    if (request === undefined) return { length: value.end, text };
+    if (request === undefined)
+      return { length: value.end, text, isPush: MESSAGE.test(String(value.items?.[0]?.bytes)) };
     // The reply to EXEC is null if a watched key has changed.
     const isError =
       value.type === '-' || value.type === '!' || (request.kind === 'commit' && value.items === undefined);
@@ -58,7 +60,7 @@ class RedisConversation implements Conversation {
       return first.argumentCount === 0 ? names.size === 0 : --first.argumentCount === 0;
     }
     if (type === '>' || this.#usesPushes) return type !== '>';
-    return !/^[ps]?message$/.test(event) || [...this.#subscriptions.values()].every(({ size }) => size === 0);
+    return !MESSAGE.test(event) || [...this.#subscriptions.values()].every(({ size }) => size === 0);
   }
 }
 

@@ -16,8 +16,7 @@ export function queueRoleOf(command: string, keys: readonly string[]): Call['que
   if (command.startsWith('eval') && has('stalled'))
     return has('active') && !has('stalled-check') ? 'dequeue' : 'bookkeeping';
   if (keys.length === 0) return undefined;
-  if (keys.every((key) => CELERY_RESULT.test(key))) return command === 'get' ? 'bookkeeping' : 'dequeue';
-  if (keys.every((key) => CELERY_ACKS.test(key))) return command === 'hdel' ? 'dequeue' : 'bookkeeping';
+  if (keys.every((key) => CELERY_RESULT.test(key) || CELERY_ACKS.test(key))) return 'bookkeeping';
   return keys.some((key) => CELERY_SETUP.test(key)) ? 'bookkeeping' : undefined;
 }
 

@@ -12,6 +12,8 @@ import type { AtomicContext, AtomicOperation, Workload } from '../workload.ts';
 export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   /** Differences that do not fail the test, like those of its baseline. The result points out each that has matched nothing. */
   readonly accept?: readonly AcceptedDifference<Name>[];
+  /** Operations that only read, although they send no `http.get`. Any other operation that never changes data counts as not tested. */
+  readonly readers?: readonly Name[];
   /** The time that background work gets to finish or undo an interrupted request, or to retry a job. Default: 10,000. */
   readonly repairMillis?: number;
   /** Called each time the data has been restored, to clear a cache or other state that the service keeps in memory. */
@@ -52,9 +54,11 @@ export function atomic<Name extends string, Setup = Untyped>(
     throw invalid(`it needs operations by name, as in { pay: () => api.post('/pay') }`);
   for (const name of names) if (typeof operations[name] !== 'function') throw invalid(`"${name}" must be a function`);
   const { compare, ...current } = options as typeof options & { readonly compare?: unknown };
-  checkOptionNames('atomic()', current, ['accept', 'reset', 'repairMillis']);
-  const { accept = [], reset, repairMillis } = options;
+  checkOptionNames('atomic()', current, ['accept', 'readers', 'reset', 'repairMillis']);
+  const { accept = [], readers = [], reset, repairMillis } = options;
   if (!Array.isArray(options.accept ?? [])) throw invalid('"accept" must be a list');
+  if (!Array.isArray(options.readers ?? [])) throw invalid('"readers" must be a list of operations');
+  for (const name of readers) parseName('operation', name, names);
   if (reset !== undefined && typeof reset !== 'function') throw invalid('"reset" must be a function');
   if (repairMillis !== undefined && !(Number.isInteger(repairMillis) && repairMillis > 0))
     throw invalid('"repairMillis" must be a positive integer');
@@ -69,6 +73,7 @@ export function atomic<Name extends string, Setup = Untyped>(
     atomic: {
       operations,
       accept,
+      readers,
       ...(reset && { reset }),
       ...(repairMillis && { repairMillis }),
       ...(compare !== undefined && { whyOutdated: 'every table is compared now; remove "compare"' }),

@@ -16,6 +16,8 @@ test.for<[unknown, string]>([
 test.for<[unknown, string]>([
   [{ ignore: [] }, 'ignore'],
   [{ accept: 'log' }, 'must be a list'],
+  [{ readers: 'pay' }, '"readers" must be a list'],
+  [{ readers: ['pay', 'pai'] }, 'unknown operation "pai"'],
   [{ repairMillis: '5s' }, 'positive integer'],
   [{ accept: [{ damage: 'missing', reason }] }, 'unknown damage'],
   [{ reset: true }, 'must be a function'],
@@ -25,7 +27,7 @@ test.for<[unknown, string]>([
   [{ accept: [{ reason }] }, 'needs "operations", "table", "column" or "damage"'],
   [{ accept: [{ table: 'log', columns: ['n'], reason }] }, 'columns'],
   [{ accept: [{ table: ['log'], reason }] }, 'one name'],
-  [{ accept: [{ operations: [], reason }] }, 'two "operations"'],
+  [{ accept: [{ operations: [], reason }] }, 'two or three "operations"'],
   [{ accept: [{ operations: ['pay', 'pai'], reason }] }, 'unknown operation "pai"'],
 ])('refuses the options %j', ([options, message]) => {
   expect(() => atomic({ pay }, options as never)).toThrow(message);

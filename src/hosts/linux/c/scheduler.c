@@ -123,6 +123,9 @@ static void take_turn(Thread *thread, Outcome outcome) {
   if (!thread->has_ended && !thread->is_before_call) resume(thread);
 }
 
+// Whether the last step has ended before all threads waited.
+bool is_busy(void) { return busy_turns > 0; }
+
 // Runs threads until all of them wait, and returns the time at which the first wakes without input.
 int64_t run_until_idle(uint64_t seed, int64_t start) {
   // Each step has its own sequence, so that removing one, as shrinking does, leaves the choices of the others

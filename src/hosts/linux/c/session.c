@@ -88,7 +88,8 @@ static void step(const char *bytes, size_t length) {
   notice_mapped_writes();
   if (is_isolated()) report_closed_sockets();
   double wake_micros = wake == NEVER ? (double)INFINITY : (wake + MICROSECOND - 1) / MICROSECOND;
-  emit((Message){.type = IDLE, .values = {stop_count() - earlier_stops}, .length = sizeof wake_micros}, &wake_micros);
+  emit((Message){.type = IDLE, .values = {stop_count() - earlier_stops, is_busy()}, .length = sizeof wake_micros},
+       &wake_micros);
 }
 
 static int64_t number_at(const char *bytes) {

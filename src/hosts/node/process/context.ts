@@ -54,6 +54,8 @@ export interface ProcessContext {
   enter(action: () => void): void;
   /** Calls `action` in the process after a duration, in the caller's asynchronous context. Until then, the result is among the `handles`. */
   after(micros: number, action: () => void): Cancellable;
+  /** Like `after`, for the end of work such as disk I/O. See `Machine.expectWork`. */
+  afterWork(micros: number, action: () => void): void;
   /** Calls a callback of the running process, unless the process has ended. An error that it throws is uncaught. */
   invoke(callback: (...args: unknown[]) => void, args?: readonly unknown[]): void;
   /** Registers a function to call when the process ends. Returns a function that unregisters it. */

@@ -106,6 +106,11 @@ export class BootedMachine implements Hardware {
     return kernel.scheduleTimer(node, Math.max(0, Math.ceil(micros)) + leadMicros, label, () => this.runEvent(action));
   }
 
+  expectWork(micros: number): void {
+    const { kernel, node } = this.#chassis;
+    kernel.expectWork(node.clock.trueDuration(Math.max(0, Math.ceil(micros))));
+  }
+
   randomBits(): number {
     const { kernel, usedKeys } = this.#chassis;
     if (this.#draws === 0) {

@@ -167,6 +167,11 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     return handle;
   }
 
+  afterWork(micros: number, action: () => void): void {
+    this.after(micros, action);
+    this.machine.expectWork(micros + this.#leadMicros());
+  }
+
   invoke(callback: (...args: unknown[]) => void, args: readonly unknown[] = []): void {
     try {
       if (this.isAlive) callback(...args);

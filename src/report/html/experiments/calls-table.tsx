@@ -24,7 +24,7 @@ export function CallsTable({ finding }: { readonly finding: Finding }): VNode {
       : calls.some(({ isBatched }) => isBatched)
         ? 'Statements that are sent together are one transaction.'
         : 'None is in a transaction.',
-    ...(experiment.kind === 'race' && experiment.steps.at(-1)?.until
+    ...(experiment.steps.some(({ overlaps }) => overlaps)
       ? ['The held calls were released together, and overlapped in their store.']
       : []),
     ...(diagnosis.calls.length > 0 ? ['Those in a frame prove the anomaly.'] : []),

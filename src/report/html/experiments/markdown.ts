@@ -1,5 +1,6 @@
 import { ANOMALIES, FIXES } from '../../../checkers/atomicity/anomalies.ts';
 import { describeDifferences, headlineOf } from '../../../checkers/atomicity/describe.ts';
+import { faultOf } from '../../../checkers/atomicity/experiment.ts';
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
 import type { Specification } from '../../../checkers/atomicity/specification.ts';
 import type { Trial } from '../../../checkers/atomicity/trial.ts';
@@ -12,6 +13,7 @@ const MAX_BODY_LENGTH = 1_000;
 export function findingAsMarkdown(finding: Finding, specification: Specification): string {
   const { trial, diagnosis, repeats, attempts } = finding;
   const isRace = trial.experiment.kind === 'race';
+  const { loses, delayMillis } = faultOf(trial.experiment) ?? {};
   const fix = FIXES[diagnosis.kind];
   const paragraphs = [
     `## ${headlineOf(finding)}`,
@@ -19,9 +21,13 @@ export function findingAsMarkdown(finding: Finding, specification: Specification
     '### Requests',
     fenced(shownActors(trial).flatMap((position) => actorLines(trial, position))),
     '### Steps to reproduce',
+    ...(trial.experiment.isCold ? ['Restart the service first.'] : []),
+    ...(delayMillis ? [`First delay the marked call by up to ${delayMillis / 1_000} seconds.`] : []),
     isRace
       ? 'Let them overlap so that their calls run in this order, for example with a breakpoint before the held call:'
-      : 'Close the connection of the service at the marked call:',
+      : loses
+        ? 'Close the connection of the service at the marked call:'
+        : 'The calls then run in this order:',
     fenced(callLines(finding)),
     '### Expected',
     isRace

@@ -1,9 +1,8 @@
 import type { VNode } from 'preact';
 import { describeRow, nameOutcome, valueOf } from '../../../checkers/atomicity/describe.ts';
 import { type Difference, rowOf, unchanged } from '../../../checkers/atomicity/differences.ts';
-import { type Actor, actorsOf, isJob } from '../../../checkers/atomicity/experiment.ts';
+import { type Actor, isJob, kindOf } from '../../../checkers/atomicity/experiment.ts';
 import type { Finding } from '../../../checkers/atomicity/findings.ts';
-import { ordersOf } from '../../../checkers/atomicity/orders.ts';
 import { isReplyTable, type MaskedRow, type Outcome } from '../../../checkers/atomicity/outcome.ts';
 import type { Specification } from '../../../checkers/atomicity/specification.ts';
 import { repliesOf, type Trial } from '../../../checkers/atomicity/trial.ts';
@@ -32,9 +31,9 @@ interface Content {
 /** The rows and replies in which a trial differs, beside the same ones before it and after each serial order. */
 export function RowsTable({ finding, specification }: Props): VNode {
   const { trial } = finding;
-  const serial = ordersOf(trial).flatMap((order) =>
-    order.actors.length > 0 ? specification.runsOf(order).slice(-1) : [],
-  );
+  const serial = specification
+    .ordersOf(trial)
+    .flatMap((order) => (order.actors.length > 0 ? specification.runsOf(order).slice(-1) : []));
   const outcomes = [trial, ...serial].map((one) => specification.outcomeOf(one));
   const lineOf = (difference: Difference): string => rowOf(difference).identity ?? difference.table;
   const lines = new Map([...groupBy(finding.differences, lineOf)].map(([line, [first]]) => [line, rowOf(first!)]));
@@ -58,6 +57,8 @@ export function RowsTable({ finding, specification }: Props): VNode {
           {serial.map((one, i) => (
             <th key={i} scope="col">
               {nameOrder(trial, one)}
+              {one.experiment.repairMillis && `, ${one.experiment.repairMillis / 1_000} s later`}
+              {one.experiment.branches && ', with its parts reversed'}
             </th>
           ))}
         </tr>
@@ -72,16 +73,18 @@ export function RowsTable({ finding, specification }: Props): VNode {
 }
 
 function nameOrder(trial: Trial, run: Trial): string {
-  if (trial.experiment.kind === 'interruption') return `after ${countOf(repliesOf(run).length, 'undisturbed request')}`;
-  const keyOf = (actor: Actor): string => `${actor.caller} ${isJob(actor) ? actor.job : ''}`;
+  if (trial.experiment.kind === 'interruption' && !trial.experiment.actors.some(isJob))
+    return `after ${countOf(repliesOf(run).length, 'undisturbed request')}`;
+  const keyOf = (actor: Actor): string => `${actor.caller} ${kindOf(actor)}`;
   const keys = trial.actors.map(keyOf);
-  const letters = actorsOf(run.experiment).map((actor) => {
+  const letters = run.experiment.actors.map((actor) => {
     const position = keys.indexOf(keyOf(actor));
     // Two rounds of one poller have the same key.
     keys[position] = '';
     return letterOf(position);
   });
-  return `after ${letters.join(', then ')}${letters.length === 1 ? ' alone' : ''}`;
+  const steps = run.experiment.steps.map(({ actor, until }) => `${letters[actor]}${until ? ' takes its row' : ''}`);
+  return `after ${steps.join(', then ')}${letters.length === 1 ? ' alone' : ''}`;
 }
 
 function contentOf({ rows, replies }: Outcome, example: MaskedRow): Content {
@@ -142,7 +145,7 @@ function Line({ trial, example, outcomes }: LineProps): VNode {
   return (
     <tr>
       <th scope="row">
-        {reply === undefined ? table : `reply to ${letterOf(trial.actors.indexOf(reply))}`}{' '}
+        {reply === undefined ? table : `reply to ${letterOf(trial.actors.findIndex((actor) => actor === reply))}`}{' '}
         {before !== null && <span class="quiet">{describeRow(unchanged(example), key)}</span>}
       </th>
       <td>{before === null ? '–' : cellOf(old, false)}</td>

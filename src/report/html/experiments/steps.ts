@@ -15,6 +15,7 @@ export interface Step {
 
 export const FATES: Readonly<Record<NonNullable<TrialCall['fate']>, string>> = {
   held: 'held until here',
+  slow: 'this call was slow',
   'held-halfway': 'this statement was paused halfway, in the database',
   'reply-held': 'this reply was delayed',
   blocked: 'blocked until here',
@@ -39,7 +40,7 @@ export function shownActors({ actors, calls = [] }: Trial): readonly number[] {
 /** Such as `B: job of pay`, or `B: pay, retried`. */
 export function titleOf({ actors, experiment }: Trial, position: number): string {
   const actor = actors[position]!;
-  const isRetry = experiment.kind === 'interruption' && position > 0 && 'outcome' in actor;
+  const isRetry = position >= experiment.actors.length && 'outcome' in actor;
   return `${letterOf(position)}: ${nameActor(actor, actors)}${isRetry ? ', retried' : ''}`;
 }
 

@@ -31,7 +31,7 @@ import {
 import { workingFolder } from '../../../definition/nodes/working-folder.ts';
 import type { Plan } from '../../../definition/plan.ts';
 import { ServiceError } from '../../../definition/tests/service-error.ts';
-import { hostsOf, isAtomic, type ServiceTest } from '../../../definition/tests/test.ts';
+import { hostsOf, isAtomic, isDependency, type ServiceTest } from '../../../definition/tests/test.ts';
 import { describeUnresolved } from '../../../definition/tests/unresolved-names.ts';
 import { describeExit } from '../../../history/text/exit.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
@@ -151,9 +151,7 @@ export class Cluster {
       if (role === migrating) await this.#migrate();
       this.#journal.progress(`starting ${role}`);
       const hosts = this.hosts.filter((host) => host.role === role);
-      for (const host of hosts) host.start();
-      await Promise.all(hosts.map((host) => this.awaitHost(host)));
-      await this.network.refresh?.();
+      await this.#startHosts(hosts);
       await this.#call(role, 'afterReady');
       if (isAtomic(this.test)) for (const host of hosts) host.restartMillis = QUICK_RESTART_MILLIS;
     }
@@ -205,12 +203,25 @@ export class Cluster {
     };
   }
 
+  /** The processes of services behind proxies, including daemons, which are no descendants of their hosts. */
+  daemons(host?: string): readonly number[] {
+    const name = host === undefined ? '' : `${host}\0`;
+    return this.proxies ? processesWith(`${HOST_FILES}=${this.disks.root}/${name}`) : [];
+  }
+
+  /** See `Environment.restart`. @throws NotReadyError */
+  async restartServices(): Promise<void> {
+    const services = this.hosts.filter(({ role }) => !isDependency(this.test.nodes[role]!));
+    await Promise.all(services.map((host) => host.kill()));
+    for (const pid of services.flatMap(({ name }) => this.daemons(name)))
+      unlessExited(() => process.kill(pid, 'SIGKILL'));
+    for (const role of this.#roles) await this.#startHosts(services.filter((host) => host.role === role));
+  }
+
   /** Ends all processes. Each gets a signal before this returns, so it also works while the driver exits. */
   async stop(): Promise<void> {
     const stopped = this.hosts.map((host) => host.stop());
-    // A daemon is no descendant of its host.
-    const daemons = this.proxies ? processesWith(`${HOST_FILES}=${this.disks.root}/`) : [];
-    for (const pid of daemons) unlessExited(() => process.kill(pid, 'SIGKILL'));
+    for (const pid of this.daemons()) unlessExited(() => process.kill(pid, 'SIGKILL'));
     await Promise.all(stopped);
   }
 
@@ -251,6 +262,12 @@ export class Cluster {
       if (performance.now() >= deadline) throw failure(describeSlowStart(this.test, reason) + first);
     }
     if (this.test.nodes[role]!.isStore === true) this.#readyStores.set(name, host.groups.join());
+  }
+
+  async #startHosts(hosts: readonly Host[]): Promise<void> {
+    for (const host of hosts) host.start();
+    await Promise.all(hosts.map((host) => this.awaitHost(host)));
+    await this.network.refresh?.();
   }
 
   async #call(role: string, hook: 'prepare' | 'afterReady' | 'promote'): Promise<void> {

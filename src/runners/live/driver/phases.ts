@@ -17,6 +17,7 @@ import { type Cluster, NotReadyError } from './cluster.ts';
 import { performQueries } from './final-queries.ts';
 import type { Journal } from './journal.ts';
 import { injectFaults, withoutFixedClocks } from './nemesis.ts';
+import { Quiescence } from './quiescence.ts';
 
 /** Clients continue for this long after the heal, as in the simulation. */
 const LOAD_AFTER_HEAL_MILLIS = 500;
@@ -95,16 +96,23 @@ export async function runPhases(
   return undefined;
 }
 
-function environmentOf(cluster: Cluster, journal: Journal): Environment {
+export function environmentOf(cluster: Cluster, journal: Journal): Environment {
   const effects: Pick<Operation, 'f' | 'value'>[] = [];
   journal.onEffect = (f, value) => effects.push({ f, value });
+  const quiescence = new Quiescence(cluster);
   return {
     calls: cluster.calls,
+    isSimulated: false,
     nowMillis: () => performance.now(),
     enter: (action) => action(),
     record: (...entry) => journal.record(...entry),
     takeEffects: () => effects.splice(0),
     awaitReady: () => cluster.awaitReady(),
+    settle: () => quiescence.settle(),
+    restart: () =>
+      cluster.restartServices().catch((error: Error) => {
+        throw new ServiceError(`after a restart, ${error.message}`);
+      }),
     sqliteHosts: () => sqliteHostsOf(cluster),
     progress: (message) => journal.progress(message),
   };

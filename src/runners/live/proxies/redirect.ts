@@ -78,6 +78,8 @@ export function redirectConnections(routing: Routing): void {
     const args = given.flat();
     const options = optionsOf(args);
     const listeners = args.filter((arg) => typeof arg === 'function');
+    // Nagle's algorithm would hold a second write back for 40 ms, in which the sender seems quiescent.
+    this.setNoDelay();
     return connect.call(this, { ...options, ...destinationOf(options) }, ...listeners);
   });
 }

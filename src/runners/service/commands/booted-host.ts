@@ -30,10 +30,13 @@ export class BootedHost implements StepListener {
   readonly #output = { stdout: '', stderr: '' };
   /** Hosts that start together must read different times, from which programs derive ids and seeds. */
   readonly #tickOffsetMicros: number;
+  readonly #maxPauseMicros: number;
   #nextStep: { readonly micros: number; readonly timer: Cancellable } | undefined = undefined;
   #isStopped = false;
 
-  constructor(machine: BootedMachine, session: Session, disk: HostDisk) {
+  /** @param maxPauseMicros the longest sleep that stands for computing */
+  constructor(machine: BootedMachine, session: Session, disk: HostDisk, maxPauseMicros: number) {
+    this.#maxPauseMicros = maxPauseMicros;
     this.#machine = machine;
     this.#session = session;
     this.#disk = disk;
@@ -113,7 +116,8 @@ export class BootedHost implements StepListener {
     return Math.ceil((micros - this.#tickOffsetMicros) / TICK_MICROS) * TICK_MICROS + this.#tickOffsetMicros;
   }
 
-  #stepAt(micros: number): void {
+  #stepAt(micros: number, isWork = true): void {
+    if (isWork) this.#machine.expectWork(micros - this.#machine.monotonicMicros());
     if (micros >= (this.#nextStep?.micros ?? Infinity)) return;
     this.#nextStep?.timer.cancel();
     this.#nextStep = {
@@ -131,7 +135,8 @@ export class BootedHost implements StepListener {
       this.#session.step(machine.monotonicMicros(), machine.wallClockMicros(), this),
     );
     machine.addWork((this.#session.stops - stops) * STOP_WORK_MICROS);
-    this.#stepAt(this.#nextTick(wakeMicros));
+    const isPause = wakeMicros - machine.monotonicMicros() < TICK_MICROS + this.#maxPauseMicros;
+    this.#stepAt(this.#nextTick(wakeMicros), this.#session.isBusy || isPause);
   }
 
   #stop(reason: StopReason): void {

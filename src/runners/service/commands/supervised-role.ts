@@ -11,6 +11,7 @@ import { hostsOf, isDependency, isSupervised, supervisedRolesOf, type Test } fro
 import { whyNoHosts } from '../../../hosts/linux/availability.ts';
 import { buildExtension } from '../../../hosts/linux/build-supervisor.ts';
 import { HOST_FOLDER, type Launch } from '../../../hosts/linux/session.ts';
+import { MAX_PAUSE_MICROS } from '../../../hosts/lockstep/lockstep-server.ts';
 import type { BootedMachine } from '../../../hosts/node/process/machine.ts';
 import { type Image, readImage, writeImage } from '../../../support/folder-image.ts';
 import { hasSqliteFile, isSqliteFile } from '../../../support/sqlite-files.ts';
@@ -192,7 +193,7 @@ export class SupervisedHosts implements PreparedNode {
     const { name } = machine.host;
     if (!this.#sessions.has(name)) withAdvice(name, () => this.#open(machine));
     const { session, disk } = this.#sessions.get(name)!;
-    return new BootedHost(machine, session, disk);
+    return new BootedHost(machine, session, disk, this.#extension === undefined ? 0 : MAX_PAUSE_MICROS);
   }
 
   #open(machine: BootedMachine): void {

@@ -54,6 +54,7 @@ test.for<[string, () => unknown, () => unknown]>([
   ['a date that is not generated', () => '2030-03-01', () => '2030-02-01'],
   ['a field beside a generated one', () => `{"at":"${time()}","n":2}`, () => `{"at":"${time()}","n":1}`],
   ['the number of generated items', () => [uuid(), uuid()], () => [uuid()]],
+  ['the owners of two deadlines', () => ({ 1: time(60_000), 2: time() }), () => ({ 1: time(), 2: time(60_000) })],
   ['the order of a list', () => ['a', 'b'], () => ['b', 'a']],
   ['the last digit of a long number', () => '[9007199254740993]', () => '[9007199254740992]'],
   ['a number in place of a token', () => `token-${++counter}`, () => 0],
@@ -126,9 +127,43 @@ test('an operation that only stores a generated text cannot pass, unless that co
   expect([verdict, notes]).toEqual(['holds', expect.not.stringContaining('matched nothing')]);
 });
 
+test.for<[string, (isSwapped: boolean) => readonly RowChange[]]>([
+  [
+    'in a map by id',
+    (isSwapped) => {
+      const ids = [id(), id()];
+      const [first, second] = isSwapped ? ids.toReversed() : ids;
+      return [
+        ...ids.map((own, n) => inserted('orders', { id: own, n })),
+        updated('t', { latest: { 1: first, 2: second } }),
+      ];
+    },
+  ],
+  [
+    'between rows that differ only in a date',
+    (isSwapped) => {
+      const ids = [id(), id()];
+      const visits = ids.map((own, n) => inserted('visits', { id: own, at: `205${n}-01-01T10:00:00Z` }));
+      const parents = isSwapped ? ids.toReversed() : ids;
+      return [
+        ...visits,
+        ...parents.map((visit, n) => inserted('reminders', { id: id(), visit, at: `204${n + 5}-01-01T10:00:00Z` })),
+      ];
+    },
+  ],
+])('references %s are kept', ([, changes]) => {
+  expect(verdictOf(() => changes(false))).toBe('holds');
+  expect(
+    verdictOf(
+      () => changes(false),
+      () => changes(true),
+    ),
+  ).toBe('violated');
+});
+
 const replaced = (...names: string[]): readonly RowChange[] => [
   { table: 'tags', key: ['id'], before: { id: 1, name: 'red', at: '2020-01-01T10:00:00Z' }, after: null },
-  ...names.map((name) => inserted('tags', { id: id(), name, at: time() })),
+  ...names.map((name) => inserted('tags', { id: id(), name, at: '2020-01-01T10:00:00Z' })),
 ];
 
 test.for<[string, string, Changes]>([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nextBaseline } from '../../../../src/checkers/atomicity/baseline.ts';
-import { inOrder } from '../../../../src/checkers/atomicity/orders.ts';
+import { inOrder } from '../../../../src/checkers/atomicity/experiment.ts';
 import type { Trial } from '../../../../src/checkers/atomicity/trial.ts';
 import {
   checkTrials,
@@ -72,7 +72,7 @@ describe('a difference does not count', () => {
   });
 
   test('if a poller that ran while the request stalled has caused it', () => {
-    const poll = { job: 'tick', caller: 0, isPoller: true, hasWritten: true } as const;
+    const poll = { job: 'tick', caller: 0, isPoller: true, hasWritten: true, turns: [1, 1], accesses: [] } as const;
     const withPoll = (trial: Trial): Trial => ({ ...trial, actors: [...trial.actors, poll] });
     const run = serial('a0', total(2));
     const [request] = run.experiment.actors;
@@ -117,7 +117,9 @@ describe('no accidental pass', () => {
   test('a history that is cut off, has no race, or has no change', () => {
     expect(checkTrials(CORRECT, { isCutOff: true }).verdict).toBe('unknown');
     expect(checkTrials(adding('a0 b1')).verdict).toBe('vacuous');
-    expect(checkTrials([...serialRuns('a0 b1', () => []), race('a0 b1', [])]).verdict).toBe('vacuous');
+    const idle = [...serialRuns('a0 b1', () => []), race('a0 b1', [])];
+    expect(checkTrials(idle).verdict).toBe('unknown');
+    expect(checkTrials(idle, { scope: { readers: ['a', 'b'] } }).verdict).toBe('vacuous');
   });
 });
 
@@ -226,7 +228,8 @@ test.for([
 ] as const)('two successes of %s, of which a serial order refuses one', ([, after, reply, verdict]) => {
   const changes = [{ table: 't', key: ['id'], before: { id: 1 }, after }];
   const runs = ['a0', 'a1', 'a0 a1:404', 'a1 a0:404'].flatMap((order) => times(2, () => serial(order, changes)));
-  const trials = [...runs, ...times(3, () => race('a0 a1', changes))];
+  const sent = [{ method: 'methods' in reply ? 'DELETE' : 'POST', url: '/t/1' }];
+  const trials = [...runs, ...times(3, () => ({ ...race('a0 a1', changes), exchanges: [sent, sent] }))];
   expect(checkTrials(trials.map((trial) => withReplies(trial, reply, reply))).verdict).toBe(verdict);
 });
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { httpProtocol } from '../../../../src/definition/calls/http-protocol.ts';
+import type { HeldCall, HeldMessage } from '../../../../src/definition/calls/interceptor.ts';
 import { shareData } from '../../../../src/runners/experiments/conflicts.ts';
 import { postgresProtocol } from '../../../../src/stores/postgres/protocol.ts';
 import { patternOf } from '../../../../src/stores/redis/key-pattern.ts';
@@ -32,6 +33,81 @@ test('in a pipeline with a lost reply, earlier replies arrive, and later calls d
   const { output } = replay(recorded, dialogue('GET a\nGET b\nGET c\n', ':1\n:2\n'));
   expect(output).toEqual({ fromClient: 'GET a\r\nGET b\r\n', fromServer: ':1\r\n<reset>' });
   expect(recorded.lines).toEqual(['GET a → 1', 'GET b → 2']);
+});
+
+test('a call has the turn in which it arrived, even behind a held call', () => {
+  const { layer } = new RecordedCalls(redisProtocol);
+  const held: HeldCall[] = [];
+  layer.intercept((call) => held.push(call));
+  const { connection } = replay({ layer }, []);
+  for (const text of ['GET a\r\n', 'GET b\r\nGET c\r\n', 'GET d\r\n']) {
+    layer.turn++;
+    connection.fromClient(Buffer.from(text));
+  }
+  layer.turn = 9;
+  expect(held[0]!.queuedTurns()).toEqual([1, 2, 3]);
+  for (const call of held) call.forward(() => undefined);
+  expect(held.map(({ turn }) => turn)).toEqual([1, 2, 2, 3]);
+});
+
+test.for([
+  [
+    [0, 1, 2],
+    ['1', '12', '123'],
+  ],
+  [
+    [2, 0, 1],
+    ['', '1', '123'],
+  ],
+  [
+    [1, 0, 2],
+    ['', '12', '123'],
+  ],
+] as const)('stalled replies keep their order when they are released as %j', ([order, expected]) => {
+  const { layer } = new RecordedCalls(redisProtocol);
+  const stalls: { isQueued: boolean; release: () => void }[] = [];
+  layer.intercept((held) =>
+    held.forward((_, unsent) => stalls.push({ isQueued: unsent!.isQueued, release: unsent!.stall() })),
+  );
+  const { output } = replay({ layer }, dialogue('GET a\nGET b\nGET c\n', ':1\n:2\n:3\n'));
+  expect(stalls.map(({ isQueued }) => isQueued)).toEqual([false, true, true]);
+  expect(output.fromServer).toBe('');
+  for (const [i, position] of order.entries()) {
+    stalls[position]!.release();
+    expect(output.fromServer.replaceAll(/\D/g, '')).toBe(expected[i]);
+  }
+});
+
+const subscription = (type: string) => ({
+  protocol: redisProtocol,
+  turns: ['SUBSCRIBE a\n', `${type}3\n+subscribe\n+a\n:1\n`, 'PING\n'],
+  push: `${type}3\n+message\n+a\n+hi\n`,
+  reply: '+PONG\n',
+});
+
+test.for([
+  { name: 'RESP2', ...subscription('*') },
+  { name: 'RESP3', ...subscription('>') },
+  {
+    name: 'PostgreSQL',
+    protocol: postgresProtocol,
+    turns: ['\0\0\0\x09\0\x03\0\0\0', 'Z\0\0\0\x05I', 'Q\0\0\0\x05\0'],
+    push: 'A\0\0\0\x0b\0\0\0\x01a\0\0',
+    reply: 'I\0\0\0\x04Z\0\0\0\x05I',
+  },
+])('a held $name push lets later replies pass', ({ protocol, turns, push, reply }) => {
+  const { layer } = new RecordedCalls(protocol);
+  const pushes: HeldMessage[] = [];
+  layer.intercept(
+    (held) => held.forward(() => undefined),
+    (message) => pushes.push(message),
+  );
+  const { output } = replay({ layer }, dialogue(...turns, push + reply));
+  const received = () => output.fromServer.replaceAll('\r', '');
+  expect(pushes).toMatchObject([{ host: 'app' }]);
+  expect(received()).toBe(turns[1] + reply);
+  pushes[0]!.deliver();
+  expect(received()).toBe(turns[1] + reply + push);
 });
 
 test.each([
@@ -108,7 +184,13 @@ describe('Redis', () => {
     '%s depends on a write to any key that may match',
     (command) => {
       const { calls } = expectSameInPieces(redisProtocol, dialogue(`${command}\nSET seat:ann 1\n`));
-      const [read, write] = calls.map((call) => ({ ...call, occurrence: 1, runsCode: false, reply: undefined }));
+      const [read, write] = calls.map((call) => ({
+        ...call,
+        turn: 0,
+        occurrence: 1,
+        runsCode: false,
+        reply: { text: '' },
+      }));
       expect(shareData([read!], [write!])).toBe(true);
     },
   );

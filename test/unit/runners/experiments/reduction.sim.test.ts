@@ -1,15 +1,17 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Race, SerialOrder } from '../../../../src/checkers/atomicity/experiment.ts';
+import type { Experiment } from '../../../../src/checkers/atomicity/experiment.ts';
 import { shareData } from '../../../../src/runners/experiments/conflicts.ts';
 import type { Experimenter } from '../../../../src/runners/experiments/experimenter.ts';
-import { racePair } from '../../../../src/runners/experiments/pair-races.ts';
-import { requestOf } from '../../../../src/runners/experiments/pairs.ts';
+import { Races } from '../../../../src/runners/experiments/search/races.ts';
+import { requestOf } from '../../../../src/runners/experiments/search/operations.ts';
 import { type GeneratedService, generatedService } from '../../../helpers/generated-services.ts';
 import { ModelDatabase } from '../../../helpers/model-database.ts';
 import { scaled } from '../../../helpers/scale.ts';
 
 const MAX_CALLS = 8;
+/** Stands in for the budget of the search, which runs an even sample of the further races. */
+const MAX_FURTHER_RACES = 16;
 
 function runInOrder(service: GeneratedService, first: number): ModelDatabase {
   const database = new ModelDatabase(service);
@@ -32,39 +34,51 @@ function hasRace(service: GeneratedService): boolean {
   return false;
 }
 
+/** The parts of a `TrialResult` that `Races` reads. Each handler of the model has the number of its caller. */
+function resultOf(experiment: Experiment, { calls }: ModelDatabase, heldTurn?: number) {
+  const runs = experiment.actors.map(({ caller }) => ({ calls: calls.filter(({ actor }) => actor === caller) }));
+  const actors = experiment.actors.map((actor, i) => ({
+    ...actor,
+    turns: [runs[i]!.calls[0]?.turn, runs[i]!.calls.at(-1)?.turn],
+    ...(i === experiment.steps[0]?.actor && { heldTurn }),
+  }));
+  return { runs, trial: { experiment, actors, calls, isDisturbed: experiment.kind === 'race' } };
+}
+
 async function explore(service: GeneratedService, isExhaustive: boolean) {
   const serial = [0, 1].map((first) => runInOrder(service, first));
   const callsOf = (first: number, own: number) => serial[first]!.calls.filter(({ actor }) => actor === own);
   const differences = [0, 1, 2].flatMap((i) =>
     serial[0]!.tables[i] === serial[1]!.tables[i] ? [] : [{ table: `t${i}` }],
   );
-  const found = { hasRace: false, races: 0, skipped: 0 };
+  const found = { hasRace: false, races: 0 };
   const experimenter = {
     // Each call of the model is atomic, so none can be held halfway.
     service: { snapshotOf: () => undefined },
     specification: { compareData: () => differences },
-    runOrder: ({ actors }: SerialOrder) => ({
-      trial: { actors },
-      profiles: actors.map(({ caller }) => ({ calls: callsOf(actors[0]!.caller, caller) })),
-    }),
-    perform({ steps }: Race) {
+    observe: (order: Experiment) => resultOf(order, serial[order.actors[0]!.caller]!),
+    perform(race: Experiment) {
       const database = new ModelDatabase(service);
-      for (const { actor, until } of steps) database.run(actor, until);
-      database.finish(steps[0]!.actor);
-      const differs = serial.every(({ outcome }) => outcome !== database.outcome);
-      found.hasRace ||= differs;
+      let heldTurn: number | undefined;
+      for (const { actor, until } of race.steps) {
+        database.run(actor, until);
+        heldTurn ??= database.calls.length;
+      }
+      database.finish(race.steps[0]!.actor);
+      found.hasRace ||= serial.every(({ outcome }) => outcome !== database.outcome);
       found.races++;
-      const profiles = [0, 1].map((own) => ({ calls: database.calls.filter(({ actor }) => actor === own) }));
-      return { differs, profiles, wasQueued: false, trial: { isDisturbed: true, calls: database.calls } };
+      return resultOf(race, database, heldTurn);
     },
   };
   if (!isExhaustive && !shareData(callsOf(0, 0), callsOf(1, 1))) return found;
-  const pair = { before: [], actors: [requestOf('a', 0), requestOf('b', 1)] } as const;
-  const { skipped } = await racePair(experimenter as unknown as Experimenter, pair, {
-    isExhaustive,
-    usageWrites: new Set(),
-  });
-  return { ...found, skipped };
+  const contest = { before: [], first: requestOf('a', 0), between: [], second: requestOf('b', 1) };
+  const races = new Races(experimenter as unknown as Experimenter, contest, { isExhaustive, usageWrites: new Set() });
+  await races.run();
+  // Like the search, this skips second preemptions once a race has differed.
+  const further = isExhaustive || !found.hasRace ? races.further() : [];
+  const stride = isExhaustive ? 1 : Math.ceil(further.length / MAX_FURTHER_RACES);
+  for (const race of further.filter((_, i) => i % stride === 0)) experimenter.perform(race);
+  return found;
 }
 
 test('the reduction finds a race whenever brute force does, with far fewer schedules', async () => {

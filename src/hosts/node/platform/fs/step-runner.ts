@@ -155,6 +155,6 @@ export class StepRunner {
   #delay(action: () => void): void {
     const bits = this.#process.machine.randomBits() >>> 0;
     const spread = bits % LONG_ONE_IN === 0 ? LONG_SPREAD_MICROS : USUAL_SPREAD_MICROS;
-    this.#process.after(MIN_DELAY_MICROS + ((bits >>> 8) % spread), action);
+    this.#process.afterWork(MIN_DELAY_MICROS + ((bits >>> 8) % spread), action);
   }
 }

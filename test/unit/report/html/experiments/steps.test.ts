@@ -11,6 +11,8 @@ function call(actor: number, kind: TrialCall['kind'], table = '', transaction?: 
     to: 'db',
     connection: actor,
     actor,
+    turn: 0,
+    occurrence: 0,
     kind,
     name: text,
     text,

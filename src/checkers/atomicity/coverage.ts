@@ -1,0 +1,154 @@
+// Derives from the recorded trials what had to be raced. It shares no code with the search, whose omissions it must catch.
+import { sameValue } from '../../history/canonical.ts';
+import { clipped } from '../../history/text/plain-text.ts';
+import type { Analysis } from './analysis.ts';
+import { claimOf } from './claims.ts';
+import {
+  type Experiment,
+  faultOf,
+  isJob,
+  isRequest,
+  kindOf,
+  nameActor,
+  nameExperiment,
+  operationsOf,
+} from './experiment.ts';
+import { areAlike } from './masks.ts';
+import { cellAfter, type MaskedRow } from './outcome.ts';
+import { type Access, type FinishedActor, isComparable, isGet, type Trial } from './trial.ts';
+
+const MAX_TEXT_LENGTH = 100;
+
+/** One sentence for each pair of actors that conflict but were not raced, with what to do about it. */
+export function describeUnraced(analysis: Analysis): readonly string[] {
+  const { scope, specification, compared, trials } = analysis;
+  const uncompared = [...trials.keys()]
+    .filter((trial) => isComparable(trial) && specification.ordersOf(trial).length === 0)
+    .map(
+      ({ experiment }) =>
+        `${nameExperiment(experiment)} has no serial order, since its jobs share a connection; give each job its own connection`,
+    );
+  if (scope.isCase) return uncompared;
+  const raced = new Set(compared.flatMap(({ trial }) => racedPairsOf(trial)));
+  // The serial runs after the first fault only serve to judge faults, and the service may not have recovered.
+  const firstFault = [...trials].find(([{ experiment }]) => faultOf(experiment) ?? experiment.isCold)?.[1] ?? Infinity;
+  const runsOf = (order: Experiment): readonly Trial[] =>
+    specification.runsOf(order).filter((run) => trials.get(run)! < firstFault);
+  const orders = specification.orders.filter(
+    (order) => runsOf(order).length > 0 && order.steps.every(({ until }) => !until),
+  );
+  const runs = orders.map((order) => usualActorsOf(runsOf(order)));
+  const unraced = new Map<string, string>();
+  for (const actors of runs)
+    for (const one of actors)
+      for (const other of actors)
+        if (needsRace(one, other) && !raced.has(pairOf(one, other)))
+          unraced.set(pairOf(one, other), describePair([one, other].map((actor) => describeActor(actor, actors))));
+
+  // The conflicts between two operations show in the runs above only if the two have run together at all.
+  const together = new Set(orders.map((order) => operationsOf(order).join()));
+  const alone = runs.filter((actors) => actors.filter(isRequest).length === 1);
+  const accessesOf = (actors: readonly FinishedActor[]): readonly Access[] =>
+    actors.flatMap((actor) => (isRequest(actor) || actor.hasWritten ? actor.accesses : []));
+  for (const ones of alone)
+    for (const others of alone) {
+      const names = [...ones, ...others].filter(isRequest).map(kindOf).sort();
+      if (!together.has(names.join()) && countConflicts(accessesOf(ones), accessesOf(others)) > 0)
+        unraced.set(names.join(), describePair(names));
+    }
+  return [...uncompared, ...unraced.values(), ...describeRareJobs(analysis)];
+}
+
+/** An operation that asks for a change and never makes one is probably refused in the body of its reply. */
+export function describeIdleOperations({ scope, trials, specification }: Analysis): readonly string[] {
+  if (scope.isCase) return [];
+  return scope.operations.flatMap((name) => {
+    const successes = [...trials.keys()].flatMap((trial) =>
+      trial.actors
+        .filter(isRequest)
+        .flatMap((reply) => (reply.operation === name && reply.outcome === 'ok' ? [{ trial, reply }] : [])),
+    );
+    const [first] = successes;
+    if (first === undefined || scope.readers.includes(name) || isGet(first.reply)) return [];
+    const hasChanged = successes.some(
+      ({ trial, reply }) =>
+        trial.changes.length > 0 &&
+        trial.actors.some(({ caller, hasWritten, isLate }) => caller === reply.caller && hasWritten && !isLate),
+    );
+    if (hasChanged) return [];
+    // A reply that depends on the other operations shows that this one reads.
+    const bodies = successes
+      .filter(({ reply }) => reply.caller === first.reply.caller)
+      .map(({ trial, reply }) => specification.outcomeOf(trial).replies.get(reply)!);
+    if (bodies.some((body) => !isSameBody(body, bodies[0]!))) return [];
+    const body = clipped(JSON.stringify(first.reply.body), MAX_TEXT_LENGTH);
+    return [
+      `${name} never changed anything, so it was not tested. Its reply was ${body}; fix the request or, if it only reads, add it to "readers"`,
+    ];
+  });
+}
+
+function isSameBody(one: MaskedRow, other: MaskedRow): boolean {
+  return [...one.columns, ...other.columns].every((name) => areAlike(cellAfter(one, name), cellAfter(other, name)));
+}
+
+/** The actors of an order's latest run, without the accesses that only some runs have, such as the filling of a cache. */
+function usualActorsOf(runs: readonly Trial[]): readonly FinishedActor[] {
+  return runs.at(-1)!.actors.map((actor, i) => {
+    const twins = runs.flatMap(({ actors }) => (actors[i] && kindOf(actors[i]) === kindOf(actor) ? [actors[i]] : []));
+    const isUsual = (access: Access): boolean =>
+      twins.every(({ accesses }) => accesses.some((one) => sameValue(one, access)));
+    return { ...actor, accesses: actor.isLate ? [] : actor.accesses.filter(isUsual) };
+  });
+}
+
+/** Whether the later of two actors could have come between two conflicting calls of the earlier one. */
+function needsRace(earlier: FinishedActor, later: FinishedActor): boolean {
+  if (!earlier.turns || !later.turns || earlier.turns[0] >= later.turns[0]) return false;
+  const isConsequence = later.caller === earlier.caller && (later.readyTurn ?? -1) >= earlier.turns[1];
+  if (isConsequence || !(earlier.hasWritten || later.hasWritten)) return false;
+  return countConflicts(earlier.accesses, later.accesses) > 1;
+}
+
+function countConflicts(own: readonly Access[], others: readonly Access[]): number {
+  const affects = ({ writes }: Access, other: Access): boolean =>
+    writes.some((one) => [...other.reads, ...other.writes].some((two) => one === two || one === '*' || two === '*'));
+  const conflicting = own.filter((one) => others.some((other) => affects(one, other) || affects(other, one)));
+  return conflicting.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** An actor that was due during a preemption, but could begin only after it, has been raced too: the service made it wait. */
+function racedPairsOf({ experiment, actors }: Trial): readonly string[] {
+  const listed = experiment.kind === 'race' ? actors.slice(0, experiment.actors.length) : [];
+  return listed.flatMap((held) =>
+    listed.flatMap((other) =>
+      other.turns && other.turns[0] > (held.heldTurn ?? Infinity) ? [pairOf(held, other)] : [],
+    ),
+  );
+}
+
+function pairOf(one: FinishedActor, other: FinishedActor): string {
+  return [one, other].map(kindOf).sort().join('\n');
+}
+
+function describeActor(actor: FinishedActor, actors: readonly FinishedActor[]): string {
+  return isJob(actor) ? `the ${nameActor(actor, actors)} (${clipped(actor.job, MAX_TEXT_LENGTH)})` : actor.operation;
+}
+
+function describePair([one, other]: readonly string[]): string {
+  return `${one} and ${other} use the same data, but could not be raced; make sure that each makes the same calls whenever it runs on the same data, and shorten any sleep of more than two seconds`;
+}
+
+/** The upkeep of a queue's own table conflicts with no operation. */
+function describeRareJobs({ limits, trials, specification }: Analysis): readonly string[] {
+  const claims = [...trials.keys()].flatMap((trial) => trial.actors.flatMap((_, i) => claimOf(trial, i)));
+  const queues = claims.flatMap(({ skipsLocked, reads }) => (skipsLocked ? reads : [])).map((one) => one.toLowerCase());
+  const changed = [...specification.changedTables].map((table) => table.toLowerCase());
+  return limits!.rareJobs.flatMap(({ job, writes }) => {
+    const table = writes.find((one) => one === '*' || (changed.includes(one) && !queues.includes(one)));
+    if (table === undefined) return [];
+    return [
+      `background work that writes ${table === '*' ? 'unknown tables' : table} ran too rarely to be raced (${clipped(job, MAX_TEXT_LENGTH)}); set "repairMillis" above its period or, if a request starts it, shorten its delay`,
+    ];
+  });
+}

@@ -1,0 +1,91 @@
+// Whether a job is retried, and how its failure is recorded, is the policy of its queue. Its work must still be atomic.
+import { isEffect } from '../../history/effects.ts';
+import { CallLog, includes } from './call-log.ts';
+import { claimOf } from './claims.ts';
+import { type Difference, rowOf } from './differences.ts';
+import { faultOf, isJob } from './experiment.ts';
+import { isReplyTable } from './outcome.ts';
+import { isGet, repliesOf, type Trial, type TrialCall } from './trial.ts';
+
+/** The prefix of the tables in which known queues list their failed jobs. */
+const FAILED_JOBS = 'jobs:';
+
+function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
+  return calls?.find(({ fate, actor }) => fate === 'lost' && isJob(actors[actor]!));
+}
+
+/**
+ * Whether a difference is work that an interrupted job has given up. The job must have applied none of its work, unless its
+ * queue lists it as failed. If its request has stored nothing, not even the job, an acknowledged write has vanished instead.
+ */
+export function isUndoneWork({ table, column, actual }: Difference, trial: Trial, serial: Trial): boolean {
+  const lost = lostCallOfJob(trial);
+  if (lost === undefined || isRedone(lost, trial) || isReplyTable(table)) return false;
+  const isStored = trial.actors.some((actor) => !isJob(actor) && actor.hasWritten);
+  if (!isStored && !repliesOf(trial).every(isGet)) return false;
+  const claim = claimOf(trial, lost.actor);
+  const planned = jobCallsOf(serial);
+  const isWork = (call: TrialCall): boolean =>
+    !claim.includes(call) &&
+    planned.some(({ name }) => name === call.name) &&
+    serial.changes.some((change) => includes(call.writes, change.table) && !isQueue(change.table, claim));
+  const isListed = trial.changes.some((change) => change.table.startsWith(FAILED_JOBS));
+  if (!isListed && new CallLog(trial.calls!).writesOf(lost.actor).some(isWork)) return false;
+  // An error handler may record the failure, but not compensate for work that was never done.
+  const sets = (call: TrialCall): boolean => includes(call.writes, table) && includes(call.assigns ?? [], column ?? '');
+  const isAmount = column !== undefined && /^-?[\d.]+$/.test(String(actual!.change.after?.[column]));
+  if (isAmount && planned.some(sets) && trial.calls!.some((call) => call.turn > lost.turn && sets(call))) return false;
+  const written = serial.actors.flatMap((actor) =>
+    isJob(actor) ? actor.accesses.flatMap(({ writes }) => writes) : [],
+  );
+  return includes(written, table) || written.includes('*');
+}
+
+/**
+ * Whether a difference lies in the records of an interrupted job: in the table of its claim, or in a new row that only its error
+ * handling writes. Once another attempt has done the job, the columns that record its completion are compared.
+ */
+export function isQueueRecord(difference: Difference, trial: Trial, serial: Trial): boolean {
+  const { table, column } = difference;
+  const position = faultOf(trial.experiment)?.actor;
+  const faulty = trial.calls?.find(({ fate }) => fate === 'lost' || fate === 'slow');
+  if (position === undefined || faulty === undefined || !isJob(trial.actors[position]!)) return false;
+  const claim = claimOf(trial, position);
+  const work = jobCallsOf(serial).filter((call) => !claim.some(({ name }) => name === call.name));
+  if (isQueue(table, claim)) {
+    const isResult = column === undefined || work.some(({ assigns = [] }) => includes(assigns, column.split('.')[0]!));
+    return !isResult || (faulty.fate === 'lost' && !isRedone(faulty, trial));
+  }
+  const writers = trial.calls!.filter(({ writes }) => includes(writes, table));
+  const isErrorLog =
+    faulty.fate === 'lost' &&
+    rowOf(difference).change.before === null &&
+    writers.some(({ turn }) => turn > faulty.turn) &&
+    !serial.calls?.some(({ writes }) => includes(writes, table));
+  return table.startsWith(FAILED_JOBS) || isErrorLog;
+}
+
+/**
+ * An effect cannot be committed together with its record, so an interrupted job may repeat or skip its usual effects. Only a job
+ * that gives up may have another one, such as an alert.
+ */
+export function isUncertainEffect({ table, column }: Difference, trial: Trial, serial: Trial): boolean {
+  const lost = lostCallOfJob(trial);
+  if (lost === undefined || !isEffect(table) || column !== undefined) return false;
+  return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial);
+}
+
+function isQueue(table: string, claim: readonly TrialCall[]): boolean {
+  return claim.some(({ reads, writes }) => includes([...reads, ...writes], table));
+}
+
+/** Whether another attempt has made the same call successfully. */
+function isRedone(lost: TrialCall, { calls, actors }: Trial): boolean {
+  const isRetry = ({ actor, turn, text }: TrialCall): boolean =>
+    actor !== lost.actor && actors[actor]!.isLate ? true : turn > lost.turn && text === lost.text;
+  return calls!.some((call) => call.name === lost.name && call.reply && !call.reply.isError && isRetry(call));
+}
+
+function jobCallsOf({ calls = [], actors }: Trial): readonly TrialCall[] {
+  return calls.filter(({ actor }) => isJob(actors[actor]!));
+}

@@ -1,0 +1,39 @@
+import type { CallPoint } from '../../checkers/atomicity/experiment.ts';
+import type { TrialCall } from '../../checkers/atomicity/trial.ts';
+import type { Footprint } from '../../definition/nodes/snapshot.ts';
+import type { Call } from '../../history/call.ts';
+
+/** A call that has read, written or committed, with all the tables that it may touch. */
+export type DataCall = Omit<TrialCall, 'actor'> & Footprint;
+
+export function usesData({ kind }: Pick<Call, 'kind'>): boolean {
+  return kind === 'read' || kind === 'write';
+}
+
+export function mayWrite({ kind, runsCode }: DataCall): boolean {
+  return kind === 'write' || runsCode;
+}
+
+/** The tables that some calls name as written, with `*` for a write that names none. */
+export function writtenBy(calls: readonly DataCall[]): readonly string[] {
+  return calls.flatMap((call) => (mayWrite(call) && call.writes.length === 0 ? ['*'] : call.writes));
+}
+
+/** Whether a call makes writes permanent, so that the loss of its connection no longer undoes them. */
+export function isDurable(call: DataCall, all: readonly DataCall[]): boolean {
+  if (call.kind !== 'commit') return mayWrite(call) && call.transaction === undefined;
+  return all.some((one) => mayWrite(one) && one.transaction === call.transaction);
+}
+
+/** Whether a call may write in several steps, or after a read, so that another actor can come in between. */
+export function hasSteps({ kind, isCompound, runsCode }: DataCall): boolean {
+  return runsCode || (kind === 'write' && isCompound === true);
+}
+
+export function isSamePoint(one: CallPoint, other: CallPoint): boolean {
+  return one.name === other.name && one.occurrence === other.occurrence;
+}
+
+export function pointOf({ name, occurrence }: CallPoint): CallPoint {
+  return { name, occurrence };
+}

@@ -1,0 +1,132 @@
+// Nothing in a call names its sender. Since one event happens at a time, a call belongs to the actor of the event that it
+// follows. This file has all the cases in which it does not, and so all the guessing.
+import type { HeldCall } from '../../../definition/calls/interceptor.ts';
+import type { Call } from '../../../history/call.ts';
+import type { ActiveActor, ActiveCall } from './active-actor.ts';
+import type { Habits } from './habits.ts';
+import type { Poller } from './poller.ts';
+
+/** See `Stage`. */
+interface Scene {
+  readonly actors: readonly ActiveActor[];
+  readonly habits: Habits;
+  readonly pollers: ReadonlyMap<string, Poller>;
+  jobOf(call: Call): string;
+  latestOn(connection: number): ActiveCall | undefined;
+}
+
+/** The sender of a call, or the way in which the call starts a new actor. */
+export type Sender =
+  { readonly actor: ActiveActor; readonly isGuessed: boolean } | { readonly forkOf: ActiveActor } | 'timer';
+
+/**
+ * @param cause the actor in whose turn the call was sent
+ * @param isPrompt whether it was sent in direct reaction to an event, and so not by a timer
+ */
+export function senderOf(held: HeldCall, cause: ActiveActor | undefined, isPrompt: boolean, scene: Scene): Sender {
+  const { call, turn } = held;
+  const previous = scene.latestOn(call.connection);
+  if (call.transaction !== undefined && previous?.held.call.transaction === call.transaction)
+    return { actor: previous.owner, isGuessed: false };
+  // A request that has replied makes no further calls, and no actor changes its host.
+  const own = cause?.reply === undefined && cause?.mayRunOn(call.from) ? cause : undefined;
+  const poller = scene.pollers.get(scene.jobOf(call));
+  if (poller !== undefined) {
+    if (cause === undefined || beginsRound(poller, call, own, isPrompt, scene)) return 'timer';
+    poller.isShared = true;
+  }
+  // The rest of a pipeline was sent together with its first call.
+  if (previous?.held.turn === turn) return { actor: previous.owner, isGuessed: false };
+
+  const rival = rivalFor(call, cause, scene);
+  if (cause === undefined) {
+    // An actor with a slow call may time out, or renew its lease.
+    const actor =
+      rival ?? scene.actors.find((one) => one.mayRunOn(call.from) && one.events.some((event) => event.call?.isHeld));
+    return actor === undefined ? 'timer' : { actor, isGuessed: true };
+  }
+  if (isKnownFork(held, cause, scene)) return { forkOf: cause };
+  const fitsOwn = own !== undefined && expects(own, call, scene);
+  const fitsRival = rival !== undefined && (expects(rival, call, scene) || rival.isUnresponsive);
+  if (rival !== undefined && (own === undefined || (fitsRival && !(fitsOwn && own.isSilent))))
+    return { actor: rival, isGuessed: own !== undefined };
+  if (own === undefined) return { forkOf: requestOwing(call, scene) ?? cause };
+  const earlier = own.identity === undefined || fitsOwn ? undefined : requestOwing(call, scene);
+  if (earlier !== undefined || claimsAgain(own, held)) return { forkOf: earlier ?? own };
+  return { actor: own, isGuessed: fitsRival };
+}
+
+/** Whether such an actor has made this call at this point before. */
+function expects(actor: ActiveActor, { name }: Call, { habits }: Scene): boolean {
+  return habits.afterCall(actor).next.has(name);
+}
+
+/** Other code may send the same statement as a poller. It has, if it still lacks a call, or all the poller's loops are held. */
+function beginsRound(
+  poller: Poller,
+  call: Call,
+  own: ActiveActor | undefined,
+  isPrompt: boolean,
+  scene: Scene,
+): boolean {
+  if (own?.kind !== undefined && own.kind !== poller.job && own.isSilent) {
+    const mustGoOn = own.awaitsReply || !scene.habits.current(own).mayEnd;
+    if (expects(own, call, scene) || (isPrompt && mustGoOn)) return false;
+  }
+  const rounds = scene.actors.filter(
+    (one) => one !== own && one.kind === poller.job && one.hosts.has(call.from) && !one.isSilent,
+  );
+  const hasFreeLoop = rounds.length < (poller.loops.get(call.from) ?? Infinity);
+  // An interval timer fires even while its earlier rounds are held.
+  return hasFreeLoop || !(isPrompt || poller.isShared);
+}
+
+/** An actor that may have been waiting for a mutex, a pooled connection or a worker, which the event has freed. */
+function rivalFor(call: Call, cause: ActiveActor | undefined, scene: Scene): ActiveActor | undefined {
+  const waiting = scene.actors.filter((one) => one !== cause && mayWaitInMemory(one) && one.mayRunOn(call.from));
+  return (
+    waiting.find((one) => expects(one, call, scene)) ?? waiting.find((one) => one.awaitsReply || one.isUnresponsive)
+  );
+}
+
+function isKnownFork({ call, turn }: HeldCall, cause: ActiveActor, { actors, habits }: Scene): boolean {
+  const { forks, afterReply } = habits.afterCall(cause);
+  const hasForked = actors.some(({ origin, readyTurn }) => origin === 'fork' && readyTurn === turn);
+  return !hasForked && (cause.reply === undefined ? forks : afterReply).has(call.name);
+}
+
+/** A request whose usual job begins with this call, and has not appeared. That job may have waited in a queue in memory. */
+function requestOwing(call: Call, scene: Scene): ActiveActor | undefined {
+  const { actors, habits } = scene;
+  const served = actors.filter(({ kind }) => kind === scene.jobOf(call)).map(({ caller }) => caller);
+  return actors
+    .filter((one) => one.reply?.outcome === 'ok' && one.mayRunOn(call.from) && !served.includes(one.caller))
+    .find((one) => habits.afterCall(one).afterReply.has(call.name));
+}
+
+/**
+ * A busy worker takes its next job in the turn of the previous one, and nothing says whose job that is. It goes to the first
+ * request that has had fewer such jobs than it has alone.
+ */
+export function callerOfQueued(job: string, callerOfTurn: number, { actors, habits }: Scene): number {
+  const requests = actors.filter(({ origin }) => origin === 'request').sort((a, b) => a.turns![1] - b.turns![1]);
+  const countOf = (request: ActiveActor): number =>
+    actors.filter(({ kind, caller }) => kind === job && caller === request.caller).length;
+  const keyOf = ({ kind }: ActiveActor): string => `${kind} ${job}`;
+  if (requests.length === 1) habits.jobCounts.set(keyOf(requests[0]!), countOf(requests[0]!) + 1);
+  const owed = requests.filter(
+    (one) => one.reply?.outcome !== 'refused' && countOf(one) < (habits.jobCounts.get(keyOf(one)) ?? 0),
+  );
+  return owed.some(({ caller }) => caller === callerOfTurn) ? callerOfTurn : (owed[0]?.caller ?? callerOfTurn);
+}
+
+/** A job has no reply, so it may be waiting if it fell silent beside another actor, or before its first call. */
+function mayWaitInMemory({ isSilent, origin, awaitsReply, identity, waitedFor }: ActiveActor): boolean {
+  return isSilent && (origin === 'request' ? awaitsReply : identity === undefined || waitedFor === 'memory');
+}
+
+/** A worker that drains its queue begins its next job by repeating the claim of the last one. */
+function claimsAgain({ origin, calls }: ActiveActor, { call }: HeldCall): boolean {
+  const isClaim = origin !== 'request' && (call.kind === 'write' || call.skipsLocked === true);
+  return isClaim && calls[0]?.held.call.text === call.text && calls.some(({ held }) => held.call.name !== call.name);
+}

@@ -1,0 +1,81 @@
+// Turns the actors of a finished trial into plain data.
+import { plainActor } from '../../../checkers/atomicity/experiment.ts';
+import type { Access, FinishedActor, TrialCall } from '../../../checkers/atomicity/trial.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { type DataCall, mayWrite } from '../data-call.ts';
+import type { ActiveActor, ActiveCall } from './active-actor.ts';
+import type { Scheduler } from './scheduler.ts';
+
+export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): FinishedActor {
+  const { identity, reply, turns, readyTurn, heldTurn, isLate } = active;
+  return {
+    ...(reply ?? plainActor(identity!)),
+    ...(turns && { turns }),
+    ...(readyTurn && { readyTurn }),
+    ...(heldTurn && { heldTurn }),
+    ...(isLate && { isLate }),
+    accesses: accessesOf(dataCallsOf(active, scheduler)),
+    hasWritten: hasWritten(active, scheduler),
+  } as FinishedActor;
+}
+
+/** The calls of some actors in the order of execution, with the boundaries of their transactions. */
+export function trialCallsOf(actors: readonly (ActiveActor | undefined)[], { stage }: Scheduler): readonly TrialCall[] {
+  const boundaries = groupBy(stage.traffic.boundaries, ({ transaction }) => transaction);
+  const calls = [...stage.log].flatMap((call): TrialCall[] =>
+    actors.includes(call.owner) ? [{ ...plainCall(call), actor: actors.indexOf(call.owner) }] : [],
+  );
+  const transactions = groupBy(calls, ({ transaction }) => transaction);
+  return calls.flatMap((call) => {
+    const siblings = transactions.get(call.transaction)!;
+    const position = siblings.indexOf(call);
+    const between = (from: number, to = Infinity): readonly TrialCall[] =>
+      (boundaries.get(call.transaction) ?? [])
+        .filter(({ turn }) => from <= turn && turn < to)
+        .map((one) => ({ ...one, actor: call.actor, occurrence: 0 }));
+    return [
+      ...(position === 0 ? between(0, call.turn) : []),
+      call,
+      ...between(call.turn, siblings[position + 1]?.turn),
+    ];
+  });
+}
+
+export function dataCallsOf({ calls }: ActiveActor, { service }: Scheduler): readonly DataCall[] {
+  return calls.map((call) => ({ ...plainCall(call), ...service.footprintOf(call.held.call) }));
+}
+
+/** Redis does not say whether a command has changed anything. A poll has not if it got nothing, or the replies of an idle round. */
+export function hasWritten(active: ActiveActor, scheduler: Scheduler): boolean {
+  const calls = dataCallsOf(active, scheduler);
+  const poller = active.isPoll ? scheduler.stage.pollers.get(active.kind!) : undefined;
+  const isIdle = ({ name, reply }: DataCall): boolean =>
+    reply?.text === 'nil' ||
+    poller!.calls.some(
+      (one) => one.name === name && one.reply?.text === reply?.text && one.reply?.checksum === reply?.checksum,
+    );
+  if (poller?.tickingTables.length === 0 && calls.every(isIdle)) return active.hasEffects;
+  return active.hasEffects || calls.some((call) => mayWrite(call) && call.fate !== 'lost' && call.reply?.rows !== 0);
+}
+
+function plainCall({ held, turn, occurrence, isGuessed, reply, fate }: ActiveCall): Omit<TrialCall, 'actor'> {
+  return {
+    ...held.call,
+    turn,
+    occurrence,
+    ...(isGuessed && { isGuessed }),
+    ...(reply && { reply }),
+    ...(fate && { fate }),
+  };
+}
+
+function accessesOf(calls: readonly DataCall[]): readonly Access[] {
+  const all = calls.flatMap(({ kind, reads, writes, runsCode }) => {
+    const isUnknown = runsCode || (kind === 'write' && writes.length === 0);
+    return kind === 'commit' ? [] : [{ reads, writes: isUnknown ? [...writes, '*'] : writes }];
+  });
+  return [...groupBy(all, (access) => JSON.stringify(access)).values()].map((own) => ({
+    ...own[0]!,
+    count: own.length,
+  }));
+}

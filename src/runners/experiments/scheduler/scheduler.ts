@@ -1,0 +1,272 @@
+// Runs one actor at a time, after Musuvathi et al., "Finding and Reproducing Heisenbugs in Concurrent Programs" (CHESS), OSDI 2008.
+import type { CallPoint } from '../../../checkers/atomicity/experiment.ts';
+import { isSamePoint } from '../data-call.ts';
+import type { ServiceUnderTest } from '../service-under-test.ts';
+import { PAUSE_MILLIS, REPAIR_MILLIS, STALL_MILLIS, STEP_MILLIS } from '../timing.ts';
+import type { ActiveActor, Event } from './active-actor.ts';
+import { Stage } from './stage.ts';
+import type { Sending } from './traffic.ts';
+
+/** An actor is spinning once it has had the same reply this often, with or without a sleep in between. */
+const MAX_REPEATS = { sleeping: 5, busy: 300 };
+/** Frequent polls make time expensive, so a wait beyond the repair time ends after this many jobs. */
+const MAX_LATE_JOBS = 150;
+
+/** Why an actor has stopped running. */
+type Stop = 'reached' | 'waiting' | 'spinning' | 'ended';
+
+export class Scheduler {
+  readonly service: ServiceUnderTest;
+  readonly stage: Stage;
+  /** The names of the jobs that have not ended within the test's timeout. */
+  readonly endless: Set<string> = new Set();
+  /** The background work that has run outside of all trials, with the tables that it may write. */
+  readonly rareJobs: Map<string, readonly string[]> = new Map();
+  /** From then on, unknown work may be a retry, or the start of a service that has crashed. */
+  hasLostCall = false;
+  #silentMillis = 0;
+
+  constructor(service: ServiceUnderTest) {
+    this.service = service;
+    this.stage = new Stage(service);
+  }
+
+  get nowMillis(): number {
+    return this.service.environment.nowMillis();
+  }
+
+  /** A clock for timeouts. It leaves out the time spent on making sure that actors have ended. */
+  get busyMillis(): number {
+    return this.nowMillis - this.#silentMillis;
+  }
+
+  /** Lets one event happen, and waits until the service is quiescent. */
+  async advance(actor: ActiveActor, event: Event, sending?: Sending): Promise<void> {
+    this.hasLostCall ||= sending !== undefined;
+    this.stage.perform(actor, event, sending);
+    if (await this.#continuesAsUsual(actor, event)) this.stage.admitArrivals(true);
+    else await this.stage.settle(true);
+  }
+
+  /** Runs an actor until it has reached a call, has ended, or cannot go on without another actor. */
+  async run(actor: ActiveActor, until?: CallPoint | 'first call'): Promise<Stop> {
+    const startMillis = this.nowMillis;
+    const firstCall = actor.calls.length;
+    const parked = this.stage.actors.filter(({ isParked }) => isParked);
+    let sleeps = 0;
+    for (;;) {
+      const event = actor.nextEvent;
+      const blocker = this.stage.blockerOf(actor);
+      if (blocker?.owner.isPreempted || blocker?.event.call?.isHeld) {
+        actor.waitedFor = 'connection';
+        return 'waiting';
+      }
+      if (blocker !== undefined) await this.advance(blocker.owner, blocker.event);
+      else if (event === undefined) {
+        if (await this.#awaitSign(actor)) sleeps++;
+        else if (!(await this.#unblock(actor, parked))) {
+          actor.hasEnded = !actor.isUnderWay;
+          return actor.hasEnded ? 'ended' : 'waiting';
+        }
+      } else if (event.kind !== 'call') await this.advance(actor, event);
+      else if (until === 'first call' || (until && isSamePoint(until, actor.pointOf(event.call)))) {
+        await this.stage.settle(true);
+        if (actor.nextEvent === event) return 'reached';
+      } else if (this.#isSpinning(actor, firstCall, sleeps, this.nowMillis - startMillis)) return 'spinning';
+      else await this.advance(actor, event);
+    }
+  }
+
+  /** Runs the actors that are under way to their end, and then the parked ones that are `isDue`. */
+  async finish(isDue: (actor: ActiveActor) => boolean = () => false): Promise<void> {
+    const { stage, service } = this;
+    const deadline = this.busyMillis + service.test.timeoutMillis + PAUSE_MILLIS;
+    for (;;) {
+      const begun = stage.actors
+        .filter((actor) => actor.isUnderWay || (actor.turns && (!actor.hasEnded || stage.blockerOf(actor))))
+        .sort((a, b) => a.turns![1] - b.turns![1]);
+      const next =
+        begun.length > 0 ? begun : stage.actors.filter((actor) => actor.isParked && isDue(actor)).slice(0, 1);
+      if (next.length === 0) return;
+      if (this.busyMillis > deadline) return this.#abandon(next);
+      const stops: Stop[] = [];
+      for (const actor of next) stops.push(await this.run(actor));
+      if (next.some((actor, i) => stops[i] !== 'spinning' && (actor.nextEvent ?? !actor.isUnderWay))) continue;
+      // They may need a mutex or a pooled connection that a parked job has. Lock waits end by themselves, even in a deadlock.
+      const isLocked = next.every(({ unanswered }) => unanswered.some(({ fate }) => fate === 'blocked'));
+      const parked = stage.actors.find(({ isParked }) => isParked);
+      if (next.length === 1 && stops[0] === 'spinning' && this.#adoptJob(next[0]!)) continue;
+      await (parked === undefined || isLocked ? this.idle(STALL_MILLIS) : this.run(parked));
+    }
+  }
+
+  /** Lets time pass, and runs all work that comes up, except the calls that the schedule holds. */
+  async passTime(millis: number): Promise<void> {
+    const startMillis = this.nowMillis;
+    for (let jobs = 0; ;) {
+      const limit = jobs < MAX_LATE_JOBS ? millis : Math.min(millis, this.service.repairMillis);
+      const rest = startMillis + limit - this.nowMillis;
+      if (rest <= 0) return;
+      const { turn } = this.stage;
+      for (const actor of this.stage.actors.filter(({ nextEvent }) => nextEvent)) {
+        actor.isLate ||= actor.isParked && !actor.isListed;
+        if ((await this.run(actor)) === 'ended') jobs++;
+      }
+      if (this.stage.turn === turn) await this.idle(rest);
+    }
+  }
+
+  /** Runs a parked timer that no experiment lists, since it may hold a pooled connection. Returns whether there was one. */
+  async runBystander(actors: readonly ActiveActor[] = this.stage.actors): Promise<boolean> {
+    const { pollers } = this.stage;
+    const actor = actors.find(
+      ({ origin, isParked, kind }) => origin === 'timer' && isParked && !pollers.get(kind!)?.isRaced,
+    );
+    if (actor === undefined) return false;
+    actor.isLate = true;
+    await this.run(actor);
+    return true;
+  }
+
+  /** Waits in no actor's turn, until something happens or the time is up. */
+  async idle(millis: number): Promise<void> {
+    const { stage } = this;
+    const watched = stage.actors.filter(({ isUnderWay }) => isUnderWay);
+    const before = watched.map(signsOf).join();
+    stage.beginTurn();
+    await this.service.waiter.until(() => stage.traffic.hasArrivals || watched.map(signsOf).join() !== before, millis);
+    await stage.settle(false);
+  }
+
+  isAlone(actor?: ActiveActor): boolean {
+    return this.stage.actors.every((other) => other === actor || !(other.isPreempted || other.isUnderWay));
+  }
+
+  /** Observing a live service costs more than a read does. A read wakes nobody, so its one known successor is proof enough. */
+  async #continuesAsUsual(actor: ActiveActor, { kind, call }: Event): Promise<boolean> {
+    const { stage, service } = this;
+    const isPlainRead = kind === 'call' && call.held.call.kind === 'read' && !call.held.call.locks && !call.isHeld;
+    if (service.environment.isSimulated || !isPlainRead || stage.actors.some(({ waitedFor }) => waitedFor))
+      return false;
+    if (actor.events.length > 0 || !(await service.waiter.until(() => call.hasEnded, STEP_MILLIS))) return false;
+    const { next, forks, afterReply } = stage.habits.afterCall(actor);
+    if (next.size !== 1 || forks.size + afterReply.size > 0) return false;
+    return service.waiter.until(() => stage.traffic.calls.some((held) => next.has(held.call.name)), STEP_MILLIS);
+  }
+
+  /** Returns whether a quiescent actor shows a sign of life, as it does after a sleep. */
+  async #awaitSign(actor: ActiveActor): Promise<boolean> {
+    const { stage, service } = this;
+    if (actor.events.length > 0) return false;
+    // A parked job may hold a mutex, so silence beside another request's job proves nothing.
+    const isAlone =
+      this.isAlone(actor) &&
+      !stage.actors.some((one) => one.isParked && one.origin === 'fork' && one.caller !== actor.caller);
+    const signs = signsOf(actor);
+    const startMillis = this.nowMillis;
+    // After a long silence, only its own call counts, since queues also wake their workers by timers.
+    const hasSign = (): boolean =>
+      signsOf(actor) !== signs &&
+      (actor.origin === 'request' || actor.events.length > 0 || this.nowMillis - startMillis <= PAUSE_MILLIS);
+    const query = actor.unanswered.find(({ held }) => service.isStore(held.call.to));
+    if (
+      query !== undefined &&
+      !isAlone &&
+      (query.fate === 'blocked' || (await service.hasLockWait(query.held.call.to)))
+    ) {
+      await stage.settle(true);
+      if (hasSign()) return true;
+      if (query.fate !== 'held-halfway') query.fate = 'blocked';
+      actor.waitedFor = 'lock';
+      return false;
+    }
+
+    const habit = stage.habits.current(actor);
+    const reply = lastReplyOf(actor);
+    // Periodic wake-ups or effects would look like signs of life forever.
+    const isFinal =
+      query === undefined &&
+      (habit.isFinal(reply) ||
+        (this.nowMillis - actor.eventMillis > 2 * PAUSE_MILLIS && !actor.awaitsReply && actor.consequences > 1));
+    const millis = Math.max(habit.waitMillis, isFinal ? 0 : isAlone ? this.#longestPauseOf(actor) : STALL_MILLIS);
+    for (let waited = 0; !hasSign() && waited < millis; waited = this.nowMillis - startMillis) {
+      stage.beginTurn(actor);
+      // No callback announces an effect, so the wait is cut into slices.
+      const slice = Math.min(millis - waited, STEP_MILLIS + waited);
+      await service.waiter.until(() => stage.traffic.hasArrivals || hasSign(), slice);
+      await stage.settle(query !== undefined);
+    }
+    if (hasSign()) habit.learnPause(Math.min(this.nowMillis - startMillis, REPAIR_MILLIS));
+    else if (isAlone) {
+      habit.learnSilence(reply);
+      if (!actor.isUnderWay) this.#silentMillis += this.nowMillis - startMillis;
+    } else if (!isFinal && actor.reply === undefined) actor.waitedFor = 'memory';
+    return hasSign();
+  }
+
+  /** Each way in which an actor can end costs this wait once. That adds up in real time, and lets the leases of other requests expire. */
+  #longestPauseOf({ origin, reply }: ActiveActor): number {
+    const { isSimulated } = this.service.environment;
+    const hasOneRequest = this.stage.actors.filter((actor) => actor.origin === 'request').length === 1;
+    if (origin !== 'request' && isSimulated && hasOneRequest && !this.hasLostCall) return REPAIR_MILLIS;
+    if (reply !== undefined && reply.outcome !== 'ok') return STALL_MILLIS;
+    return reply === undefined || isSimulated ? PAUSE_MILLIS : 2 * STALL_MILLIS;
+  }
+
+  #isSpinning(actor: ActiveActor, firstCall: number, sleeps: number, millis: number): boolean {
+    const calls = actor.calls.slice(firstCall);
+    const last = calls.at(-1);
+    const same = calls.filter(
+      ({ held, reply }) => held.call.name === last!.held.call.name && reply?.text === last!.reply?.text,
+    );
+    const repeats = Math.min(same.length, sleeps) >= MAX_REPEATS.sleeping || same.length >= MAX_REPEATS.busy;
+    if (this.isAlone(actor)) return millis >= (repeats ? PAUSE_MILLIS : this.service.test.timeoutMillis);
+    if (repeats) actor.waitedFor = 'memory';
+    return repeats || millis >= this.service.test.timeoutMillis;
+  }
+
+  /** A silent actor may be waiting for work that the scheduler has parked. Returns whether there was any to try. */
+  async #unblock(actor: ActiveActor, parked: readonly ActiveActor[]): Promise<boolean> {
+    if (actor.events.length > 0) return false;
+    if (actor.awaitsReply && actor.isSilent && (await this.runBystander(parked))) return true;
+    // A worker with one thread cannot take its job while it waits for a poll.
+    const poll = parked.find(
+      (one) => actor.isUnresponsive && one.isPoll && one.isParked && one.hosts.has(actor.wakeUp!.host),
+    );
+    if (poll !== undefined) return (await this.run(poll)) === 'ended';
+    // A request that stops at this point even when it runs alone is waiting for its own job.
+    return this.stage.habits.current(actor).isFinal(lastReplyOf(actor)) && this.#adoptJob(actor);
+  }
+
+  /** A job for whose result a request waits is a part of that request. Returns whether there was one. */
+  #adoptJob(request: ActiveActor): boolean {
+    const { awaitsReply, unanswered, calls, turns } = request;
+    if (!awaitsReply || unanswered.some(({ held }) => this.service.isStore(held.call.to))) return false;
+    const parked = this.stage.actors.filter(({ isParked }) => isParked);
+    const job =
+      parked.find(({ caller, readyTurn = -1 }) => caller === request.caller && readyTurn >= turns![0]) ??
+      parked.find(({ isPoll }) => isPoll && calls.some(({ held }) => held.call.kind === 'write'));
+    if (job === undefined) return false;
+    request.takeEvents(job);
+    request.events.reverse();
+    this.stage.actors.splice(this.stage.actors.indexOf(job), 1);
+    return true;
+  }
+
+  async #abandon(actors: readonly ActiveActor[]): Promise<void> {
+    for (const { origin, kind } of actors) if (origin !== 'request') this.endless.add(kind ?? 'a queue');
+    await this.stage.runFreely(() =>
+      this.service.waiter.until(() => actors.every((one) => !one.awaitsReply), this.service.test.timeoutMillis),
+    );
+    for (const call of actors.flatMap(({ calls }) => calls)) call.hasEnded = true;
+  }
+}
+
+/** Changes whenever an actor does anything. */
+function signsOf({ events, unanswered, consequences, reply }: ActiveActor): string {
+  return [events.length, unanswered.length, consequences, reply?.outcome].join();
+}
+
+function lastReplyOf({ calls, wakeUp }: ActiveActor): string {
+  return (calls.length === 0 ? wakeUp : calls.at(-1)!.reply)?.text ?? '';
+}

@@ -1,0 +1,215 @@
+import type { Experiment, Job } from '../../../checkers/atomicity/experiment.ts';
+import type { RowChange } from '../../../checkers/atomicity/trial.ts';
+import type { HeldCall, HeldMessage } from '../../../definition/calls/interceptor.ts';
+import { roleOf } from '../../../definition/tests/test.ts';
+import type { Call } from '../../../history/call.ts';
+import { compareCanonically } from '../../../history/canonical.ts';
+import type { ServiceUnderTest } from '../service-under-test.ts';
+import { ActiveActor, type ActiveCall, type Event, type Origin } from './active-actor.ts';
+import { callerOfQueued, senderOf } from './attribution.ts';
+import { Habits } from './habits.ts';
+import type { Poller } from './poller.ts';
+import { type Sending, Traffic } from './traffic.ts';
+
+/** The actors that exist now. It performs single events, and gives whatever follows them to its actor. */
+export class Stage {
+  readonly traffic: Traffic;
+  readonly habits: Habits = new Habits();
+  readonly pollers: Map<string, Poller> = new Map();
+  /** In the order of their appearance. */
+  actors: ActiveActor[] = [];
+  /** The calls of the trial in the order of execution, and its effects. */
+  readonly log: Set<ActiveCall> = new Set();
+  readonly effects: RowChange[] = [];
+  branches: Experiment['branches'] = undefined;
+  readonly #service: ServiceUnderTest;
+  /** The actor of each turn. */
+  readonly #turns = new Map<number, ActiveActor | undefined>();
+  readonly #latest = new Map<number, ActiveCall>();
+  /** The stalled replies, in the order in which their connections must deliver them. */
+  readonly #replies = new Set<HeldMessage>();
+  /** The connections that get notifications even when no actor runs. */
+  readonly #heartbeats = new Set<number>();
+
+  constructor(service: ServiceUnderTest) {
+    this.#service = service;
+    this.traffic = new Traffic(service);
+  }
+
+  get turn(): number {
+    return this.#service.environment.calls.turn;
+  }
+
+  get current(): ActiveActor | undefined {
+    return this.#turns.get(this.turn);
+  }
+
+  /** The name of a job that begins with a call. */
+  jobOf({ from, name }: Call): string {
+    return `${roleOf(this.#service.test, from)}: ${name}`;
+  }
+
+  latestOn(connection: number): ActiveCall | undefined {
+    return this.#latest.get(connection);
+  }
+
+  /** Forgets all actors that have ended. */
+  clear(): void {
+    this.actors = this.actors.filter(({ isSilent }) => !isSilent);
+    for (const [connection, { hasEnded }] of this.#latest) if (hasEnded) this.#latest.delete(connection);
+    this.#turns.clear();
+    this.log.clear();
+    this.effects.length = this.traffic.boundaries.length = 0;
+  }
+
+  /** Begins a turn. The calls that are sent from now on follow from this actor or, without one, from a timer. */
+  beginTurn(actor?: ActiveActor): void {
+    this.#turns.set(++this.#service.environment.calls.turn, actor);
+  }
+
+  add(origin: Origin, cause?: ActiveActor): ActiveActor {
+    const actor = new ActiveActor(origin, this.#service.environment.nowMillis());
+    actor.caller = (cause ?? this.actors.findLast((one) => one.origin === 'request'))?.caller ?? 0;
+    if (cause !== undefined) {
+      cause.consequences++;
+      actor.readyTurn = cause.turns === undefined ? cause.readyTurn : this.turn;
+    }
+    this.actors.push(actor);
+    return actor;
+  }
+
+  /** Lets one event of an actor happen, in a turn of its own. */
+  perform(actor: ActiveActor, event: Event, sending: Sending = 'forward'): void {
+    this.beginTurn(actor);
+    actor.events.splice(actor.events.indexOf(event), 1);
+    actor.consequences = 0;
+    actor.eventMillis = this.#service.environment.nowMillis();
+    if (event.kind !== 'wake-up') actor.markTurn(this.turn);
+    if (event.kind === 'call') return this.#release(event.call, sending);
+    this.#replies.delete(event.message);
+    event.message.deliver();
+  }
+
+  /** Waits until the service is quiescent, and gives all that has arrived to its actors. See `senderOf` for `isPrompt`. */
+  async settle(isPrompt: boolean): Promise<void> {
+    await this.#service.environment.settle();
+    this.admitArrivals(isPrompt);
+  }
+
+  admitArrivals(isPrompt: boolean): void {
+    const { current, traffic } = this;
+    const effects = this.#service.takeEffects();
+    this.effects.push(...effects);
+    if (current !== undefined && effects.length > 0) {
+      current.hasEffects = true;
+      current.consequences++;
+    }
+    for (const host of traffic.returns.splice(0)) if (current?.hosts.has(host)) current.consequences++;
+    if (current?.reply?.outcome === 'ok') this.#detach(current);
+    // The order of arrival is luck. Calls that look like polls come last, when it is clear who still lacks a call.
+    const keyOf = ({ call }: HeldCall): string => [this.pollers.has(this.jobOf(call)), call.from, call.text].join();
+    for (const held of traffic.calls.splice(0).sort((a, b) => compareCanonically(keyOf(a), keyOf(b))))
+      this.#admit(held, isPrompt);
+    for (const message of traffic.wakeUps.splice(0).sort((a, b) => compareCanonically(a.host, b.host))) {
+      if (current === undefined && message.answers === undefined) this.#heartbeats.add(message.connection);
+      const cause = !isPrompt && this.#heartbeats.has(message.connection) ? undefined : current;
+      const actor = this.add(message.answers === undefined ? 'notification' : 'queue', cause);
+      actor.start = [roleOf(this.#service.test, message.host), message.answers?.name ?? cause?.kind].join();
+      actor.hosts.add(message.host);
+      actor.wakeUp = message;
+      actor.events.push({ kind: 'wake-up', message });
+      if (message.answers !== undefined) this.#replies.add(message);
+    }
+  }
+
+  /** The event of another actor that must happen before this actor can go on, since the two share a connection. */
+  blockerOf(actor: ActiveActor): { readonly owner: ActiveActor; readonly event: Event } | undefined {
+    const next = actor.nextEvent;
+    if (next !== undefined && (next.kind === 'call' || !this.#replies.has(next.message))) return undefined;
+    const first = [...this.#replies].find(({ connection }) => connection === next?.message.connection);
+    const blocks = (event: Event): boolean => {
+      if (event.kind !== 'call') return event.message === first && event !== next;
+      const { held } = event.call;
+      return !next && held.queuedTurns().some((turn) => turn !== held.turn && this.#turns.get(turn) === actor);
+    };
+    const owner = this.actors.find(({ events }) => events.some(blocks));
+    return owner && { owner, event: owner.events.find(blocks)! };
+  }
+
+  /** Lets everything pass until some work is done, such as the start of a service. */
+  async runFreely(work: () => Promise<unknown>): Promise<void> {
+    await this.settle(false);
+    this.traffic.isFree = true;
+    for (const actor of this.actors) {
+      actor.isLate ||= actor.isParked;
+      while (actor.events.length > 0) this.perform(actor, actor.events[0]!);
+    }
+    this.beginTurn();
+    await work();
+    await this.traffic.takeControl();
+  }
+
+  #release(call: ActiveCall, sending: Sending): void {
+    const { owner, held } = call;
+    call.occurrence = owner.pointOf(call).occurrence;
+    call.turn = this.turn;
+    owner.calls.push(call);
+    this.log.add(call);
+    this.traffic.send(held, sending, (reply, unsent) => {
+      call.reply = reply;
+      call.hasEnded = true;
+      if (call.fate === 'blocked' && this.log.delete(call)) this.log.add(call);
+      // A reply that comes in another actor's turn, as after a lock wait, is an event of its own.
+      if (!unsent || this.traffic.isFree || (owner === this.current && !call.isHeld && !unsent.isQueued)) return;
+      const message = { host: held.call.from, connection: held.call.connection, deliver: unsent.stall() };
+      this.#replies.add(message);
+      owner.events.push({ kind: 'reply', call, message });
+    });
+  }
+
+  #admit(held: HeldCall, isPrompt: boolean): void {
+    const { from, name, connection } = held.call;
+    const cause = this.#turns.get(held.turn);
+    const sender = senderOf(held, cause, isPrompt, this);
+    const owner =
+      sender === 'timer' ? this.add(sender) : 'forkOf' in sender ? this.#forkOf(sender.forkOf, held) : sender.actor;
+    const isGuessed = sender !== 'timer' && 'isGuessed' in sender && sender.isGuessed;
+    const habit = this.habits.afterCall(owner);
+    if (owner === cause && !isGuessed) habit.next.add(name);
+    const call = { held, owner, habit, isGuessed, turn: 0, occurrence: 0, hasEnded: false, isHeld: false };
+    this.#latest.set(connection, call);
+    // The newest calls come first, so that concurrent branches of an actor run one after the other.
+    const siblings = owner.events.filter((event) => event.call?.held.turn === held.turn).length;
+    const position =
+      this.branches === 'interleaved' ? owner.events.length : this.branches === 'reversed' ? 0 : siblings;
+    owner.events.splice(position, 0, { kind: 'call', call });
+    if (owner.hosts.size === 0) owner.hosts.add(from);
+    owner.identity ??= this.#identify(owner, this.jobOf(held.call), sender === 'timer');
+  }
+
+  #forkOf(cause: ActiveActor, { call }: HeldCall): ActiveActor {
+    if (cause.reply !== undefined) this.habits.afterCall(cause).afterReply.add(call.name);
+    const isSame = (one: ActiveActor): boolean => one.origin === 'fork' && one.readyTurn === this.turn;
+    return (
+      this.actors.find((one) => isSame(one) && one.caller === cause.caller && one.hosts.has(call.from)) ??
+      this.add('fork', cause)
+    );
+  }
+
+  /** A request that has succeeded without some of its calls did not wait for them, so they are a job's. */
+  #detach(request: ActiveActor): void {
+    const calls = request.events.flatMap(({ kind, call }) => (kind === 'call' ? [call] : []));
+    if (calls.length === 0 || [...calls, ...request.calls].some(({ fate }) => fate !== undefined)) return;
+    for (const { habit, held } of calls) habit.forks.add(held.call.name);
+    const job = this.add('fork', request);
+    job.takeEvents(request);
+    job.identity = this.#identify(job, this.jobOf(calls[0]!.held.call), false);
+  }
+
+  #identify(actor: ActiveActor, job: string, isTimer: boolean): Job {
+    if (isTimer && this.pollers.has(job)) return { job, caller: actor.caller, isPoller: true };
+    if (actor.origin === 'queue') actor.caller = callerOfQueued(job, actor.caller, this);
+    const copy = this.actors.filter(({ kind, caller }) => kind === job && caller === actor.caller).length;
+    return { job, caller: actor.caller, ...(copy > 0 && { copy }) };
+  }
+}

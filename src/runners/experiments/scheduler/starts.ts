@@ -1,0 +1,85 @@
+// The ways in which an actor starts. From its first call on, the scheduler treats all actors alike.
+import { type Actor, isRequest, type Job, type Request } from '../../../checkers/atomicity/experiment.ts';
+import type { Reply } from '../../../checkers/atomicity/trial.ts';
+import { sameValue } from '../../../history/canonical.ts';
+import { PAUSE_MILLIS, STALL_MILLIS } from '../timing.ts';
+import type { ActiveActor } from './active-actor.ts';
+import type { Scheduler } from './scheduler.ts';
+
+/** Starts an actor of an experiment. Undefined if it does not appear, as when its worker is busy. */
+export async function start(scheduler: Scheduler, actor: Actor): Promise<ActiveActor | undefined> {
+  const active = await (isRequest(actor)
+    ? startRequest(scheduler, actor, (sender) => scheduler.service.perform(actor, sender))
+    : actor.isPoller
+      ? startPoll(scheduler, actor)
+      : startJob(scheduler, actor));
+  if (active !== undefined) active.isListed = true;
+  return active;
+}
+
+export async function startRequest(
+  { stage, service }: Scheduler,
+  request: Request,
+  send: (sender: ActiveActor) => Promise<Reply>,
+): Promise<ActiveActor> {
+  const active = stage.add('request');
+  Object.assign(active, { identity: request, caller: request.caller, start: request.operation });
+  stage.beginTurn(active);
+  active.markTurn(stage.turn);
+  void send(active).then((reply) => {
+    active.reply = reply;
+    active.markTurn(stage.turn);
+    return service.waiter.notify();
+  });
+  await stage.settle(true);
+  return active;
+}
+
+/** Delivers wake-ups until the job has appeared. A fork needs none. */
+async function startJob(scheduler: Scheduler, job: Job): Promise<ActiveActor | undefined> {
+  const find = (): ActiveActor | undefined =>
+    scheduler.stage.actors.find(({ identity, isListed }) => !isListed && sameValue(identity, job));
+  const deadline = scheduler.busyMillis + scheduler.service.test.timeoutMillis;
+  while (find() === undefined && scheduler.busyMillis < deadline && (await deliverWakeUp(scheduler, job.caller)));
+  return find();
+}
+
+/** Delivers one wake-up, preferably one that a caller has caused. Returns whether there was any. */
+export async function deliverWakeUp(scheduler: Scheduler, caller?: number): Promise<boolean> {
+  const all = scheduler.stage.actors.filter(({ isParked, identity }) => isParked && identity === undefined);
+  const preferred = all.find((one) => one.caller === caller) ?? all[0];
+  // A connection delivers its messages in order.
+  const next = all.find((one) => one.wakeUp!.connection === preferred!.wakeUp!.connection);
+  return next !== undefined && (await scheduler.run(next, 'first call')) !== 'waiting';
+}
+
+async function startPoll(scheduler: Scheduler, poll: Job): Promise<ActiveActor | undefined> {
+  const round = (await awaitRounds(scheduler, poll.job, 1)).at(-1);
+  return round && Object.assign(round, { identity: poll, caller: poll.caller });
+}
+
+/** Waits until some rounds of a poller are ready, as far as it has free loops. Returns the ready ones, oldest first. */
+export async function awaitRounds(scheduler: Scheduler, job: string, count: number): Promise<readonly ActiveActor[]> {
+  const { stage, service } = scheduler;
+  const poller = stage.pollers.get(job);
+  const rounds = (isListed: boolean): readonly ActiveActor[] =>
+    stage.actors.filter(
+      (one) => one.isPoll && one.kind === job && one.isListed === isListed && (!one.isSilent || stage.blockerOf(one)),
+    );
+  if (poller === undefined || poller.isRare) return rounds(false);
+  const loops = [...poller.loops.values()].reduce((sum, own) => sum + own, -rounds(true).length);
+  const isAlone = scheduler.isAlone();
+  const deadline = scheduler.nowMillis + PAUSE_MILLIS + (isAlone ? service.longestPeriodMillis : 0);
+  while (rounds(false).length < Math.min(count, loops) && scheduler.nowMillis < deadline) {
+    // On a shared connection, the round may be queued behind the first call of another one.
+    const ahead = stage.actors.find(({ isPoll, isParked, events }) => {
+      const held = events[0]?.call?.held;
+      return isPoll && isParked && held!.queuedTurns().some((turn) => turn !== held!.turn);
+    });
+    if (ahead?.kind === job) break;
+    if (ahead !== undefined) await scheduler.run(ahead);
+    else if (!(await deliverWakeUp(scheduler)) && !(await scheduler.runBystander())) await scheduler.idle(STALL_MILLIS);
+  }
+  if (rounds(false).length === 0 && isAlone) poller.isRare = true;
+  return rounds(false);
+}

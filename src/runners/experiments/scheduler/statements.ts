@@ -1,0 +1,51 @@
+// Races within statements. The network cannot hold a statement halfway, so its store does.
+import type { StatementStall } from '../../../definition/nodes/snapshot.ts';
+import { PAUSE_MILLIS, STEP_MILLIS } from '../timing.ts';
+import type { ActiveCall, Event } from './active-actor.ts';
+import type { Scheduler } from './scheduler.ts';
+
+/** A statement that changes many rows is stalled only this often. */
+export const MAX_STALL_POINTS = 32;
+
+/** Two statements that commit by themselves would rarely overlap, so their store advances them one write at a time. */
+export async function releaseTogether(scheduler: Scheduler): Promise<void> {
+  const { stage, service } = scheduler;
+  const held = stage.actors.flatMap(({ events }) => events.filter(({ call }) => call?.isHeld));
+  const stall = await service.snapshotOf(held[0]!.call!.held.call.to)?.stallWrites?.();
+  for (const event of held) await scheduler.advance(event.call!.owner, event);
+  const hasOneEnded = (): boolean => held.some(({ call }) => call!.hasEnded);
+  for (let step = 0; step < MAX_STALL_POINTS && !(await service.waiter.until(hasOneEnded, STEP_MILLIS)); step++)
+    await stall?.step();
+  await stall?.end();
+}
+
+/** Releases a held call, and holds it again at one of its stall points. Undefined if the call has fewer stall points. */
+export async function holdHalfway(
+  scheduler: Scheduler,
+  event: Event,
+  stallPoint: number,
+): Promise<StatementStall | undefined> {
+  const call = event.call!;
+  const stall = await scheduler.service.snapshotOf(call.held.call.to)?.stallStatement?.();
+  await scheduler.advance(call.owner, event);
+  if (stall === undefined || !(await reaches(scheduler, call, stall, stallPoint))) return void (await stall?.end());
+  await stall.admitOthers();
+  call.fate = 'held-halfway';
+  return stall;
+}
+
+async function reaches(
+  scheduler: Scheduler,
+  call: ActiveCall,
+  stall: StatementStall,
+  stallPoint: number,
+): Promise<boolean> {
+  for (let point = 1; point <= stallPoint; point++) {
+    if (point > 1) await stall.step();
+    const deadline = scheduler.nowMillis + PAUSE_MILLIS;
+    while (!(await stall.hasWaiter()))
+      if ((await scheduler.service.waiter.until(() => call.hasEnded, 1)) || scheduler.nowMillis > deadline)
+        return false;
+  }
+  return true;
+}

@@ -1,0 +1,121 @@
+import type { HeldCall, HeldMessage, UnsentReply } from '../../../definition/calls/interceptor.ts';
+import type { Call, CallReply } from '../../../history/call.ts';
+import { usesData } from '../data-call.ts';
+import type { ServiceUnderTest } from '../service-under-test.ts';
+import { STALL_MILLIS, TICK_MILLIS } from '../timing.ts';
+
+export type Sending = 'forward' | 'loseReply' | 'lose';
+
+/** A message that may hand work to a worker: a notification, or the reply to a call that waits for a queue. */
+export interface WakeUp extends HeldMessage {
+  /** That call and the text of its reply; undefined for a notification. */
+  readonly answers?: Call;
+  readonly text?: string;
+}
+
+/** Holds every data call and every wake-up. Calls that touch no data, and a known queue's own calls, pass at once. */
+export class Traffic {
+  /** These have arrived, and belong to no actor yet. */
+  readonly calls: HeldCall[] = [];
+  readonly wakeUps: WakeUp[] = [];
+  /** The hosts on which a worker has returned to its queue after getting work. It may sleep before it does. */
+  readonly returns: string[] = [];
+  /** The BEGINs, rollbacks and savepoints that have passed. Reports show them with their transactions. */
+  readonly boundaries: (Call & { readonly turn: number })[] = [];
+  /** Set by each call that may change data. */
+  hasWritten = false;
+  /** While this is set, nothing is held. */
+  isFree = true;
+  readonly #service: ServiceUnderTest;
+  readonly #unanswered = new Set<Call>();
+  /** The connections whose open transactions have used data. */
+  readonly #transactions = new Set<number>();
+  /** The waiting calls that have got work, and have not been sent again. */
+  readonly #working: Call[] = [];
+  #replyMillis = -Infinity;
+
+  constructor(service: ServiceUnderTest) {
+    this.#service = service;
+    service.environment.calls.onEarlierReply = (...end) => this.#wakeIfWork(...end);
+    service.environment.calls.intercept(
+      (held) => this.#receive(held),
+      (message) => this.#wake(message),
+    );
+  }
+
+  get hasArrivals(): boolean {
+    return this.calls.length + this.wakeUps.length + this.returns.length > 0;
+  }
+
+  /** Begins to hold calls. It waits for a pause, so that no job is cut in two; the busier the service, the shorter the pause. */
+  async takeControl(): Promise<void> {
+    const { environment, waiter } = this.#service;
+    for (let millis = STALL_MILLIS; millis > 1; millis *= 0.9) {
+      await environment.settle();
+      if (this.#unanswered.size === 0 && environment.nowMillis() - this.#replyMillis >= millis) break;
+      await waiter.sleep(millis / 4);
+    }
+    await this.drain();
+    this.isFree = false;
+  }
+
+  /** Waits until each call has its reply, and each transaction has ended. A client can leave silently, so the wait is limited. */
+  async drain(): Promise<void> {
+    await this.#service.waiter.until(() => this.#unanswered.size + this.#transactions.size === 0, TICK_MILLIS);
+    this.#unanswered.clear();
+    this.#transactions.clear();
+  }
+
+  send(held: HeldCall, sending: Sending, onEnd?: (reply?: CallReply, unsent?: UnsentReply) => void): void {
+    const { call } = held;
+    const { kind, connection, transaction } = call;
+    const end = (reply?: CallReply, unsent?: UnsentReply): void => {
+      if (this.#unanswered.delete(call)) this.#replyMillis = this.#service.environment.nowMillis();
+      const isOpen = sending === 'forward' && reply !== undefined && transaction !== undefined;
+      if (!isOpen || kind === 'commit' || kind === 'rollback') this.#transactions.delete(connection);
+      onEnd?.(reply, unsent);
+      this.#service.waiter.notify();
+    };
+    if (this.#isDataCall(call)) {
+      this.#unanswered.add(call);
+      if (transaction !== undefined) this.#transactions.add(connection);
+      this.hasWritten ||= kind === 'write' || this.#service.footprintOf(call).runsCode;
+    }
+    if (sending !== 'lose') return held[sending](end);
+    held.lose();
+    end();
+  }
+
+  #receive(held: HeldCall): void {
+    const { call } = held;
+    const { from: host, name } = call;
+    if (!this.isFree && this.#isDataCall(call)) {
+      this.calls.push(held);
+      return this.#service.waiter.notify();
+    }
+    if (!this.isFree && call.transaction !== undefined) this.boundaries.push({ ...call, turn: held.turn });
+    const earlier = this.#working.findIndex((one) => one.from === host && one.name === name);
+    if (earlier >= 0) this.returns.push(this.#working.splice(earlier, 1)[0]!.from);
+    this.#service.waiter.notify();
+    this.send(held, 'forward', (reply, unsent) => this.#wakeIfWork(call, reply, unsent));
+  }
+
+  #wakeIfWork(call: Call, reply?: CallReply, unsent?: UnsentReply): void {
+    const { kind, queue, from: host, connection } = call;
+    if ((kind === 'wait' || queue === 'dequeue') && unsent && reply && reply.text !== 'nil' && !reply.isError)
+      this.#wake({ host, connection, answers: call, text: reply.text, deliver: unsent.stall() });
+  }
+
+  #wake(wakeUp: WakeUp): void {
+    if (this.isFree) return wakeUp.deliver();
+    if (wakeUp.answers?.kind === 'wait') this.#working.push(wakeUp.answers);
+    this.wakeUps.push(wakeUp);
+    this.#service.waiter.notify();
+  }
+
+  #isDataCall(call: Call): boolean {
+    if (call.kind === 'commit') return this.#transactions.has(call.connection);
+    if (call.kind === 'other') return this.#service.footprintOf(call).runsCode;
+    return usesData(call) && call.queue === undefined;
+  }
+}

@@ -1,0 +1,142 @@
+// One execution of an experiment. It begins and ends with the saved data.
+import { type Experiment, isJob, type Job, kindOf } from '../../../checkers/atomicity/experiment.ts';
+import type { FinishedActor, Trial } from '../../../checkers/atomicity/trial.ts';
+import { groupBy } from '../../../support/group-by.ts';
+import { shareData } from '../conflicts.ts';
+import type { DataCall } from '../data-call.ts';
+import type { ActiveActor, ActiveCall } from './active-actor.ts';
+import { runLeftovers } from './background.ts';
+import { dataCallsOf, finishedActorOf, hasWritten, trialCallsOf } from './record.ts';
+import { Schedule } from './schedule.ts';
+import type { Scheduler } from './scheduler.ts';
+import { awaitRounds, startRequest } from './starts.ts';
+
+/** An actor of a trial, with the details that only the search needs. */
+export interface ActorRun {
+  readonly actor: FinishedActor;
+  readonly calls: readonly DataCall[];
+  readonly waitedFor: ActiveActor['waitedFor'];
+  /** Whether it has chosen among several hosts. */
+  readonly picksHost: boolean;
+  /** Whether it has sent calls on several connections at once. */
+  readonly hasBranches: boolean;
+}
+
+export interface TrialResult {
+  /** With all its calls. */
+  readonly trial: Trial;
+  /** In the order of the trial's actors. */
+  readonly runs: readonly ActorRun[];
+}
+
+export async function runTrial(scheduler: Scheduler, experiment: Experiment): Promise<TrialResult> {
+  const { stage, service } = scheduler;
+  await prepare(scheduler, experiment);
+  stage.branches = experiment.branches;
+  const beginMillis = scheduler.nowMillis;
+  const schedule = new Schedule(scheduler, experiment);
+  service.onExchange = (exchange) =>
+    [stage.current, ...stage.actors.toReversed()].find((actor) => actor?.awaitsReply)?.exchanges.push(exchange);
+  await schedule.perform();
+  stage.beginTurn();
+  await stage.traffic.drain();
+  stage.traffic.hasWritten = false;
+  const { changes, drawn } = await service.restore();
+  service.assertValid();
+
+  const further = stage.actors
+    .filter((one) => one.turns && !schedule.listed.includes(one) && (!one.isPoll || hasWritten(one, scheduler)))
+    .sort((a, b) => a.turns![0] - b.turns![0]);
+  const actors = [...schedule.listed, ...further];
+  const runs = actors.map((active, i) =>
+    active ? runOf(active, scheduler) : absentRunOf(experiment.actors[i] as Job),
+  );
+  // A parked poll may have read the clock before the trial began.
+  const sinceMillis = Math.min(beginMillis, ...actors.flatMap((active) => active?.sinceMillis ?? []));
+  const endMillis = Date.now();
+  const trial: Trial = {
+    experiment,
+    actors: runs.map(({ actor }) => actor),
+    changes: [...changes, ...stage.effects, ...service.takeEffects()],
+    drawn,
+    startMillis: Math.floor(endMillis - (scheduler.nowMillis - sinceMillis)),
+    endMillis,
+    isDisturbed: experiment.kind === 'serial' ? haveInterleaved(runs) : schedule.isDisturbed,
+    reads: [...new Set(runs.flatMap(({ calls }) => calls).flatMap(({ inserts, reads }) => (inserts ? [] : reads)))],
+    calls: trialCallsOf(actors, scheduler),
+    exchanges: actors.map((active) => active?.exchanges ?? []),
+  };
+  return { trial, runs };
+}
+
+/** Brings the service into its saved state, with all background work held. */
+async function prepare(scheduler: Scheduler, { actors, isCold }: Experiment): Promise<void> {
+  const { stage, service } = scheduler;
+  if (isCold) await stage.runFreely(() => service.environment.restart());
+  for (const poller of stage.pollers.values())
+    if (poller.isShared ?? actors.some((actor) => kindOf(actor) === poller.job)) poller.isRaced = true;
+  await runLeftovers(scheduler);
+  if (service.hasReset) {
+    // The calls of `reset` are held like any others, so it runs as a request.
+    const request = { operation: '"reset"', caller: 0, instance: 0 };
+    let done: Promise<unknown> | undefined;
+    await startRequest(scheduler, request, async () => {
+      await Promise.allSettled([(done = service.reset())]);
+      return { ...request, outcome: 'ok', body: null, methods: [] };
+    });
+    await scheduler.finish(({ isPoll }) => !isPoll);
+    await done;
+  }
+  // Little time may pass within a trial, and a request's call must not be taken for one.
+  for (const { job, isShared, loops } of stage.pollers.values()) {
+    const listed = actors.filter((actor) => kindOf(actor) === job).length;
+    const count = isShared ? [...loops.values()].filter(Number.isFinite).reduce((sum, own) => sum + own, 0) : 0;
+    if (listed + count > 0) await awaitRounds(scheduler, job, Math.max(listed, count));
+  }
+  stage.beginTurn();
+  await stage.traffic.drain();
+  if (stage.traffic.hasWritten) await service.restore();
+  if (stage.traffic.hasArrivals) await stage.settle(false);
+  service.takeEffects();
+  stage.clear();
+}
+
+function runOf(active: ActiveActor, scheduler: Scheduler): ActorRun {
+  const { calls, waitedFor, avoided } = active;
+  const isBranch = ({ held }: ActiveCall, previous: ActiveCall): boolean =>
+    held.turn < previous.turn && held.call.connection !== previous.held.call.connection;
+  return {
+    actor: finishedActorOf(active, scheduler),
+    calls: dataCallsOf(active, scheduler),
+    waitedFor,
+    picksHost: avoided.size > 0,
+    hasBranches: calls.slice(1).some((call, i) => isBranch(call, calls[i]!)),
+  };
+}
+
+function absentRunOf(job: Job): ActorRun {
+  const actor = { ...job, accesses: [], hasWritten: false };
+  return { actor, calls: [], waitedFor: undefined, picksHost: false, hasBranches: false };
+}
+
+/** Whether one actor has come between two conflicting calls of another one, at a point where the schedule has not held it. */
+function haveInterleaved(runs: readonly ActorRun[]): boolean {
+  const active = runs.filter(({ actor }) => !actor.isLate && (!isJob(actor) || actor.hasWritten));
+  // A request that shares a connection with its own job overlaps it in every schedule.
+  const causes = (request: FinishedActor, job: FinishedActor): boolean =>
+    !isJob(request) && job.readyTurn !== undefined && job.caller === request.caller;
+  return active.some(({ actor, calls }) => {
+    const parts = groupBy(calls, ({ turn }) => turn > (actor.heldTurn ?? Infinity)).values();
+    const others = active.filter(
+      (one) => one.actor !== actor && !causes(actor, one.actor) && !causes(one.actor, actor),
+    );
+    return [...parts].some((part) => others.some((other) => splits(other.calls, part)));
+  });
+}
+
+function splits(intruder: readonly DataCall[], part: readonly DataCall[]): boolean {
+  const precedes = (ones: readonly DataCall[], others: readonly DataCall[]): boolean =>
+    ones.some((one) => others.some((other) => one.turn < other.turn && shareData([one], [other])));
+  const isWithin = intruder.some(({ turn }) => part[0]!.turn < turn && turn < part.at(-1)!.turn);
+  return isWithin && precedes(part, intruder) && precedes(intruder, part);
+}

@@ -1,0 +1,33 @@
+// Races right after a restart, while the service fills its caches.
+import { type Experiment, inOrder } from '../../../checkers/atomicity/experiment.ts';
+import { repliesOf } from '../../../checkers/atomicity/trial.ts';
+import { pointOf } from '../data-call.ts';
+import type { Experimenter } from '../experimenter.ts';
+import { type Operation, requestOf } from './operations.ts';
+
+/** The races in which an operation is preempted at a call that it makes only after a start. Those with itself come first. */
+export async function coldRacesOf(
+  experimenter: Experimenter,
+  operation: Operation,
+  all: readonly Operation[],
+): Promise<readonly Experiment[]> {
+  const request = requestOf(operation.name, 0);
+  const { trial, runs } = await experimenter.observe({ ...inOrder(request), isCold: true });
+  if (repliesOf(trial)[0]!.outcome !== repliesOf(operation.alone.trial)[0]!.outcome) {
+    experimenter.untested.add(`cold starts of ${operation.name}, which ends differently after a restart`);
+    return [];
+  }
+  const calls = runs[0]!.calls.filter(
+    ({ name, occurrence }) => occurrence === 0 && !operation.calls.some((one) => one.name === name),
+  );
+  return [...new Set([operation, ...all])].flatMap(({ name }) =>
+    calls.map((call): Experiment => ({
+      kind: 'race',
+      // The two must share the memory of one host.
+      actors: [request, { ...requestOf(name, 1), instance: 0 }],
+      subjects: [0, 1],
+      steps: [{ actor: 0, until: pointOf(call) }, { actor: 1 }],
+      isCold: true,
+    })),
+  );
+}

@@ -1,0 +1,123 @@
+// Learns what each operation does alone, and which jobs and polls follow from it.
+import { type Actor, inOrder, isJob, type Job, type Request } from '../../../checkers/atomicity/experiment.ts';
+import { isTime } from '../../../checkers/atomicity/masks.ts';
+import { isNow } from '../../../checkers/atomicity/times.ts';
+import { shareData } from '../conflicts.ts';
+import type { DataCall } from '../data-call.ts';
+import type { Experimenter } from '../experimenter.ts';
+import type { TrialResult } from '../scheduler/trial-run.ts';
+import { TICK_MILLIS } from '../timing.ts';
+import { sequenceOf, workersAmong } from './contests.ts';
+
+/** A poller that always finds work gets this many rounds after a request. */
+const MAX_ROUNDS = 3;
+/** With fewer operations, a write that all of them make may well be their purpose. */
+const MIN_OPERATIONS_FOR_USAGE = 3;
+
+export interface Operation {
+  readonly name: string;
+  /** A serial run of its request, its jobs, and the pollers that share data with them. */
+  readonly alone: TrialResult;
+  /** The calls of the request and of all the work that follows from it. */
+  readonly calls: readonly DataCall[];
+  /** Whether its first run has made calls that no later run makes. */
+  readonly warmsUp: boolean;
+}
+
+export function requestOf(operation: string, caller: number): Request {
+  return { operation, caller, instance: caller };
+}
+
+/** A request, followed by the jobs and polls that do its work. */
+export function actorsOf({ name, alone }: Operation, caller: number): readonly Actor[] {
+  return workersAmong(sequenceOf(alone)).map((actor) =>
+    isJob(actor) ? { ...actor, caller } : requestOf(name, caller),
+  );
+}
+
+/** One round of each poller that shares data with all the lists of calls. */
+export function pollsSharing(
+  { scheduler }: Experimenter,
+  caller: number,
+  ...lists: (readonly DataCall[])[]
+): readonly Job[] {
+  return [...scheduler.stage.pollers.values()].flatMap(({ job, calls, isRare }): Job[] =>
+    !isRare && lists.every((list) => shareData(calls, list)) ? [{ job, caller, isPoller: true }] : [],
+  );
+}
+
+/** Runs each operation alone, and returns those whose outcome repeats. */
+export async function observeOperations(
+  experimenter: Experimenter,
+  names: readonly string[],
+): Promise<readonly Operation[]> {
+  const { service } = experimenter;
+  const firstRuns = new Map<string, TrialResult[]>(names.map((name) => [name, []]));
+  for (const [name, runs] of firstRuns)
+    for (const caller of [0, 1]) runs.push(await experimenter.runOrder(inOrder(requestOf(name, caller))));
+  const operations: Operation[] = [];
+  for (const [name, runs] of firstRuns) {
+    // A request replies without a branch for which it does not wait, but only if that branch comes last.
+    if (runs[1]!.runs[0]!.hasBranches)
+      await experimenter.runOrder({ ...runs[0]!.trial.experiment, branches: 'reversed' });
+    let isStable = true;
+    for (const { trial } of runs) {
+      // Times in whole seconds must differ between the two runs.
+      await service.waiter.sleep(trial.startMillis + TICK_MILLIS - Date.now());
+      await experimenter.runOrder(trial.experiment);
+      isStable = (await experimenter.stabilize(trial.experiment)) && isStable;
+    }
+    if (!isStable) continue;
+    const alone = await withPolls(experimenter, await experimenter.observe(runs[0]!.trial.experiment));
+    const calls = alone.runs.flatMap((run) =>
+      isJob(run.actor) && run.actor.isPoller && !run.actor.hasWritten ? [] : run.calls,
+    );
+    const warmsUp = runs[0]!.runs[0]!.calls.some((call) => !calls.some((one) => one.name === call.name));
+    operations.push({ name, alone, calls, warmsUp });
+  }
+  return operations;
+}
+
+/** Adds rounds of pollers to a run until they find no more work. The idle rounds stay, since a race may give them work. */
+async function withPolls(experimenter: Experimenter, start: TrialResult): Promise<TrialResult> {
+  const { pollers } = experimenter.scheduler.stage;
+  let result = start;
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    const workers = workersAmong(sequenceOf(result));
+    const polls = pollsSharing(
+      experimenter,
+      0,
+      result.runs.flatMap(({ calls }) => calls),
+    ).filter(({ job }) => pollers.get(job)!.tickingTables.length === 0 || round < 2);
+    if (polls.length === 0) break;
+    result = await experimenter.observe(inOrder(...workers, ...polls));
+    if (workersAmong(sequenceOf(result)).length <= workers.length) break;
+  }
+  if (result.runs.slice(1).some(({ actor }) => actor.hasWritten)) await experimenter.stabilize(result.trial.experiment);
+  return result;
+}
+
+/**
+ * The names of the statements with which every operation only records the current time, as of the last use of a token. They
+ * would make all calls conflict, so the reduction ignores them.
+ */
+export function usageWritesOf({ specification }: Experimenter, operations: readonly Operation[]): ReadonlySet<string> {
+  if (operations.length < MIN_OPERATIONS_FOR_USAGE) return new Set();
+  const [names, ...others] = operations.map(({ alone }) => {
+    const { rows } = specification.outcomeOf(alone.trial);
+    const isSetToNow = (tables: readonly string[], column: string): boolean => {
+      const cells = rows.flatMap(
+        (row) => (tables.includes(row.change.table.toLowerCase()) && row.cells?.get(column)) || [],
+      );
+      return cells.length > 0 && cells.every((cell) => isTime(cell) && isNow(cell.measures[0]!));
+    };
+    const isUsage = ({ assigns, writes, transaction, runsCode, isCompound, inserts }: DataCall): boolean =>
+      transaction === undefined &&
+      !runsCode &&
+      !isCompound &&
+      !inserts &&
+      (assigns?.every((one) => isSetToNow(writes, one)) ?? false);
+    return alone.runs[0]!.calls.filter(isUsage).map(({ name }) => name);
+  });
+  return new Set(names!.filter((name) => others.every((own) => own.includes(name))));
+}

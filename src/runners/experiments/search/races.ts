@@ -1,0 +1,273 @@
+import { tablesOf } from '../../../checkers/atomicity/differences.ts';
+import {
+  type Actor,
+  type Experiment,
+  inOrder,
+  isJob,
+  isRequest,
+  kindOf,
+  type Step,
+} from '../../../checkers/atomicity/experiment.ts';
+import { sameValue } from '../../../history/canonical.ts';
+import { shareData, type Side } from '../conflicts.ts';
+import { type DataCall, hasSteps, mayWrite, pointOf, usesData } from '../data-call.ts';
+import type { Experimenter } from '../experimenter.ts';
+import { MAX_STALL_POINTS } from '../scheduler/statements.ts';
+import type { TrialResult } from '../scheduler/trial-run.ts';
+import type { Contest } from './contests.ts';
+import { type Cut, Reduction } from './reduction.ts';
+
+/** A statement in a loop is always raced in this many rounds, and in later ones within the budget. */
+export const MAX_OCCURRENCES = 3;
+
+/** Requests without any call can only start at once, and then overlap by luck. */
+const SIMULTANEOUS_STARTS = 8;
+
+export interface RaceOptions {
+  /** Whether no schedule is skipped. */
+  readonly isExhaustive: boolean;
+  /** See `usageWritesOf`. */
+  readonly usageWrites: ReadonlySet<string>;
+}
+
+/** A step of one side of a contest. */
+type Move = Omit<Step, 'actor'> & { readonly side: number };
+
+/** The races of one contest. */
+export class Races {
+  /** The trials with one preemption at a call. */
+  readonly results: TrialResult[] = [];
+  readonly #experimenter: Experimenter;
+  readonly #contest: Contest;
+  readonly #options: RaceOptions;
+  readonly #actors: readonly Actor[];
+  /** The positions in `#actors` of each side. */
+  readonly #sides: readonly (readonly number[])[];
+  #reduction!: Reduction;
+  #cuts: readonly Cut[] = [];
+
+  constructor(experimenter: Experimenter, contest: Contest, options: RaceOptions) {
+    const { before, first, between, second } = contest;
+    this.#experimenter = experimenter;
+    this.#contest = contest;
+    this.#options = options;
+    this.#actors = [...before, first, ...between, second];
+    this.#sides = [[before.length], [...this.#actors.keys()].slice(before.length + 1)];
+  }
+
+  /** Performs each race with one preemption that could have another outcome than the serial orders and the earlier races. */
+  async run(): Promise<void> {
+    const sharing = await this.#observe();
+    const { isExhaustive } = this.#options;
+    const { trial: serial } = await this.#experimenter.observe(inOrder(...this.#actors));
+    if (this.#cuts.length === 0 && serial.actors.length === 2 && serial.actors.every(isRequest))
+      for (let i = 0; i < SIMULTANEOUS_STARTS; i++) await this.#experimenter.perform(this.#raceOf([]));
+    // A race may show new calls, and so make a preemption necessary that was skipped before.
+    const rest = new Set(this.#cuts.filter((cut) => isExhaustive || this.#callAt(cut).occurrence < MAX_OCCURRENCES));
+    const isNeeded = (cut: Cut): boolean => isExhaustive || this.#reduction.isNew(cut) || this.#isAlwaysRaced(cut);
+    for (let cut = [...rest].find(isNeeded); cut !== undefined; cut = [...rest].find(isNeeded)) {
+      rest.delete(cut);
+      await this.#race(cut);
+    }
+    // The checker does not rely on the reduction, and asks for one race of any two actors that share data.
+    const hasRaced = this.results.some(
+      ({ trial }) => trial.actors.some(({ heldTurn }) => heldTurn) && trial.actors.every(({ turns }) => turns),
+    );
+    if (sharing !== undefined && !hasRaced) await this.#race(sharing);
+    await this.#raceWithinStatements();
+  }
+
+  /** The remaining races that the reduction asks for: in later rounds of loops, and with two preemptions. */
+  further(): readonly Experiment[] {
+    const reduction = this.#reduction;
+    const doubles = (this.#contest.between.length > 0 ? [] : this.#cuts).flatMap((cut) =>
+      reduction.calls[1 - cut.first]!.map((_, otherAt) => ({ ...cut, otherAt })),
+    );
+    const inLoops = this.#cuts.filter((cut) => this.#callAt(cut).occurrence >= MAX_OCCURRENCES);
+    const canOverlap = this.results.length === 0 || this.results.some(hasIntruded);
+    const cuts = this.#options.isExhaustive
+      ? doubles.filter(({ at, otherAt }) => at > 0 && otherAt > 0)
+      : reduction.distinctAmong(canOverlap ? [...doubles, ...inLoops] : []);
+    return cuts.map((cut) => this.#raceOf(this.#movesOf(cut)));
+  }
+
+  /** Learns the calls of both sides from their serial orders. Returns a cut between two calls that share data with the other side. */
+  async #observe(): Promise<Cut | undefined> {
+    const { before, first, second, isOneWay } = this.#contest;
+    const { specification } = this.#experimenter;
+    const at = before.length;
+    const forward = await this.#experimenter.observe(inOrder(...this.#actors));
+    const backward = isOneWay ? undefined : await this.#experimenter.observe(inOrder(...before, second, first));
+    const [early, late] = backward?.trial.actors.slice(at) ?? [];
+    const calls = [0, 1].map((side) => this.#callsOf(forward, side));
+    let sides: readonly (0 | 1)[] = [0];
+    let readyTurn = -1;
+    if (backward !== undefined && early!.turns !== undefined && early!.turns[0] < (late!.turns?.[0] ?? Infinity)) {
+      const [one, other] = [at + 1, at].map((position) => this.#withoutUsage(backward.runs[position]!.calls));
+      const ordered = tablesOf(specification.compareData(forward.trial, backward.trial)).map((table) =>
+        table.toLowerCase(),
+      );
+      this.#reduction = new Reduction(
+        [
+          { asFirst: calls[0]!, asSecond: one! },
+          { asFirst: other!, asSecond: calls[1]! },
+        ],
+        ordered,
+      );
+      if (this.#options.isExhaustive || !this.#areInterchangeable(forward, backward)) sides = [0, 1];
+    } else {
+      const sideOf = (side: number): Side => ({ asFirst: calls[side]!, asSecond: [] });
+      this.#reduction = new Reduction([sideOf(0), sideOf(1)], ['*'], true);
+      // A request's job cannot intrude before the request has queued it.
+      if (isRequest(first)) readyTurn = forward.trial.actors[at + 1]!.readyTurn ?? -1;
+    }
+    this.#cuts = sides.flatMap((side) =>
+      this.#reduction.sides[side].asFirst.flatMap(({ turn }, i) =>
+        turn > readyTurn ? [{ first: side, at: i, otherAt: Infinity }] : [],
+      ),
+    );
+    const all = [0, 1].map((side) => [
+      forward.runs[this.#sides[side]!.at(-1)!]!.calls,
+      backward?.runs[at + 1 - side]!.calls ?? [],
+    ]);
+    const isShared = (side: number): boolean =>
+      all[side]!.some(
+        (own) => own.filter((call) => call.kind !== 'commit' && shareData([call], all[1 - side]!.flat())).length > 1,
+      );
+    const inner = this.#cuts.filter((cut) => cut.at > 0);
+    return isShared(0) || isShared(1) ? (inner.findLast((cut) => isShared(cut.first)) ?? inner.at(-1)) : undefined;
+  }
+
+  /** Whether the two send the same, and their order changes neither the calls, nor the data, nor the replies. */
+  #areInterchangeable(forward: TrialResult, backward: TrialResult): boolean {
+    const [one, other] = [forward, backward].map(({ trial: { actors, exchanges }, runs }) => ({
+      actors: actors.map((actor) => (isJob(actor) && !actor.isPoller ? [actor.job, actor.caller] : kindOf(actor))),
+      sent: exchanges?.flat().map(({ method, url, body }) => [method, url, body]),
+      calls: runs.map(({ calls }) => calls.map(({ name }) => name)),
+    }));
+    return (
+      sameValue(one, other) &&
+      this.#experimenter.specification.compareWith(forward.trial, backward.trial).differences.length === 0
+    );
+  }
+
+  /** No call shows the variables that actors share, so some schedules run although the calls commute. */
+  #isAlwaysRaced({ first, at }: Cut): boolean {
+    const contest = this.#contest;
+    const isReader = (side: number): boolean => this.#reduction.calls[side]!.every(({ kind }) => kind !== 'write');
+    const calls = this.#reduction.sides[first].asFirst;
+    const isLast = at === calls.findLastIndex(usesData);
+    const areRequests = this.#actors.length === 2 && this.#actors.every(isRequest);
+    if (kindOf(contest.first) !== kindOf(contest.second)) return areRequests && isLast && (isReader(0) || isReader(1));
+    if (!areRequests) return first === 0 && isLast && isJob(contest.first);
+    return first === 0 && (isReader(0) || at === 0 || isLast || this.#options.usageWrites.has(calls[at]!.name));
+  }
+
+  async #race(cut: Cut): Promise<void> {
+    const { first, at } = cut;
+    const other = 1 - first;
+    const result = await this.#experimenter.perform(this.#raceOf(this.#movesOf(cut)));
+    if (!result.trial.isDisturbed) return;
+    this.results.push(result);
+    const waits = this.#sides[other]!.map((position) => result.runs[position]!.waitedFor);
+    if (waits.includes('connection')) {
+      // On a shared connection, a held call stops the other side too. A held reply lets the other side's call get ahead.
+      const previous = this.#reduction.calls[first]![at - 1];
+      if (previous === undefined) return;
+      await this.#experimenter.perform(
+        this.#raceOf([{ side: first, until: pointOf(previous), holdsReply: true }, { side: other }]),
+      );
+      return;
+    }
+    for (const side of [0, 1])
+      this.#reduction.learn(
+        side,
+        this.#callsOf(result, side).filter(({ occurrence }) => occurrence < MAX_OCCURRENCES),
+      );
+    if (waits.includes('memory') || !hasIntruded(result)) return;
+    const calls = this.#callsOf(result, other);
+    const blocked = calls.findIndex(({ fate }) => fate === 'blocked');
+    const hasErrors = result.trial.calls!.some(({ reply }) => reply?.isError);
+    const isLock = blocked >= 0 && calls[blocked]!.name === this.#reduction.calls[other]![blocked]?.name && !hasErrors;
+    this.#reduction.add(cut, isLock ? blocked : undefined);
+  }
+
+  /** Preempts a statement with several steps at each stall point. Some deadlocks need two such statements halfway at once. */
+  async #raceWithinStatements(): Promise<void> {
+    const { isExhaustive } = this.#options;
+    const experimenter = this.#experimenter;
+    const { conflicts, sides } = this.#reduction;
+    if (this.#contest.between.length > 0) return;
+    for (const cut of this.#cuts) {
+      const call = this.#callAt(cut);
+      if (!hasSteps(call) || experimenter.service.snapshotOf(call.to)?.stallStatement === undefined) continue;
+      if (
+        !isExhaustive &&
+        (call.occurrence >= MAX_OCCURRENCES || !conflicts.some((pair) => pair[cut.first] === cut.at))
+      )
+        continue;
+      for (let stallPoint = 1; stallPoint <= (isExhaustive ? Infinity : MAX_STALL_POINTS); stallPoint++) {
+        const { trial } = await experimenter.perform(
+          this.#raceOf([{ side: cut.first, until: pointOf(call), stallPoint }, { side: 1 - cut.first }]),
+        );
+        if (!trial.calls!.some(({ fate }) => fate === 'held-halfway')) break;
+        if (stallPoint === MAX_STALL_POINTS && !isExhaustive) experimenter.skipped++;
+      }
+    }
+    const isWhole = (call: DataCall): boolean =>
+      mayWrite(call) && call.transaction === undefined && (isExhaustive || call.occurrence === 0);
+    for (const [i, one] of sides[0].asFirst.entries())
+      for (const [j, other] of sides[1].asFirst.entries()) {
+        const isRisky = (hasSteps(one) || hasSteps(other)) && conflicts.some((pair) => sameValue(pair, [i, j]));
+        if (isWhole(one) && isWhole(other) && one.to === other.to && (isExhaustive || isRisky))
+          await experimenter.perform(
+            this.#raceOf([
+              { side: 0, until: pointOf(one) },
+              { side: 1, until: pointOf(other), overlaps: true },
+            ]),
+          );
+      }
+  }
+
+  #movesOf(cut: Cut): readonly Move[] {
+    const until = this.#reduction.calls[1 - cut.first]![cut.otherAt];
+    return [
+      { side: cut.first, until: pointOf(this.#callAt(cut)) },
+      { side: 1 - cut.first, ...(until && { until: pointOf(until) }) },
+    ];
+  }
+
+  #raceOf(moves: readonly Move[]): Experiment {
+    const steps = moves.flatMap(({ side, ...move }) => this.#sides[side]!.map((actor) => ({ actor, ...move })));
+    const subjects = this.#sides.map((positions) => positions.at(-1)!);
+    return {
+      kind: 'race',
+      actors: this.#actors,
+      subjects,
+      steps: [...inOrder(...this.#contest.before).steps, ...steps],
+    };
+  }
+
+  #callsOf({ runs }: TrialResult, side: number): readonly DataCall[] {
+    return this.#withoutUsage(this.#sides[side]!.flatMap((position) => runs[position]!.calls));
+  }
+
+  /** An actor can still be preempted at such a write, but the write conflicts with nothing. */
+  #withoutUsage(calls: readonly DataCall[]): readonly DataCall[] {
+    return calls.map((call) =>
+      this.#options.usageWrites.has(call.name) ? { ...call, kind: 'other', reads: [], writes: [] } : call,
+    );
+  }
+
+  #callAt({ first, at }: Cut): DataCall {
+    return this.#reduction.calls[first]![at]!;
+  }
+}
+
+/** Whether the other subject of a race has sent a call while the first one was preempted. */
+export function hasIntruded({ trial: { experiment }, runs }: TrialResult): boolean {
+  const { actor, until } = experiment.steps.find((step) => step.until)!;
+  const resumed = runs[actor]!.calls.find((call) => sameValue(pointOf(call), until))?.turn ?? Infinity;
+  const { calls, waitedFor } = runs[experiment.subjects.find((subject) => subject !== actor)!]!;
+  return waitedFor === 'connection' || calls.some(({ turn }) => turn < resumed);
+}

@@ -1,0 +1,64 @@
+// Races of three requests. There are too many to try them all, so these follow the paths that two requests have opened.
+import { type Experiment, isRequest } from '../../../checkers/atomicity/experiment.ts';
+import { shareData } from '../conflicts.ts';
+import { type DataCall, mayWrite, pointOf } from '../data-call.ts';
+import type { Experimenter } from '../experimenter.ts';
+import type { TrialResult } from '../scheduler/trial-run.ts';
+import { type Contest, sequenceOf, workersAmong } from './contests.ts';
+import { type Operation, requestOf } from './operations.ts';
+
+/** A race may send an actor down a path that no serial run takes, such as a fallback. A third request intrudes on that path. */
+export function racesOnNewPath(
+  experimenter: Experimenter,
+  { trial, runs }: TrialResult,
+  operations: readonly Operation[],
+): readonly Experiment[] {
+  const { experiment } = trial;
+  const { actors, subjects, steps } = experiment;
+  if (actors.filter(isRequest).length !== 2) return [];
+  const { actor } = steps.find(({ until }) => until)!;
+  const { calls, actor: finished } = runs[actor]!;
+  // A job that works through a batch is atomic for each item, which a third request could tell from being atomic as a whole.
+  if (!isRequest(finished)) return [];
+  const start = calls.findIndex((call) => !experimenter.isOnSerialPath(finished, call));
+  return (start < 0 ? [] : calls.slice(start + 1)).flatMap((call) =>
+    operations
+      .filter((third) => mayWrite(call) && shareData(calls.slice(start), third.calls))
+      .map(({ name }) => ({
+        ...experiment,
+        actors: [...actors, requestOf(name, 2)],
+        subjects: [actor, ...subjects.filter((one) => one !== actor), actors.length],
+        steps: [...steps, { actor, until: pointOf(call) }, { actor: actors.length }],
+      })),
+  );
+}
+
+/**
+ * The contests that need another request before them: of an operation that makes new writes after that request, or of one that
+ * checks data before it writes, and may reach a limit when it runs a third time.
+ */
+export function contestsAfter(result: TrialResult, operations: readonly Operation[]): readonly Contest[] {
+  const sequence = sequenceOf(result);
+  const [earlier, later, third] = sequence.flatMap(({ actor, calls }) =>
+    isRequest(actor) ? [{ ...actor, calls }] : [],
+  );
+  const operation = operations.find(({ name }) => name === later?.operation);
+  if (later === undefined || third !== undefined || operation === undefined || !later.hasWritten) return [];
+  const writes = (calls: readonly DataCall[]): readonly DataCall[] =>
+    calls.filter((call) => mayWrite(call) && call.reply?.rows !== 0);
+  const isNew = writes(later.calls).some(({ name }) => !writes(operation.calls).some((one) => one.name === name));
+  const checks = later.calls.some((call) => call.kind === 'read' && !call.locks && shareData([call], later.calls));
+  const others = isNew
+    ? operations.filter(({ calls }) => shareData(later.calls, calls))
+    : checks && earlier!.operation === later.operation
+      ? [operation]
+      : [];
+  const before = workersAmong(sequence.filter(({ actor }) => actor.turns![0] < later.turns![0]));
+  // Callers 1 and 2 send different data, as the two callers of any race do.
+  return others.map(({ name }) => ({
+    before: before.map((actor) => ({ ...actor, caller: 0 })),
+    first: requestOf(later.operation, 1),
+    between: [],
+    second: requestOf(name, 2),
+  }));
+}

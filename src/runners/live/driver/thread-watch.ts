@@ -1,0 +1,104 @@
+import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { treeOf, unlessExited } from '../../../support/processes.ts';
+
+/** These programs only control a service that runs outside their process tree. */
+const WRAPPER = /\((docker|podman|nerdctl|kubectl|ssh)(-\w+)?\)/;
+const RUNNABLE_OR_IN_DISK_WAIT = /\) [RD] [^)]*$/;
+/** A thread counts as active for this many scans after it has run. */
+const ACTIVE_SCANS = 20;
+const buffer = Buffer.alloc(65_536);
+
+type State = 'busy' | 'moved' | 'still';
+
+/** A thread's files in /proc. They stay open, since opening costs more than reading. */
+class Thread {
+  readonly pid: number;
+  /** Its CPU time and its number of time slices at the last scan. */
+  counters = '';
+  activeUntilScan = 0;
+  isWrapper = false;
+  readonly #folder: string;
+  readonly #files = new Map<string, number>();
+
+  constructor(pid: number, id: number) {
+    this.pid = pid;
+    this.#folder = `/proc/${pid}/task/${id}`;
+  }
+
+  /** Undefined once the thread has ended. */
+  read(name: 'stat' | 'schedstat' | 'children'): string | undefined {
+    return unlessExited(() => {
+      if (!this.#files.has(name)) this.#files.set(name, openSync(`${this.#folder}/${name}`, 'r'));
+      return buffer.toString('latin1', 0, readSync(this.#files.get(name)!, buffer, 0, buffer.length, 0));
+    });
+  }
+
+  close(): void {
+    for (const file of this.#files.values()) closeSync(file);
+  }
+}
+
+/** Watches all threads of this process and its descendants, except the calling one. */
+export class ThreadWatch {
+  readonly #own = new Thread(process.pid, process.pid);
+  readonly #threads = new Map<number, Thread>();
+  readonly #hasProc = this.#own.read('children') !== undefined && /[1-9]/.test(this.#own.read('schedstat') ?? '');
+  #scans = 0;
+
+  /** Whether no work is known to be hidden from `scan`. */
+  get seesAll(): boolean {
+    return this.#hasProc && ![...this.#threads.values()].some(({ isWrapper }) => isWrapper);
+  }
+
+  /** Watches a process, or its new threads. */
+  add(pid: number): void {
+    for (const id of unlessExited(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [])
+      if (id !== process.pid && !this.#threads.has(id)) this.#threads.set(id, new Thread(pid, id));
+  }
+
+  /**
+   * Returns `still` if all threads have slept since the last scan. One scan that finds them asleep proves nothing, since
+   * a thread may hand its work to another that was already looked at.
+   */
+  scan(): State {
+    if (!this.#hasProc) return 'still';
+    this.#scans++;
+    // Most threads hardly ever run, so they are read only when the active ones are still.
+    const state = this.#scanThreads(true);
+    if (state !== 'still') return state;
+    this.#addOffspring(this.#own);
+    return this.#scanThreads(false);
+  }
+
+  #scanThreads(areActive: boolean): State {
+    let hasMoved = false;
+    for (const [id, thread] of this.#threads) {
+      const isActive = this.#scans < thread.activeUntilScan;
+      if (isActive !== areActive) continue;
+      const stat = thread.read('stat') ?? '';
+      const isBusy = RUNNABLE_OR_IN_DISK_WAIT.test(stat);
+      const counters = thread.read('schedstat');
+      if (!isBusy && counters === thread.counters) continue;
+      thread.activeUntilScan = this.#scans + ACTIVE_SCANS;
+      if (isBusy) return 'busy';
+      hasMoved = true;
+      if (counters === undefined) {
+        thread.close();
+        this.#threads.delete(id);
+        // Another thread inherits its children.
+        for (const pid of treeOf(thread.pid)) this.add(pid);
+      } else {
+        thread.counters = counters;
+        thread.isWrapper = WRAPPER.test(stat);
+        this.#addOffspring(thread);
+      }
+    }
+    return hasMoved ? 'moved' : 'still';
+  }
+
+  #addOffspring(thread: Thread): void {
+    this.add(thread.pid);
+    for (const pid of thread.read('children')?.match(/\d+/g)?.map(Number) ?? [])
+      if (!this.#threads.has(pid)) this.add(pid);
+  }
+}

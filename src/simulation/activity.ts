@@ -1,0 +1,15 @@
+/**
+ * Tells whether the nodes are still reacting to something. Work is any scheduled event that ends by itself, such as a
+ * packet in flight or a disk sync. A sleep or a timeout is not work. Tracking it does not influence the run.
+ */
+export class Activity {
+  /** How many pieces of work have been scheduled so far. */
+  count = 0;
+  /** The time at which the last of them ends. */
+  untilMicros = 0;
+
+  add(endMicros: number): void {
+    this.count++;
+    if (endMicros > this.untilMicros) this.untilMicros = endMicros;
+  }
+}
