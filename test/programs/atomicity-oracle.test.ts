@@ -36,6 +36,9 @@ test.for([...seeds(scaled(30))])('generated service %i gets the verdict of the i
   expectSameVerdict(context, generateService(seed)),
 );
 
+test('a reader sees a job that has overtaken its own request', (context) =>
+  expectSameVerdict(context, generateService(103)));
+
 const REWRITINGS = (['UPDATE', 'DELETE and INSERT'] as const).flatMap((writes) =>
   (['request', ...QUEUES] as const).map((start) => [writes, start] as const),
 );

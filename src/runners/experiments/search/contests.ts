@@ -55,6 +55,17 @@ export function contestsIn(result: TrialResult, isExhaustive: boolean): readonly
       // An idle poll needs no cause, but may find work in the middle of the first actor.
       if (isRelated && isPoll(other.actor) && !other.actor.hasWritten) return [{ ...sideBySide, before }];
       if (isRelated && isRequest(one.actor) && (causes.length > 0 || !isPoll(other.actor))) return [overtaking];
+      // A job that is queued early can overtake its own request, and show its result to another request too soon.
+      const early = sequence
+        .slice(i + 1, j)
+        .filter(
+          ({ actor }) =>
+            actor.caller === one.actor.caller &&
+            actor.hasWritten &&
+            (actor.readyTurn ?? Infinity) < one.actor.turns![1],
+        );
+      if (early.length > 0 && isRequest(one.actor) && isRequest(other.actor))
+        return [sideBySide, { ...overtaking, between: workersAmong(early) }];
       // An actor that has begun before the second request has older data than that request's job.
       return causes.length > 0 ? [sideBySide, overtaking] : [sideBySide];
     }),
